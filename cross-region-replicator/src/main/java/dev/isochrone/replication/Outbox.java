@@ -34,8 +34,8 @@ public interface Outbox {
   }
 
   /**
-   * Whether the peer may lack rows that the partition got by a split. The outbox never had their
-   * changes, so no position can show that.
+   * Whether the peer may lack rows that the partition got by a split or merge. The outbox never had
+   * their changes, so no position can show that.
    */
   default boolean mayLackInheritedRows(Inbox.Applied peer) {
     return false;

@@ -67,7 +67,13 @@ public enum FormatFeature {
   ERASURES(3),
 
   /** Tables have the definitions and links of SQL, and several change at once. */
-  DEFINITIONS(3);
+  DEFINITIONS(3),
+  /** A split or merge copies its rows while they are served. */
+  COPIES_BEFORE_HAND_OVERS(3),
+  /** The nodes of a large cluster merge and relay their idle notices. */
+  MERGED_IDLE_NOTICES(3),
+  /** The global directory has room for ten times as many tables, and more moved homes. */
+  LARGE_DIRECTORIES(3);
 
   private final int level;
 

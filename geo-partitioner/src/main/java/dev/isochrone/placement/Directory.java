@@ -2,6 +2,7 @@ package dev.isochrone.placement;
 
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Coordinates;
+import dev.isochrone.model.IndexedMap;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
@@ -78,19 +79,17 @@ public record Directory(
     /** The warning as text for an operator. */
     @Override
     public String toString() {
-      return "residency domain "
-          + domain
-          + " has only the region "
-          + region
-          + ": "
-          + (tables.isEmpty() ? "tables bound to it have" : tables + " have")
-          + " no copy in another region, and are lost if this region is destroyed";
+      return "residency domain %s has only the region %s: %s no copy in another region, and are lost if this region is destroyed"
+          .formatted(
+              domain, region, tables.isEmpty() ? "tables bound to it have" : tables + " have");
     }
   }
 
   public Directory {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
-    tables = Collections.unmodifiableSortedMap(new TreeMap<>(tables));
+    tables =
+        new IndexedMap<>(
+            tables, all -> all.stream().collect(Collectors.toMap(TableSpec::id, table -> table)));
     domains = Collections.unmodifiableSortedMap(new TreeMap<>(domains));
     departures = List.copyOf(departures);
     joinedLater = Collections.unmodifiableSortedSet(new TreeSet<>(joinedLater));
@@ -116,10 +115,9 @@ public record Directory(
       checkRegionsExist(table.placement().rule().homes(), regions.keySet(), "" + table.name());
       checkResidency(table, table.placement().rule().homes(), domains);
     }
-    for (Map.Entry<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> moved :
-        overrides.byTable().entrySet()) {
-      TableSpec table = findHomedTable(moved.getKey(), tables.values());
-      Set<Region> homes = homes(moved.getValue().values());
+    for (int id : overrides.byTable().keySet()) {
+      TableSpec table = findHomedTable(id, tables);
+      Set<Region> homes = overrides.formerHomes(table).keySet();
       checkRegionsExist(homes, regions.keySet(), "a moved home of " + table.name());
       checkResidency(table, homes, domains);
     }
@@ -337,10 +335,7 @@ public record Directory(
     SortedSet<Region> named = table.placement().rule().homes();
     NavigableSet<Region> homes = new TreeSet<>(named.isEmpty() ? regions.keySet() : named);
     homes.removeIf(region -> !mayHold(table, region));
-    Map<Bytes, HomeOverrides.MovedHome> moved = overrides.byTable().get(table.id());
-    if (moved != null) {
-      homes.addAll(homes(moved.values()));
-    }
+    homes.addAll(overrides.formerHomes(table).keySet());
     return Collections.unmodifiableSortedSet(homes);
   }
 
@@ -395,14 +390,13 @@ public record Directory(
     return Optional.ofNullable(tables.get(name));
   }
 
-  /** Finds a table by id. Called for every row of a transaction, so it creates no stream. */
+  /** Finds a table by id. */
   public Optional<TableSpec> table(int id) {
-    for (TableSpec table : tables.values()) {
-      if (table.id() == id) {
-        return Optional.of(table);
-      }
-    }
-    return Optional.empty();
+    return find(id, tables);
+  }
+
+  private static Optional<TableSpec> find(int id, SortedMap<TableName, TableSpec> tables) {
+    return Optional.ofNullable(IndexedMap.<Map<Integer, TableSpec>>indexOf(tables).get(id));
   }
 
   /** Finds a table by the id that it had before its first load. */
@@ -482,59 +476,38 @@ public record Directory(
       ResidencyDomain domain = domains.get(name);
       if (domain == null) {
         throw new IllegalArgumentException(
-            table.name()
-                + " is bound to the residency domain "
-                + name
-                + ", which is not known; the domains are "
-                + domains.keySet());
+            "%s is bound to the residency domain %s, which is not known; the domains are %s"
+                .formatted(table.name(), name, domains.keySet()));
       }
       for (Region region : domain.regions()) {
         DomainName other = inside.put(region, name);
         if (other != null) {
           throw new IllegalArgumentException(
-              table.name()
-                  + ": "
-                  + region
-                  + " is in the domains "
-                  + other
-                  + " and "
-                  + name
-                  + ", but a home needs exactly one; name domains that don't overlap, as in by-home:eu,us");
+              "%s: %s is in the domains %s and %s, but a home needs exactly one; name domains that don't overlap, as in by-home:eu,us"
+                  .formatted(table.name(), region, other, name));
         }
       }
     }
     for (Region home : homes) {
       if (!inside.isEmpty() && !inside.containsKey(home)) {
         throw new IllegalArgumentException(
-            table.name()
-                + " has homes in "
-                + home
-                + ", outside of its domain "
-                + table.placement().domains().stream()
-                    .map(DomainName::name)
-                    .collect(Collectors.joining(" or "))
-                + ", which is "
-                + inside.keySet());
+            "%s has homes in %s, outside of its domain %s, which is %s"
+                .formatted(
+                    table.name(),
+                    home,
+                    table.placement().domains().stream()
+                        .map(DomainName::name)
+                        .collect(Collectors.joining(" or ")),
+                    inside.keySet()));
       }
     }
   }
 
-  private static TableSpec findHomedTable(int tableId, Collection<TableSpec> tables) {
-    return tables.stream()
-        .filter(table -> table.id() == tableId && table.placement().locality().isHomed())
-        .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "homes of table "
-                        + tableId
-                        + " were moved, but it does not exist or has no home regions"));
-  }
-
-  private static Set<Region> homes(Collection<HomeOverrides.MovedHome> moved) {
-    return moved.stream()
-        .map(HomeOverrides.MovedHome::home)
-        .collect(Collectors.toCollection(TreeSet::new));
+  private static TableSpec findHomedTable(int id, SortedMap<TableName, TableSpec> tables) {
+    String problem = "homes of table %s were moved, but it does not exist or has no home regions";
+    return find(id, tables)
+        .filter(table -> table.placement().locality().isHomed())
+        .orElseThrow(() -> new IllegalArgumentException(problem.formatted(id)));
   }
 
   private List<TableName> tablesBoundTo(ResidencyDomain domain) {

@@ -2,6 +2,7 @@ package dev.isochrone.placement;
 
 import com.google.common.hash.Hashing;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.IndexedMap;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -10,6 +11,7 @@ import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.Map;
@@ -77,7 +79,7 @@ public record HomeOverrides(
     byTable.forEach(
         (table, moved) -> {
           if (!moved.isEmpty()) {
-            copy.put(table, Collections.unmodifiableSortedMap(new TreeMap<>(moved)));
+            copy.put(table, new IndexedMap<>(moved, HomeOverrides::formerHomes));
           }
         });
     byTable = Collections.unmodifiableSortedMap(copy);
@@ -120,14 +122,26 @@ public record HomeOverrides(
    */
   public SortedMap<Region, Integer> homesAfter(TableSpec table, Region former) {
     SortedMap<Region, Integer> homes = new TreeMap<>();
-    for (MovedHome moved :
-        byTable.getOrDefault(table.id(), Collections.emptySortedMap()).values()) {
-      Integer lostAt = moved.former().get(former);
-      if (lostAt != null) {
-        homes.merge(moved.home(), lostAt, Math::max);
-      }
-    }
+    formerHomes(table)
+        .forEach(
+            (home, lost) ->
+                Optional.ofNullable(lost.get(former)).ifPresent(at -> homes.put(home, at)));
     return homes;
+  }
+
+  /** For each home of the table's moved rows, the same for all their former homes. */
+  Map<Region, Map<Region, Integer>> formerHomes(TableSpec table) {
+    SortedMap<Bytes, MovedHome> moved = byTable.get(table.id());
+    return moved == null ? Map.of() : IndexedMap.indexOf(moved);
+  }
+
+  private static Map<Region, Map<Region, Integer>> formerHomes(Collection<MovedHome> all) {
+    Map<Region, Map<Region, Integer>> byHome = new TreeMap<>();
+    for (MovedHome moved : all) {
+      Map<Region, Integer> lost = byHome.computeIfAbsent(moved.home(), home -> new TreeMap<>());
+      moved.former().forEach((region, version) -> lost.merge(region, version, Math::max));
+    }
+    return byHome;
   }
 
   /** A copy in which the home of one partition key is moved. */
@@ -165,12 +179,8 @@ public record HomeOverrides(
     MovedHome before = moved.put(token, to);
     if (before != null && before.epoch() >= to.epoch()) {
       throw new IllegalArgumentException(
-          "home epoch "
-              + to.epoch()
-              + " is not greater than "
-              + before.epoch()
-              + " in "
-              + table.name());
+          "home epoch %s is not greater than %s in %s"
+              .formatted(to.epoch(), before.epoch(), table.name()));
     }
     all.put(table.id(), moved);
     return new HomeOverrides(secret, all, versions);

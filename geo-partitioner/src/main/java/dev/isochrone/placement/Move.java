@@ -2,6 +2,7 @@ package dev.isochrone.placement;
 
 import dev.isochrone.model.NodeId;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A change of the nodes that store a log. Until it ends, the partitions keep their replicas.
@@ -12,8 +13,26 @@ import java.util.List;
  * @param hosts every node that may be a member of the Raft group until the change ends, ascending
  * @param isForMerge whether the log's partition merges when the change ends; only known to the
  *     controllers
+ * @param copy the split or merge whose rows are copied; the layout changes when this move ends
  */
-public record Move(long version, List<NodeId> to, List<NodeId> hosts, boolean isForMerge) {
+public record Move(
+    long version,
+    List<NodeId> to,
+    List<NodeId> hosts,
+    boolean isForMerge,
+    Optional<Transfer> copy) {
+  /** Two partitions, of which one gives slots to the other. */
+  public record Transfer(int giver, int taker) {
+    public boolean isMerge() {
+      return taker < giver;
+    }
+  }
+
+  /** Creates a move that copies no rows. */
+  public Move(long version, List<NodeId> to, List<NodeId> hosts, boolean isForMerge) {
+    this(version, to, hosts, isForMerge, Optional.empty());
+  }
+
   /** Creates a move after which nothing merges. */
   public Move(long version, List<NodeId> to, List<NodeId> hosts) {
     this(version, to, hosts, /* isForMerge= */ false);

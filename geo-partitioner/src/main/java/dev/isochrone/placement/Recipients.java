@@ -4,9 +4,9 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.table.TableSpec;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
@@ -114,9 +114,7 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
   public static boolean handsOver(
       Directory directory, TableSpec table, Region home, Region sender) {
     Set<Region> writers = new TreeSet<>(Set.of(home));
-    directory.overrides().byTable().getOrDefault(table.id(), new TreeMap<>()).values().stream()
-        .filter(moved -> moved.home().equals(home))
-        .forEach(moved -> writers.addAll(moved.former().keySet()));
+    writers.addAll(directory.overrides().formerHomes(table).getOrDefault(home, Map.of()).keySet());
     boolean isLost =
         directory.departures().stream().anyMatch(d -> d.isSealed() && writers.contains(d.region()));
     if (table.placement().copies().isAll() || !(writers.contains(sender) || isLost)) {

@@ -141,7 +141,9 @@ public final class RegionController implements AutoCloseable {
         new BalanceDriver(
             controlPlane, nodes, regionDirectory, loadCalls, config.balance(), ticker);
 
-    scale = new ScaleDriver(nodes, regionDirectory, loadCalls, config.scale(), ticker);
+    scale =
+        new ScaleDriver(
+            nodes, regionDirectory, loadCalls, config.scale(), config.balance(), ticker);
     loads = new LoadDriver(controlPlane, GrpcFreezeSurvey.ofLoads(host.channels), ticker);
     relocations =
         new RelocationDriver(

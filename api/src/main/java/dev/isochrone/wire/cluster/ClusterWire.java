@@ -17,6 +17,7 @@ import dev.isochrone.wire.KeyWire;
 import dev.isochrone.wire.RequestWire;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -27,12 +28,19 @@ public final class ClusterWire {
   private ClusterWire() {}
 
   public static DescribeAnswer toProto(ClusterDescription description) {
+    return toProto(description, DirectoryWire::toProto);
+  }
+
+  /** The same with a function that may have the directory's message already. */
+  public static DescribeAnswer toProto(
+      ClusterDescription description,
+      Function<Directory, dev.isochrone.api.v1.Directory> directories) {
     DescribeAnswer.Builder proto =
         DescribeAnswer.newBuilder()
             .setNode(EndpointWire.toProto(description.node()))
             .setRegion(description.region().name());
     description.suspected().forEach(node -> proto.addSuspected(node.name()));
-    description.directory().map(DirectoryWire::toProto).ifPresent(proto::setDirectory);
+    description.directory().map(directories).ifPresent(proto::setDirectory);
     return proto.build();
   }
 

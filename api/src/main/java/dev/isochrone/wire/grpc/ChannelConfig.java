@@ -28,7 +28,7 @@ public record ChannelConfig(
   public static final ChannelConfig DEFAULT =
       new ChannelConfig(
           1_024,
-          16 << 20,
+          32 << 20,
           16 << 10,
           Duration.ofSeconds(10),
           Duration.ofSeconds(5),

@@ -68,6 +68,7 @@ public final class LoadWire {
         .setQueued(usage.queued())
         .setRoomBytes(usage.roomBytes())
         .putAllStoredBytes(usage.storedBytes())
+        .setUnsent(usage.unsent())
         .build();
   }
 
@@ -77,7 +78,8 @@ public final class LoadWire {
             answer.getProcessor(),
             answer.getQueued(),
             answer.getRoomBytes(),
-            answer.getStoredBytesMap()));
+            answer.getStoredBytesMap(),
+            answer.getUnsent()));
   }
 
   public static Outcome<NodeLoad> fromProto(PartitionLoadAnswer answer) {

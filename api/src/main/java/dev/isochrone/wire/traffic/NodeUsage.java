@@ -9,9 +9,10 @@ import java.util.Map;
  * @param queued the commands that wait for log entries
  * @param roomBytes what its disk takes until it counts as full
  * @param storedBytes by partition
+ * @param unsent the changes in its longest outbox
  */
 public record NodeUsage(
-    double processor, long queued, long roomBytes, Map<Integer, Long> storedBytes) {
+    double processor, long queued, long roomBytes, Map<Integer, Long> storedBytes, long unsent) {
   public NodeUsage {
     storedBytes = Map.copyOf(storedBytes);
   }
@@ -19,9 +20,11 @@ public record NodeUsage(
   /**
    * The fraction that the partitions take of the space that they can have. Other files on the disk
    * reduce that space, because no further node would take them over.
+   *
+   * @param bytesMax what the node should store at most, however large its disk is
    */
-  public double disk() {
+  public double disk(long bytesMax) {
     long stored = storedBytes.values().stream().mapToLong(Long::longValue).sum();
-    return stored == 0 ? 0 : stored / ((double) stored + roomBytes);
+    return stored == 0 ? 0 : stored / Math.min((double) stored + roomBytes, (double) bytesMax);
   }
 }

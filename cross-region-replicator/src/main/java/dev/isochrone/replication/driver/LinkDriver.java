@@ -1,5 +1,7 @@
 package dev.isochrone.replication.driver;
 
+import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.MergedPartitions;
 import dev.isochrone.replication.Hello;
 import dev.isochrone.replication.HistoryCheck;
 import dev.isochrone.replication.LinkConfig;
@@ -51,6 +53,9 @@ final class LinkDriver implements Runnable {
   private final Deque<SenderEvent> next = new ArrayDeque<>();
   private boolean paused;
   private LinkTransport.@Nullable Stream stream;
+
+  /** The sender's merges when the stream's history was checked. */
+  private MergedPartitions mergedAtCheck = MergedPartitions.NONE;
 
   /**
    * Creates the driver of one link.
@@ -195,6 +200,7 @@ final class LinkDriver implements Runnable {
 
   private SenderEvent checkHistory(SenderEvent.Welcomed welcome) {
     try {
+      mergedAtCheck = outbox.current(source.source()).merged();
       return HistoryCheck.check(welcome, outbox, batchBytesMax);
     } catch (RuntimeException e) {
       LOG.warn("{}: could not compare the peer's position with the outbox", threadName(), e);
@@ -247,7 +253,12 @@ final class LinkDriver implements Runnable {
     if (open == null) {
       throw new IllegalStateException("no stream to send the batch on");
     }
-    open.send(send.batch().from(outbox.current(source.source())));
+    ChangeBatch.Source sender = outbox.current(source.source());
+    if (!sender.merged().equals(mergedAtCheck)) { // The peer may lack rows of that partition.
+      next.add(new SenderEvent.Broken(send.session(), "a partition has merged into this one"));
+      return;
+    }
+    open.send(send.batch().from(sender));
     if (!open.isReady()) {
       next.add(new SenderEvent.Blocked(send.session()));
     }

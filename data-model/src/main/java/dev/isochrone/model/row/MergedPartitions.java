@@ -15,8 +15,8 @@ import java.util.TreeSet;
  * peer ignores the merged partitions once that link's frontier has reached the time of the merge
  * (docs/adr/0040).
  *
- * @param at the time of the last merge. The outbox has all their rows in entries that were closed
- *     before it
+ * @param at the time of the last merge. The outbox has their unacknowledged changes in entries that
+ *     were closed before it
  */
 public record MergedPartitions(SortedSet<Integer> ids, HlcTimestamp at) {
   public static final MergedPartitions NONE =

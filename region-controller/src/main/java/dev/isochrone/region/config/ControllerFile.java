@@ -7,6 +7,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.region.config.RegionControllerConfig.ListenAddresses;
 import dev.isochrone.region.load.BalanceConfig;
 import dev.isochrone.region.load.ScaleConfig;
+import dev.isochrone.server.config.ByteSize;
 import dev.isochrone.server.config.ConfigException;
 import dev.isochrone.server.config.EnvironmentOverrides;
 import dev.isochrone.server.config.LogPart;
@@ -64,18 +65,31 @@ public record ControllerFile(
 
   /** The keys of {@link BalanceConfig}. */
   public record Balance(
-      @Nullable Duration after, @Nullable Integer minRequests, @Nullable Boolean split) {
+      @Nullable Duration after,
+      @Nullable Integer minRequests,
+      @Nullable Boolean split,
+      @Nullable ByteSize partitionSize) {
     public Balance {
       BalanceConfig unused =
-          config(after, minRequests, split); // Checks them, so that errors name the line.
+          config(
+              after,
+              minRequests,
+              split,
+              partitionSize); // Checks them, so that errors name the line.
     }
 
     private static BalanceConfig config(
-        @Nullable Duration after, @Nullable Integer minRequests, @Nullable Boolean split) {
+        @Nullable Duration after,
+        @Nullable Integer minRequests,
+        @Nullable Boolean split,
+        @Nullable ByteSize partitionSize) {
       return new BalanceConfig(
           after == null ? BalanceConfig.DEFAULT.after() : after,
           minRequests == null ? BalanceConfig.DEFAULT.requestsPerSecondMin() : minRequests,
-          split == null ? BalanceConfig.DEFAULT.maySplit() : split);
+          split == null ? BalanceConfig.DEFAULT.maySplit() : split,
+          partitionSize == null
+              ? BalanceConfig.DEFAULT.partitionBytesMax()
+              : partitionSize.bytes());
     }
   }
 
@@ -84,21 +98,25 @@ public record ControllerFile(
       @Nullable Integer minNodes,
       @Nullable Integer maxNodes,
       @Nullable Duration outAfter,
-      @Nullable Duration inAfter) {
+      @Nullable Duration inAfter,
+      @Nullable ByteSize nodeSize) {
     public Scale {
-      ScaleConfig unused = config(minNodes, maxNodes, outAfter, inAfter); // Checks them, as above.
+      ScaleConfig unused =
+          config(minNodes, maxNodes, outAfter, inAfter, nodeSize); // Checks them, as above.
     }
 
     private static ScaleConfig config(
         @Nullable Integer minNodes,
         @Nullable Integer maxNodes,
         @Nullable Duration outAfter,
-        @Nullable Duration inAfter) {
+        @Nullable Duration inAfter,
+        @Nullable ByteSize nodeSize) {
       return new ScaleConfig(
           requireNonNullElse(minNodes, ScaleConfig.DEFAULT.nodesMin()),
           requireNonNullElse(maxNodes, ScaleConfig.DEFAULT.nodesMax()),
           requireNonNullElse(outAfter, ScaleConfig.DEFAULT.outAfter()),
-          requireNonNullElse(inAfter, ScaleConfig.DEFAULT.inAfter()));
+          requireNonNullElse(inAfter, ScaleConfig.DEFAULT.inAfter()),
+          nodeSize == null ? ScaleConfig.DEFAULT.nodeBytesMax() : nodeSize.bytes());
     }
   }
 
@@ -175,11 +193,19 @@ public record ControllerFile(
                   : controllerFile.replaceAfter,
               balance == null
                   ? BalanceConfig.DEFAULT
-                  : Balance.config(balance.after(), balance.minRequests(), balance.split()),
+                  : Balance.config(
+                      balance.after(),
+                      balance.minRequests(),
+                      balance.split(),
+                      balance.partitionSize()),
               scale == null
                   ? ScaleConfig.DEFAULT
                   : Scale.config(
-                      scale.minNodes(), scale.maxNodes(), scale.outAfter(), scale.inAfter()),
+                      scale.minNodes(),
+                      scale.maxNodes(),
+                      scale.outAfter(),
+                      scale.inAfter(),
+                      scale.nodeSize()),
               listenAt,
               TlsPart.of(file, controllerFile.tls, hosts)),
           http,

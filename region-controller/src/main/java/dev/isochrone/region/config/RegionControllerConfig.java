@@ -58,7 +58,7 @@ public record RegionControllerConfig(
           Duration.ofSeconds(1),
           Duration.ofSeconds(2),
           Duration.ofSeconds(5),
-          /* entryBytesMax= */ 4 << 20, // A restored directory is one entry.
+          /* entryBytesMax= */ 14 << 20, // A restored directory is one entry.
 
           /* keptEntriesMax= */ 65_536);
 

@@ -47,6 +47,7 @@ public final class ControlPlane {
 
   private final RevertGuard revertGuard;
   private final SizeLimit sizeLimit;
+  private volatile Optional<DirectoryView> lastView = Optional.empty();
   private volatile Optional<LostCluster> lostCluster = Optional.empty();
 
   /**
@@ -144,9 +145,20 @@ public final class ControlPlane {
   /** The cluster directory as this controller knows it. */
   public Outcome<DirectoryView> view(Optional<ClusterId> cluster) {
     Optional<Refusal> refusal = cluster.flatMap(this::checkCluster);
-    return refusal
-        .<Outcome<DirectoryView>>map(Outcome::refused)
-        .orElseGet(() -> DirectoryView.of(globalDirectory.state(), regionDirectory.state()));
+    return refusal.<Outcome<DirectoryView>>map(Outcome::refused).orElseGet(this::view);
+  }
+
+  /** Every node asks every few seconds, and a view takes as long as the directory is large. */
+  @SuppressWarnings("ReferenceEquality") // So does comparing two states.
+  private Outcome<DirectoryView> view() {
+    GlobalDirectoryState global = globalDirectory.state();
+    RegionDirectoryState region = regionDirectory.state();
+    Optional<DirectoryView> known =
+        lastView.filter(view -> view.global() == global && view.region() == region);
+    Outcome<DirectoryView> view =
+        known.map(Outcome::done).orElseGet(() -> DirectoryView.of(global, region));
+    lastView = view.toOptional();
+    return view;
   }
 
   /**

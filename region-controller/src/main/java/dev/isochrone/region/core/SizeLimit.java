@@ -5,6 +5,7 @@ import static dev.isochrone.server.FutureOutcomes.refused;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.region.directory.DirectoryLimits;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.store.Codec;
@@ -17,9 +18,6 @@ import java.util.function.Supplier;
  * bound, but no drop, failover or other change that a cluster needs to stay alive. Thread-safe.
  */
 final class SizeLimit {
-  /** Released servers and clients take messages of 4 MiB. The rest is room for failovers. */
-  static final int BYTES_MAX = 3 << 20;
-
   private final Codec<GlobalDirectoryState> codec;
 
   /** The growth by commands that are proposed and not applied yet. */
@@ -39,16 +37,17 @@ final class SizeLimit {
     }
     int size = codec.encode(state).length();
     int growth = Math.max(0, codec.encode(state.apply(command).state()).length() - size);
-    boolean fits = size + pendingBytes.addAndGet(growth) <= BYTES_MAX || growth == 0;
-    return (fits ? propose.get() : SizeLimit.<T>tooLarge(size, growth))
+    int limit = DirectoryLimits.of(state).bytes();
+    boolean fits = size + pendingBytes.addAndGet(growth) <= limit || growth == 0;
+    return (fits ? propose.get() : SizeLimit.<T>tooLarge(size, growth, limit))
         .whenComplete((outcome, failure) -> pendingBytes.addAndGet(-growth));
   }
 
-  private static <T> CompletableFuture<Outcome<T>> tooLarge(int size, int growth) {
+  private static <T> CompletableFuture<Outcome<T>> tooLarge(int size, int growth, int limit) {
     return refused(
         Refusal.of(
             RefusalCode.TOO_LARGE,
             "the cluster's directory has %s bytes, this change adds %s, and the limit is %s. Drop tables with many mapped values or moved keys, with --purge, or use shorter values"
-                .formatted(size, growth, BYTES_MAX)));
+                .formatted(size, growth, limit)));
   }
 }

@@ -62,7 +62,6 @@ public record GlobalDirectoryState(
   public static final int SKIPPED_VERSIONS = 1_000;
 
   public static final int REGIONS_MAX = 64;
-  public static final int TABLES_MAX = 1_000;
   public static final int DOMAINS_MAX = 256;
   public static final int CONTROLLERS_MAX = REGIONS_MAX * RegionSpec.CONTROLLERS_MAX;
 

@@ -29,9 +29,6 @@ public record MovedHomes(
     List<HomeChange> history) {
   public static final MovedHomes NONE = of(HomeVersions.NONE, List.of(), List.of());
 
-  /** The most keys and values that single moves may add. Failovers are exempt. */
-  public static final int SCOPES_MAX = 4_096;
-
   public static final int HISTORY_MAX = 256;
 
   public MovedHomes {
@@ -109,7 +106,7 @@ public record MovedHomes(
         history);
   }
 
-  /** The number of scopes that {@link #SCOPES_MAX} limits. */
+  /** The number of scopes that {@link DirectoryLimits#scopes} limits. */
   public long countKeysAndValues() {
     return all().stream().filter(moved -> moved.scope().kind() != ScopeId.Kind.REGION).count();
   }

@@ -19,6 +19,7 @@ import dev.isochrone.server.encryption.RegionKeys;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** Encodes commands of a region directory; see docs/formats.md, section 19.3. */
@@ -38,9 +39,12 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
   private static final int SPLIT_PARTITION = 11;
   private static final int MERGE_PARTITION = 12;
   private static final int SET_KEYS = 13;
+  private static final int COPY_FIRST = 14;
 
   /** In the number of a log that moves. */
   private static final int FOR_MERGE = 1 << 30;
+
+  private static final int WITH_COPY = 1 << 29;
 
   @Override
   public Bytes encode(RegionDirectoryCommand command) {
@@ -70,6 +74,8 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
       out.u8(SET_LEAVING).string(set.node().name()).u8(set.isLeaving() ? 1 : 0);
     } else if (command instanceof RegionDirectoryCommand.Restore restore) {
       out.u8(RESTORE).bytes(new RegionStateCodec().encode(restore.copy()));
+    } else if (command instanceof LayoutCommand.CopyFirst wrapped) {
+      out.u8(COPY_FIRST).raw(encode(wrapped.command()));
     } else if (command instanceof SetKeys set) {
       out.u8(SET_KEYS).bytes(set.keys().encode());
     } else {
@@ -107,10 +113,18 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
           new LayoutCommand.SetLeaving(new NodeId(in.string()), CodecSupport.flag(in));
       case RESTORE -> new RegionDirectoryCommand.Restore(new RegionStateCodec().decode(in.bytes()));
       case SET_KEYS -> new SetKeys(RegionKeys.decode(in.bytes()));
+      case COPY_FIRST -> copyFirst(in);
       default ->
           throw new FormatException(
               FormatException.Problem.NEWER_FORMAT, "region command of kind " + kind);
     };
+  }
+
+  private static RegionDirectoryCommand copyFirst(ByteReader in) throws FormatException {
+    if (in.u8() == FORMAT && command(in) instanceof LayoutCommand wrapped) {
+      return new LayoutCommand.CopyFirst(wrapped);
+    }
+    throw FormatException.malformed("a command that begins no split or merge");
   }
 
   static void binding(ByteWriter out, RegionBinding binding) {
@@ -155,9 +169,12 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
     out.varint(moves.size());
     moves.forEach(
         (log, move) -> {
-          out.u32(log | (move.isForMerge() ? FOR_MERGE : 0)).u64(move.version());
+          int flags =
+              (move.isForMerge() ? FOR_MERGE : 0) | (move.copy().isPresent() ? WITH_COPY : 0);
+          out.u32(log | flags).u64(move.version());
           nodes(out, move.to());
           nodes(out, move.hosts());
+          move.copy().ifPresent(copy -> out.u32(copy.giver()).u32(copy.taker()));
         });
   }
 
@@ -169,8 +186,16 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
   private static Map.Entry<Integer, Move> move(ByteReader in) throws FormatException {
     int log = in.nonNegativeInt("log");
     return Map.entry(
-        log & ~FOR_MERGE,
-        new Move(in.nonNegativeLong("version"), nodes(in), nodes(in), (log & FOR_MERGE) != 0));
+        log & ~(FOR_MERGE | WITH_COPY),
+        new Move(
+            in.nonNegativeLong("version"),
+            nodes(in),
+            nodes(in),
+            (log & FOR_MERGE) != 0,
+            (log & WITH_COPY) == 0
+                ? Optional.empty()
+                : Optional.of(
+                    new Move.Transfer(in.nonNegativeInt("giver"), in.nonNegativeInt("taker")))));
   }
 
   static void nodes(ByteWriter out, Collection<NodeId> nodes) {

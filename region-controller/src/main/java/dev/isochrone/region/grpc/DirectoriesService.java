@@ -24,6 +24,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.FormatLevel;
+import dev.isochrone.model.LastResult;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -56,6 +57,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -71,6 +73,7 @@ public final class DirectoriesService {
   private final NodeRequests nodes;
   private final UpgradeRequests upgrades;
   private final RegionRemover remover;
+  private final Function<DirectoryView, FetchAnswer> encoded;
   private final SentDirectories sent = new SentDirectories();
 
   /**
@@ -90,6 +93,7 @@ public final class DirectoriesService {
       Supplier<Optional<Instant>> certificateExpires,
       Supplier<List<DirectoryVotes>> votes) {
     this.controlPlane = controlPlane;
+    this.encoded = new LastResult<>(view -> DirectoriesWire.toProto(view, controlPlane.region()));
     this.waits = waits;
     this.peers = peers;
     this.remover = remover;
@@ -204,7 +208,10 @@ public final class DirectoriesService {
             unused ->
                 controlPlane
                     .fetch(cluster, known)
-                    .map(view -> DirectoriesWire.toProto(view, controlPlane.region(), request))
+                    .map(
+                        view ->
+                            DirectoriesWire.answer(
+                                view, controlPlane.region(), request, () -> encoded.apply(view)))
                     .map(answer -> sent.shorten(answer, request.getKnownDigest())));
   }
 

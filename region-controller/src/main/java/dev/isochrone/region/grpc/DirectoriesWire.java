@@ -56,6 +56,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /** Converts the messages of {@code isochrone.internal.v1.Directories} to and from protobuf. */
 public final class DirectoriesWire {
@@ -178,31 +179,34 @@ public final class DirectoriesWire {
     return positions;
   }
 
-  static FetchAnswer toProto(DirectoryView view, Region region, FetchRequest request) {
+  /** The supplier returns the result of {@link #toProto}, which takes long. */
+  static FetchAnswer answer(
+      DirectoryView view, Region region, FetchRequest request, Supplier<FetchAnswer> whole) {
     boolean isKnown =
         request.getKnownGlobal() == view.globalVersion()
             && request.getKnownRegion() == view.regionVersion();
-    if (isKnown && !request.getLacksState()) {
-      return current(view, region);
-    }
+    return isKnown && (!request.getLacksState() || whole.get().getGlobalState().isEmpty())
+        ? current(view, region)
+        : whole.get();
+  }
+
+  static FetchAnswer toProto(DirectoryView view, Region region) {
     FetchedDirectory.States states =
         new FetchedDirectory.States(
             GLOBAL_STATES.encode(view.global()), REGION_STATES.encode(view.region()));
     boolean fits =
         FormatFeature.LARGE_DIRECTORY_COPIES.isOn(view.global().formatLevel())
             || states.global().length() + states.region().length() <= STATES_BYTES_MAX;
-    return isKnown && !fits
-        ? current(view, region)
-        : FetchedDirectoryWire.toProto(
-            new FetchedDirectory(
-                view.directory(),
-                region,
-                view.globalVersion(),
-                view.regionVersion(),
-                fits ? states : FetchedDirectory.States.NONE,
-                view.global().access(),
-                view.global().subjects(),
-                view.region().keys()));
+    return FetchedDirectoryWire.toProto(
+        new FetchedDirectory(
+            view.directory(),
+            region,
+            view.globalVersion(),
+            view.regionVersion(),
+            fits ? states : FetchedDirectory.States.NONE,
+            view.global().access(),
+            view.global().subjects(),
+            view.region().keys()));
   }
 
   private static FetchAnswer current(DirectoryView view, Region region) {

@@ -12,8 +12,8 @@ import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Standbys;
+import dev.isochrone.region.directory.DirectoryLimits;
 import dev.isochrone.region.directory.GlobalDirectoryState;
-import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.Overlaps.Activity;
 import dev.isochrone.region.directory.Overlaps.Operation;
 import java.util.List;
@@ -105,11 +105,11 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
     boolean isAddition =
         scope.kind() != ScopeId.Kind.REGION
             && !state.homes().of(table.name()).containsKey(scope.token());
-    return isAddition && state.homes().countKeysAndValues() >= MovedHomes.SCOPES_MAX
+    return isAddition && state.homes().countKeysAndValues() >= DirectoryLimits.of(state).scopes()
         ? refuse(
             RefusalCode.TOO_LARGE,
             "a cluster has at most %d moved keys and values, and only dropping their table frees them; move all rows of a region instead",
-            MovedHomes.SCOPES_MAX)
+            DirectoryLimits.of(state).scopes())
         : Optional.empty();
   }
 

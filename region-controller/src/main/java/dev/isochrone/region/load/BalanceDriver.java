@@ -1,9 +1,11 @@
 package dev.isochrone.region.load;
 
+import com.google.common.collect.Maps;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.core.ControlPlane;
@@ -14,10 +16,12 @@ import dev.isochrone.region.nodes.RegionNodes;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.wire.cluster.LeaderOrder;
 import dev.isochrone.wire.traffic.NodeLoad;
+import dev.isochrone.wire.traffic.NodeUsage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +74,7 @@ public final class BalanceDriver {
     RegionDirectoryState state = directory.state();
     Optional<RegionEntry> region = isCalm(state) ? state.entry() : Optional.empty();
     try {
-      if (region.isEmpty() || region.get().layout().partitions().size() == 1) {
+      if (region.isEmpty()) {
         restart();
       } else {
         advance(state.binding().orElseThrow().cluster(), region.get());
@@ -107,11 +111,19 @@ public final class BalanceDriver {
     } else if (reports.isPresent() && reports.get().isDone()) {
       boolean isFresh = now - askedNanos <= INTERVAL_MAX.toNanos();
       BalancePolicy.Decision decision =
-          policy.decide(region.layout(), isFresh ? reports.get().join() : Map.of(), now);
+          policy.decide(region, isFresh ? reports.get().join() : Map.of(), usages(), now);
       reports = Optional.empty();
       nodes.noteLoad(decision.notes());
       decision.step().ifPresent(step -> take(cluster, region, step));
     }
+  }
+
+  /** None while a split would pause its rows for the whole copy. */
+  private Map<NodeId, NodeUsage> usages() {
+    Set<NodeId> leaving = directory.state().leaving();
+    return FormatFeature.COPIES_BEFORE_HAND_OVERS.isOn(controlPlane.global().formatLevel())
+        ? Maps.filterKeys(nodes.capacity().usages(), node -> !leaving.contains(node))
+        : Map.of();
   }
 
   private void take(ClusterId cluster, RegionEntry region, BalancePolicy.Step step) {
@@ -128,21 +140,24 @@ public final class BalanceDriver {
                               transfer.from())
                           : CompletableFuture.completedFuture(isDone));
     } else if (step instanceof BalancePolicy.Split split) {
-      var unused =
-          nodes
-              .split(
-                  cluster,
-                  new LayoutCommand.SplitPartition(split.partition(), split.number()),
-                  /* isDryRun= */ false)
-              .thenAccept(
-                  outcome ->
-                      LOG.info(
-                          "partition {} is much busier than the others; {}",
-                          split.partition(),
-                          outcome.<String>fold(
-                              done -> "it is split",
-                              refusal -> "it can't be split: " + refusal.message())));
+      var command = new LayoutCommand.SplitPartition(split.partition(), split.number());
+      log(split.partition(), "split", nodes.split(cluster, command, /* isDryRun= */ false));
+    } else if (step instanceof BalancePolicy.Merge merge) {
+      var command = new LayoutCommand.MergePartition(merge.partition());
+      log(merge.partition(), "merged", nodes.merge(cluster, command, /* isDryRun= */ false));
     }
+  }
+
+  private static <T> void log(int partition, String verb, CompletableFuture<Outcome<T>> answer) {
+    var unused =
+        answer.thenAccept(
+            outcome ->
+                LOG.info(
+                    "partition {} {}",
+                    partition,
+                    outcome.<String>fold(
+                        done -> "is " + verb,
+                        refusal -> "can't be " + verb + ": " + refusal.message())));
   }
 
   private CompletableFuture<Boolean> transfer(RegionEntry region, int log, NodeId from, NodeId to) {

@@ -3,8 +3,10 @@ package dev.isochrone.region.load;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.traffic.NodeLoad;
 import dev.isochrone.wire.traffic.NodeLoad.PartitionLoad;
+import dev.isochrone.wire.traffic.NodeUsage;
 import dev.isochrone.wire.traffic.Unevenness;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,9 +20,9 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * Decides how a region evens out its load: by other leaders, or else by splitting a partition. A
- * step is taken once every report of {@link BalanceConfig#after} has shown it worthwhile, with the
- * same leaders and layout. Not thread-safe.
+ * Decides how a region evens out its load, by other leaders or by a split, and takes the steps of
+ * the {@link SizePolicy}. A step is taken once every report of its time has shown it worthwhile,
+ * with the same leaders and layout. Not thread-safe.
  *
  * <p>No node gets more logs to lead than its even share, so the nodes' own spreading of leaders
  * never undoes a step. If the receiver has its share, it gives a quieter log in exchange.
@@ -34,6 +36,9 @@ public final class BalancePolicy {
 
   /** A node that gives a log back, as one with a wrong clock does, is spared for this long. */
   static final Duration RETRY_INTERVAL = Duration.ofHours(6);
+
+  /** A split or merge copies the changes that other regions lack while its rows pause. */
+  private static final long UNSENT_MAX = 20_000;
 
   private final BalanceConfig config;
   private final Map<Step, Long> taken = new HashMap<>();
@@ -51,6 +56,17 @@ public final class BalancePolicy {
 
   /** Half of a partition's slots go to a new one. */
   public record Split(int partition, long number) implements Step {}
+
+  /** A child returns its slots. */
+  public record Merge(int partition) implements Step {}
+
+  /**
+   * A step that is worthwhile now.
+   *
+   * @param after for how long it must stay so
+   * @param why for people
+   */
+  record Proposal(Step step, Duration after, String why) {}
 
   /**
    * The result of a round.
@@ -71,8 +87,17 @@ public final class BalancePolicy {
     plan = Optional.empty();
   }
 
-  /** Takes the reports of the nodes that answered. */
-  public Decision decide(Layout layout, Map<NodeId, NodeLoad> reports, long nanos) {
+  /**
+   * Takes the reports of the nodes that answered.
+   *
+   * @param usages without the nodes that are leaving; empty while partitions must stay as they are
+   */
+  public Decision decide(
+      RegionEntry region,
+      Map<NodeId, NodeLoad> reports,
+      Map<NodeId, NodeUsage> usages,
+      long nanos) {
+    Layout layout = region.layout();
     Optional<RegionLoad> complete = RegionLoad.of(layout, reports);
     if (complete.isEmpty() || config.after().isZero()) {
       restart();
@@ -81,26 +106,63 @@ public final class BalancePolicy {
     RegionLoad load = complete.get();
     taken.values().removeIf(at -> nanos - at >= RETRY_INTERVAL.toNanos());
     List<String> notes = new ArrayList<>();
-    List<Step> steps = new ArrayList<>(transfers(load));
-    steps.addAll(splits(load, notes));
-    steps.removeIf(taken::containsKey);
-    plan =
-        plan.filter(it -> it.layout().equals(layout) && it.leaders().equals(load.leaders()))
-            .filter(it -> steps.contains(it.step()))
-            .or(
-                () ->
-                    steps.stream()
-                        .findFirst()
-                        .map(best -> new Plan(best, layout, load.leaders(), nanos)));
-    Optional<Step> due =
-        plan.filter(it -> nanos - it.sinceNanos() >= config.after().toNanos()).map(Plan::step);
-    plan.ifPresent(it -> notes.add(describe(it.step(), load)));
-    due.ifPresent(
-        step -> {
-          taken.put(step, nanos);
-          restart();
-        });
-    return new Decision(due, notes);
+    List<Proposal> proposals = proposals(new SizePolicy(config, region, load, usages), notes);
+    // A slower step makes way, but among equal ones the plan stands.
+    proposals.sort(
+        Comparator.comparing(Proposal::after)
+            .thenComparing(each -> plan.filter(it -> it.step().equals(each.step())).isEmpty()));
+    if (proposals.isEmpty()) {
+      restart();
+      return new Decision(Optional.empty(), notes);
+    }
+    Proposal best = proposals.get(0);
+    Plan next =
+        plan.filter(
+                it ->
+                    it.step().equals(best.step())
+                        && it.layout().equals(layout)
+                        && it.leaders().equals(load.leaders()))
+            .orElseGet(() -> new Plan(best.step(), layout, load.leaders(), nanos));
+    notes.add(describe(best));
+    if (nanos - next.sinceNanos() < best.after().toNanos()) {
+      plan = Optional.of(next);
+      return new Decision(Optional.empty(), notes);
+    }
+    restart();
+    if (best.step() instanceof Transfer) {
+      taken.put(best.step(), nanos);
+    }
+    return new Decision(Optional.of(best.step()), notes);
+  }
+
+  private List<Proposal> proposals(SizePolicy sizes, List<String> notes) {
+    RegionLoad load = sizes.load();
+    List<Proposal> proposals = new ArrayList<>();
+    for (Transfer transfer : transfers(load)) {
+      if (!taken.containsKey(transfer)) {
+        proposals.add(
+            new Proposal(
+                transfer,
+                config.after(),
+                share("node " + transfer.from(), load.ofNode(transfer.from()), load)));
+      }
+    }
+    List<Proposal> changes = new ArrayList<>(splits(sizes, notes));
+    changes.addAll(sizes.proposals(notes));
+    if (!config.maySplit() || !sizes.usages().keySet().containsAll(load.nodes().keySet())) {
+      changes.stream()
+          .filter(change -> change.step() instanceof Split)
+          .forEach(split -> notes.add(split.why() + ". 'isochrone partition split' would help"));
+    } else if (sizes.usages().values().stream().anyMatch(usage -> usage.unsent() > UNSENT_MAX)) {
+      changes.stream()
+          .limit(1)
+          .forEach(
+              change ->
+                  notes.add(change.why() + ". That waits until other regions have caught up"));
+    } else {
+      proposals.addAll(changes);
+    }
+    return proposals;
   }
 
   /** The worthwhile transfers, the best first. */
@@ -152,15 +214,21 @@ public final class BalancePolicy {
   }
 
   /** The worthwhile splits, the busiest first. Adds a note for each that would not help. */
-  private List<Split> splits(RegionLoad load, List<String> notes) {
+  private List<Proposal> splits(SizePolicy sizes, List<String> notes) {
+    RegionLoad load = sizes.load();
     List<PartitionEntry> partitions = load.layout().partitions();
     double total = load.total();
-    List<Map.Entry<Split, Double>> splits = new ArrayList<>();
+    List<Map.Entry<Proposal, Double>> splits = new ArrayList<>();
     for (PartitionEntry partition : partitions) {
       List<PartitionLoad> parts = load.ofPartition(partition.id());
       double requests = RegionLoad.sum(parts);
+      // A child's log can get a leader that has none.
+      boolean lacksLeaders =
+          sizes.isStrained(load.leader(partition.log()))
+              && partition.replicas().stream().anyMatch(node -> load.ledBy(node).isEmpty());
       if (requests < config.requestsPerSecondMin()
-          || !Unevenness.isUneven(requests, total - requests, partitions.size())) {
+          || !(lacksLeaders
+              || Unevenness.isUneven(requests, total - requests, partitions.size()))) {
         continue;
       }
       double busiestKey = parts.stream().mapToDouble(PartitionLoad::busiestKey).sum();
@@ -169,13 +237,12 @@ public final class BalancePolicy {
         notes.add(uneven + ". One key causes that, so it is not split; 'isochrone hot' names it");
       } else if (!isHalved(partition, parts)) {
         notes.add(uneven + ". A few keys cause that, so it is not split; see 'isochrone hot'");
-      } else if (config.maySplit()) {
-        splits.add(Map.entry(new Split(partition.id(), load.layout().nextSplit()), requests));
       } else {
-        notes.add(uneven + ". 'isochrone partition split' would help");
+        Split split = new Split(partition.id(), load.layout().nextSplit());
+        splits.add(Map.entry(new Proposal(split, config.after(), uneven), requests));
       }
     }
-    splits.sort(Map.Entry.<Split, Double>comparingByValue().reversed());
+    splits.sort(Map.Entry.<Proposal, Double>comparingByValue().reversed());
     return splits.stream().map(Map.Entry::getKey).toList();
   }
 
@@ -192,16 +259,13 @@ public final class BalancePolicy {
         && most.upperQuartile().number() >= slots[(slots.length + 1) / 2];
   }
 
-  private String describe(Step step, RegionLoad load) {
-    String condition = ". If that lasts for " + config.after().toSeconds() + " s, ";
-    if (step instanceof Transfer transfer) {
-      return share("node " + transfer.from(), load.ofNode(transfer.from()), load)
-          + condition
-          + transfer.to()
-          + " becomes the leader of partition "
-          + transfer.log();
+  private static String describe(Proposal proposal) {
+    String condition =
+        proposal.why() + ". If that lasts for " + proposal.after().toSeconds() + " s, ";
+    if (proposal.step() instanceof Transfer transfer) {
+      return condition + transfer.to() + " becomes the leader of partition " + transfer.log();
     }
-    return unevenPartition(((Split) step).partition(), load) + condition + "it is split";
+    return condition + (proposal.step() instanceof Split ? "it is split" : "they are merged");
   }
 
   private static String unevenPartition(int id, RegionLoad load) {

@@ -12,8 +12,8 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.directory.CommandResult;
+import dev.isochrone.region.directory.DirectoryLimits;
 import dev.isochrone.region.directory.GlobalDirectoryState;
-import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.homes.HomeCommand.MoveHome;
 import dev.isochrone.region.homes.HomeRequest;
 import dev.isochrone.region.load.FollowPolicy.Move;
@@ -40,7 +40,7 @@ public final class FollowDriver {
   private static final int ROUNDS_PER_PERIOD = 8;
 
   /** A moved home stays in the directory for good, so some room is left for operators. */
-  private static final int SCOPES_MAX = MovedHomes.SCOPES_MAX * 3 / 4;
+  private static final int SCOPES_MAX = DirectoryLimits.FIRST.scopes() * 3 / 4;
 
   private final ControlPlane controlPlane;
   private final LoadCalls calls;

@@ -9,10 +9,17 @@ import java.time.Duration;
  * @param nodesMax the advice does not grow beyond this
  * @param outAfter for how long the nodes must have been too few
  * @param inAfter for how long one must have been spare
+ * @param nodeBytesMax a larger disk counts as this large
  */
-public record ScaleConfig(int nodesMin, int nodesMax, Duration outAfter, Duration inAfter) {
+public record ScaleConfig(
+    int nodesMin, int nodesMax, Duration outAfter, Duration inAfter, long nodeBytesMax) {
   public static final ScaleConfig DEFAULT =
       new ScaleConfig(1, 20, Duration.ofMinutes(5), Duration.ofMinutes(30));
+
+  /** Creates a configuration in which nodes may fill their disks. */
+  public ScaleConfig(int nodesMin, int nodesMax, Duration outAfter, Duration inAfter) {
+    this(nodesMin, nodesMax, outAfter, inAfter, Long.MAX_VALUE);
+  }
 
   public ScaleConfig {
     if (nodesMin < 1 || nodesMax < nodesMin) {
@@ -20,6 +27,8 @@ public record ScaleConfig(int nodesMin, int nodesMax, Duration outAfter, Duratio
           "scale.min-nodes must be at least 1, and at most scale.max-nodes");
     } else if (!isInRange(outAfter) || !isInRange(inAfter)) {
       throw new IllegalArgumentException("scale.out-after and scale.in-after must be 1s to a year");
+    } else if (nodeBytesMax < 1 << 20) {
+      throw new IllegalArgumentException("scale.node-size must be at least 1MiB");
     }
   }
 

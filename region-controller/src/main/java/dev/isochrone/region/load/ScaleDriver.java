@@ -36,12 +36,13 @@ public final class ScaleDriver {
       ReplicatedDirectory<?, RegionDirectoryState> directory,
       LoadCalls calls,
       ScaleConfig config,
+      BalanceConfig balance,
       Ticker ticker) {
     this.nodes = nodes;
     this.directory = directory;
     this.calls = calls;
     this.ticker = ticker;
-    this.policy = new ScalePolicy(config);
+    this.policy = new ScalePolicy(config, balance.maySplit() && !balance.after().isZero());
     this.intervalNanos = Math.min(INTERVAL_MAX.toNanos(), config.outAfter().toNanos() / ROUNDS_MIN);
     this.askedNanos = ticker.nanos() - intervalNanos;
   }

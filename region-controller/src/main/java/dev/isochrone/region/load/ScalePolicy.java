@@ -24,6 +24,7 @@ import java.util.TreeMap;
  */
 final class ScalePolicy {
   private final ScaleConfig config;
+  private final boolean hasAutomaticSplits;
   private final Map<Zone, Trend> trends = new HashMap<>();
 
   /**
@@ -34,8 +35,9 @@ final class ScalePolicy {
    */
   private record Trend(int advised, int direction, long sinceNanos, String reason) {}
 
-  ScalePolicy(ScaleConfig config) {
+  ScalePolicy(ScaleConfig config, boolean hasAutomaticSplits) {
     this.config = config;
+    this.hasAutomaticSplits = hasAutomaticSplits;
   }
 
   /** Forgets the advice; called while this controller does not lead. */
@@ -58,7 +60,7 @@ final class ScalePolicy {
     trends.keySet().retainAll(zones.keySet());
 
     Optional<String> unrest = findUnrest(region, leaving, reports);
-    int usable = LogSpreading.usableNodes(region.layout());
+    int usable = hasAutomaticSplits ? Integer.MAX_VALUE : LogSpreading.usableNodes(region.layout());
     List<Advice> advice = new ArrayList<>();
     zones.forEach(
         (zone, nodes) -> {
@@ -68,7 +70,8 @@ final class ScalePolicy {
                   ? new Trend(trend.advised(), 0, nanos, "unchanged while " + unrest.get())
                   : follow(
                       trend,
-                      ZoneDemand.of(nodes.stream().map(reports::get).toList()),
+                      ZoneDemand.of(
+                          nodes.stream().map(reports::get).toList(), config.nodeBytesMax()),
                       usable,
                       nanos);
           trends.put(zone, next);

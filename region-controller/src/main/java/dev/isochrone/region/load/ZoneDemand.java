@@ -26,15 +26,15 @@ record ZoneDemand(int nodes, double processor, double disk, long queued) {
   private static final double LOW = 0.5;
 
   /** For each node. So many writes wait for tens of milliseconds. */
-  private static final long QUEUED_HIGH = 2_000;
+  static final long QUEUED_HIGH = 2_000;
 
   private static final long QUEUED_LOW = 200;
 
-  static ZoneDemand of(List<NodeUsage> usages) {
+  static ZoneDemand of(List<NodeUsage> usages, long nodeBytesMax) {
     return new ZoneDemand(
         usages.size(),
         usages.stream().mapToDouble(NodeUsage::processor).sum(),
-        usages.stream().mapToDouble(NodeUsage::disk).sum(),
+        usages.stream().mapToDouble(usage -> usage.disk(nodeBytesMax)).sum(),
         usages.stream().mapToLong(NodeUsage::queued).sum());
   }
 

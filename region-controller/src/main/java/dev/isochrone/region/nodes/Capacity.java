@@ -32,13 +32,14 @@ public record Capacity(Map<NodeId, NodeUsage> usages, List<NodeReport.Advice> ad
         .layout()
         .filter(
             layout -> layout.contains(split.partition()) && layout.nextSplit() == split.number())
+        .filter(layout -> PartitionSplits.find(state, split).isEmpty())
         .flatMap(
             layout ->
                 checkRoom(
                     layout.partition(split.partition()).replicas(), size(split.partition()) / 2));
   }
 
-  /** Refuses a new merge if a disk can't take the partition twice: as rows, and in the outbox. */
+  /** Refuses a new merge if a disk can't take the partition once more. */
   Optional<Refusal> checkDisks(RegionDirectoryState state, MergePartition merge) {
     int id = merge.partition();
     return state
@@ -46,7 +47,7 @@ public record Capacity(Map<NodeId, NodeUsage> usages, List<NodeReport.Advice> ad
         .filter(layout -> layout.contains(id) && layout.partition(id).isChild())
         .filter(layout -> PartitionMerges.find(state, merge).isEmpty())
         .flatMap(
-            layout -> checkRoom(layout.mergeTarget(layout.partition(id)).replicas(), 2 * size(id)));
+            layout -> checkRoom(layout.mergeTarget(layout.partition(id)).replicas(), size(id)));
   }
 
   private long size(int partition) {

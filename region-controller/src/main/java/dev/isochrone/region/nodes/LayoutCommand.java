@@ -104,4 +104,23 @@ public sealed interface LayoutCommand extends RegionDirectoryCommand.Feature {
       }
     }
   }
+
+  /**
+   * A command whose split or merge copies the rows before their slots change hands (docs/adr/0100).
+   * Controllers of 0.2.0 can't read it.
+   */
+  record CopyFirst(LayoutCommand command) implements LayoutCommand {
+    public CopyFirst {
+      if (!mayBeginTransfer(command)) {
+        throw new IllegalArgumentException("no split or merge begins with " + command);
+      }
+    }
+
+    /** A merge can begin when the child's log has moved. */
+    public static boolean mayBeginTransfer(RegionDirectoryCommand command) {
+      return command instanceof SplitPartition
+          || command instanceof MergePartition
+          || command instanceof EndMove;
+    }
+  }
 }

@@ -53,7 +53,13 @@ final class LogMoves {
         Stream.of(replicas, current == null ? List.<NodeId>of() : current.hosts(), command.to())
             .flatMap(List::stream)
             .toList();
-    Move move = new Move(state.version() + 1, command.to(), hosts, isForMerge);
+    Move move =
+        new Move(
+            state.version() + 1,
+            command.to(),
+            hosts,
+            isForMerge,
+            Optional.ofNullable(current).flatMap(Move::copy));
     return CommandResult.done(state.change(next -> next.moves.put(command.log(), move)));
   }
 
@@ -73,10 +79,14 @@ final class LogMoves {
                     + " has not reported its logs yet. Upgrade it, and wait a minute after its start");
   }
 
-  static RegionDirectoryState end(RegionDirectoryState state, LayoutCommand.EndMove command) {
+  static RegionDirectoryState end(
+      RegionDirectoryState state, LayoutCommand.EndMove command, boolean isCopiedFirst) {
     Move move = state.moves().get(command.log());
     if (move == null || move.version() != command.version()) {
       return state;
+    } else if (move.copy().isPresent()) {
+      return state.change(
+          next -> SlotTransfers.handOver(next, state.version() + 1, move.copy().get()));
     }
     Layout layout = state.layout().orElseThrow();
     Optional<PartitionEntry> merging = layout.merging();
@@ -92,7 +102,9 @@ final class LogMoves {
                       child -> next.layout.orElseThrow().mergeTarget(child).log() == command.log())
                   .ifPresent(child -> settle(next, child.log(), List.of(child), List.of()));
             });
-    return move.isForMerge() ? PartitionMerges.continueAfterMove(ended, command.log()) : ended;
+    return move.isForMerge()
+        ? PartitionMerges.continueAfterMove(ended, command.log(), isCopiedFirst)
+        : ended;
   }
 
   static CommandResult<RegionDirectoryState> divide(

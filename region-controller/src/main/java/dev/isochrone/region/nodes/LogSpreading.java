@@ -9,7 +9,9 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.nodes.LayoutCommand.DivideLog;
 import dev.isochrone.region.nodes.LayoutCommand.StartMove;
+import dev.isochrone.server.directory.SlotChanges;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Spreads the partitions of a region over its nodes, so that a new one gets its share. Each move
@@ -26,11 +29,16 @@ import java.util.stream.Collectors;
  * too large to move is divided first. Pure.
  */
 public final class LogSpreading {
+  private static final double MARGIN = 1.1;
+
+  /** A node with more than this multiple of another's slots should give it some. */
+  private static final double UNEVEN = 1.15;
+
   private final RegionEntry region;
   private final Set<NodeId> unavailable;
 
-  /** By node, the number of partitions that it shall store. */
-  private final Map<NodeId, Integer> partitions = new HashMap<>();
+  /** By node, the number of slots that it shall store. */
+  private final Map<NodeId, Integer> slots = new HashMap<>();
 
   /** A possible step, and how much emptier the receiving node is per weight. */
   private record Candidate(RegionDirectoryCommand step, double gain) {}
@@ -39,7 +47,9 @@ public final class LogSpreading {
     this.region = region;
     this.unavailable = unavailable;
     for (PartitionEntry partition : region.layout().partitions()) {
-      region.target(partition.log()).forEach(node -> partitions.merge(node, 1, Integer::sum));
+      region
+          .target(partition.log())
+          .forEach(node -> slots.merge(node, count(List.of(partition)), Integer::sum));
     }
   }
 
@@ -51,6 +61,42 @@ public final class LogSpreading {
   static Optional<RegionDirectoryCommand> next(RegionEntry region, Set<NodeId> unavailable) {
     LogSpreading spreading = new LogSpreading(region, unavailable);
     return spreading.best(spreading::moves).or(() -> spreading.best(spreading::divisions));
+  }
+
+  /**
+   * A partition of which one half could move to a much emptier node, while no whole one can. It is
+   * the smallest one that makes up the difference.
+   *
+   * @param gapSlots how many more slots the fuller node has
+   */
+  public record Obstacle(PartitionEntry partition, NodeId fuller, int gapSlots) {}
+
+  /** What keeps the most uneven two nodes apart; empty while a move or division is due. */
+  public static Optional<Obstacle> findObstacle(RegionEntry region, Set<NodeId> unavailable) {
+    if (next(region, unavailable).isPresent()) {
+      return Optional.empty();
+    }
+    LogSpreading spreading = new LogSpreading(region, unavailable);
+    return region.layout().partitions().stream()
+        .flatMap(spreading::obstacles)
+        .max(
+            Comparator.comparingInt(Obstacle::gapSlots)
+                .thenComparingInt(each -> -count(List.of(each.partition()))));
+  }
+
+  private Stream<Obstacle> obstacles(PartitionEntry partition) {
+    int size = count(List.of(partition));
+    List<Obstacle> obstacles = new ArrayList<>();
+    for (NodeId from : partition.replicas()) {
+      for (NodeEntry to : receivers(partition.log(), from)) {
+        double fuller = load(node(from), 0);
+        if (size > 1 && fuller > UNEVEN * load(to, 0)) {
+          obstacles.add(
+              new Obstacle(partition, from, (int) ((fuller - load(to, 0)) * to.weight())));
+        }
+      }
+    }
+    return obstacles.stream();
   }
 
   /** How many nodes of a zone can get rows: one for each log, after all divisions. */
@@ -83,9 +129,7 @@ public final class LogSpreading {
         List<NodeId> next = new ArrayList<>(region.target(log));
         next.remove(from);
         next.add(to.id());
-        moves.add(
-            new Candidate(
-                new StartMove(log, next), load(node(from), 0) - load(to, sharing.size())));
+        moves.add(new Candidate(new StartMove(log, next), gain(from, to, sharing)));
       }
     }
     return moves.stream().filter(move -> move.gain() > 0).toList();
@@ -102,10 +146,7 @@ public final class LogSpreading {
     DivideLog divide =
         new DivideLog(log, new TreeSet<>(half.stream().map(PartitionEntry::id).toList()));
     return region.target(log).stream()
-        .flatMap(
-            from ->
-                receivers(log, from).stream()
-                    .map(to -> load(node(from), 0) - load(to, half.size())))
+        .flatMap(from -> receivers(log, from).stream().map(to -> gain(from, to, half)))
         .filter(gain -> gain > 0)
         .map(gain -> new Candidate(divide, gain))
         .toList();
@@ -129,7 +170,16 @@ public final class LogSpreading {
     return Optional.ofNullable(region.nodes().get(id)).orElseThrow();
   }
 
-  private double load(NodeEntry node, int more) {
-    return (double) (partitions.getOrDefault(node.id(), 0) + more) / node.weight();
+  /** Partitions that should be equal differ by some slots, which is not worth a move. */
+  private double gain(NodeId from, NodeEntry to, List<PartitionEntry> moving) {
+    return load(node(from), 0) - load(to, count(moving) * MARGIN);
+  }
+
+  private static int count(List<PartitionEntry> partitions) {
+    return partitions.stream().mapToInt(partition -> SlotChanges.count(partition.slots())).sum();
+  }
+
+  private double load(NodeEntry node, double more) {
+    return (slots.getOrDefault(node.id(), 0) + more) / node.weight();
   }
 }

@@ -21,6 +21,12 @@ import java.util.TreeMap;
 /** Applies the commands that concern the nodes of a region and their partitions. Pure. */
 record NodeChanges(RegionDirectoryState state) {
   CommandResult<RegionDirectoryState> apply(LayoutCommand command) {
+    return command instanceof LayoutCommand.CopyFirst wrapped
+        ? apply(wrapped.command(), /* isCopiedFirst= */ true)
+        : apply(command, /* isCopiedFirst= */ false);
+  }
+
+  private CommandResult<RegionDirectoryState> apply(LayoutCommand command, boolean isCopiedFirst) {
     if (command instanceof LayoutCommand.Register register) {
       return register(state.binding().orElseThrow(), register.node());
     } else if (command instanceof LayoutCommand.RecordLogs record) {
@@ -32,13 +38,13 @@ record NodeChanges(RegionDirectoryState state) {
     } else if (command instanceof LayoutCommand.StartMove start) {
       return LogMoves.start(state, start, /* isForMerge= */ false);
     } else if (command instanceof LayoutCommand.EndMove end) {
-      return CommandResult.done(LogMoves.end(state, end));
+      return CommandResult.done(LogMoves.end(state, end, isCopiedFirst));
     } else if (command instanceof LayoutCommand.DivideLog divide) {
       return LogMoves.divide(state, divide);
     } else if (command instanceof LayoutCommand.SplitPartition split) {
-      return PartitionSplits.split(state, split);
+      return PartitionSplits.split(state, split, isCopiedFirst);
     }
-    return PartitionMerges.merge(state, (LayoutCommand.MergePartition) command);
+    return PartitionMerges.merge(state, (LayoutCommand.MergePartition) command, isCopiedFirst);
   }
 
   private CommandResult<RegionDirectoryState> register(RegionBinding bound, RegisteredNode node) {

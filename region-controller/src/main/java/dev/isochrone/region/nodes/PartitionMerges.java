@@ -6,22 +6,19 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.Move;
 import dev.isochrone.placement.PartitionEntry;
-import dev.isochrone.placement.SlotRange;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.Overlaps.Operation;
 import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.nodes.LayoutCommand.MergePartition;
 import dev.isochrone.region.nodes.LayoutCommand.StartMove;
+import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.wire.cluster.PartitionMerge;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
- * Merges partitions. The child's log moves to its parent's nodes, then the parent gets the slots
- * and copies the rows. The layout keeps the child's entry, so no id is used twice (docs/adr/0040).
+ * Merges partitions. The child's log moves to its parent's nodes, then the parent copies the rows
+ * and gets the slots. The layout keeps the child's entry, so no id is used twice (docs/adr/0040).
  * Pure functions, with the same result on each member.
  */
 public final class PartitionMerges {
@@ -29,7 +26,7 @@ public final class PartitionMerges {
 
   /** Begins the merge, or the move of the child's log that it needs first. */
   static CommandResult<RegionDirectoryState> merge(
-      RegionDirectoryState state, MergePartition command) {
+      RegionDirectoryState state, MergePartition command, boolean isCopiedFirst) {
     if (find(state, command).isPresent()) {
       return CommandResult.done(state);
     }
@@ -44,7 +41,7 @@ public final class PartitionMerges {
     PartitionEntry child = layout.partition(command.partition());
     List<NodeId> nodes = layout.mergeTarget(child).replicas();
     return child.replicas().equals(nodes)
-        ? CommandResult.done(begin(state, child.id(), state.version() + 1))
+        ? CommandResult.done(begin(state, child.id(), state.version() + 1, isCopiedFirst))
         : LogMoves.start(state, new StartMove(child.log(), nodes), /* isForMerge= */ true);
   }
 
@@ -52,11 +49,12 @@ public final class PartitionMerges {
    * Begins the merge for which a log has just moved, in the same version. Gives it up if other logs
    * have moved meanwhile, for example from a lost node.
    */
-  static RegionDirectoryState continueAfterMove(RegionDirectoryState state, int child) {
+  static RegionDirectoryState continueAfterMove(
+      RegionDirectoryState state, int child, boolean isCopiedFirst) {
     Layout layout = state.layout().orElseThrow();
     PartitionEntry moved = layout.partition(child);
     return state.moves().isEmpty() && moved.replicas().equals(layout.mergeTarget(moved).replicas())
-        ? begin(state, child, state.version())
+        ? begin(state, child, state.version(), isCopiedFirst)
         : state;
   }
 
@@ -75,7 +73,10 @@ public final class PartitionMerges {
       RegionDirectoryState state, PartitionEntry child) {
     if (child.isMerged()) {
       return Optional.of(PartitionMerge.Stage.ENDED);
-    } else if (child.isMerging()) {
+    } else if (child.isMerging()
+        || SlotChanges.findCopy(state.moves())
+            .filter(copy -> copy.isMerge() && copy.giver() == child.id())
+            .isPresent()) {
       return Optional.of(PartitionMerge.Stage.COPYING);
     }
     return Optional.ofNullable(state.moves().get(child.id()))
@@ -95,35 +96,14 @@ public final class PartitionMerges {
     return Optional.empty();
   }
 
-  private static RegionDirectoryState begin(RegionDirectoryState state, int id, long version) {
+  private static RegionDirectoryState begin(
+      RegionDirectoryState state, int id, long version, boolean isCopiedFirst) {
     Layout layout = state.layout().orElseThrow();
-    PartitionEntry child = layout.partition(id);
-    PartitionEntry target = layout.mergeTarget(child);
-    List<PartitionEntry> entries = new ArrayList<>(layout.entries());
-    entries.set(id, child.withSlots(List.of()));
-    entries.set(target.id(), target.withSlots(union(target.slots(), child.slots())));
+    Move.Transfer transfer = new Move.Transfer(id, layout.mergeTarget(layout.partition(id)).id());
     return state.copy(
         next -> {
           next.version = version;
-          next.layout = Optional.of(new Layout(layout.version() + 1, entries));
-          next.moves.putAll(PartitionSplits.inPlace(version, target, id));
+          SlotTransfers.begin(next, version, transfer, isCopiedFirst);
         });
-  }
-
-  /** Ascending, with adjacent ranges joined. */
-  private static List<SlotRange> union(List<SlotRange> one, List<SlotRange> other) {
-    List<SlotRange> union = new ArrayList<>();
-    for (SlotRange next :
-        Stream.concat(one.stream(), other.stream())
-            .sorted(Comparator.comparingInt(SlotRange::first))
-            .toList()) {
-      int last = union.size() - 1;
-      if (last >= 0 && union.get(last).last() + 1 == next.first()) {
-        union.set(last, new SlotRange(union.get(last).first(), next.last()));
-      } else {
-        union.add(next);
-      }
-    }
-    return union;
   }
 }

@@ -7,34 +7,26 @@ import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.Move;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.placement.SlotRange;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.Overlaps.Operation;
 import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.directory.RegionTopology;
 import dev.isochrone.region.nodes.LayoutCommand.SplitPartition;
+import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.wire.cluster.PartitionSplit;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
- * Splits partitions. One change of the directory gives slots to a child with its own log. The child
- * then copies their rows from the parent on the same node (docs/adr/0038). Pure functions, with the
- * same result on each member.
+ * Splits partitions: a child with its own log copies rows from the parent on the same nodes, and
+ * gets their slots (docs/adr/0038). Pure functions, with the same result on each member.
  */
 public final class PartitionSplits {
   private PartitionSplits() {}
 
-  /**
-   * Gives the upper half of the partition's slots to a new partition on the same nodes. Both logs
-   * get a move to the nodes that they are on, which their leaders end when the split is complete.
-   */
+  /** Begins to give the upper half of the partition's slots to a new partition. */
   static CommandResult<RegionDirectoryState> split(
-      RegionDirectoryState state, SplitPartition command) {
+      RegionDirectoryState state, SplitPartition command, boolean isCopiedFirst) {
     if (find(state, command).isPresent()) {
       return CommandResult.done(state);
     }
@@ -45,14 +37,11 @@ public final class PartitionSplits {
     if (refusal.isPresent()) {
       return new CommandResult<>(state, refusal);
     }
-    Layout layout = halve(state.layout().orElseThrow(), command.partition());
-    PartitionEntry parent = layout.partition(command.partition());
+    Move.Transfer transfer =
+        new Move.Transfer(command.partition(), state.layout().orElseThrow().entries().size());
     return CommandResult.done(
         state.change(
-            next -> {
-              next.layout = Optional.of(layout);
-              next.moves.putAll(inPlace(state.version() + 1, parent, layout.entries().size() - 1));
-            }));
+            next -> SlotTransfers.begin(next, state.version() + 1, transfer, isCopiedFirst)));
   }
 
   /**
@@ -63,7 +52,7 @@ public final class PartitionSplits {
    */
   public static Optional<Refusal> checkRoom(
       RegionDirectoryState state, SplitPartition command, Map<NodeId, Long> logsMax) {
-    if (findProblem(state, command).isPresent()) {
+    if (find(state, command).isPresent() || findProblem(state, command).isPresent()) {
       return Optional.empty(); // It was made before, or is refused anyway.
     }
     RegionEntry region = state.entry().orElseThrow();
@@ -85,17 +74,12 @@ public final class PartitionSplits {
     return Optional.empty();
   }
 
-  /** Moves that keep the logs of a partition and its child on the nodes that they are on. */
-  static SortedMap<Integer, Move> inPlace(long version, PartitionEntry parent, int child) {
-    Move move = new Move(version, parent.replicas(), parent.replicas());
-    return new TreeMap<>(Map.of(parent.log(), move, child, move));
-  }
-
   /** The split that the command has made; empty if it has made none. */
   public static Optional<PartitionSplit> find(RegionDirectoryState state, SplitPartition command) {
     Optional<PartitionEntry> made =
         state.layout().stream()
-            .flatMap(layout -> layout.entries().stream())
+            .flatMap(
+                layout -> SlotChanges.withPlannedChild(layout, state.moves()).entries().stream())
             .filter(PartitionEntry::isChild)
             .skip(command.number() - 1)
             .findFirst()
@@ -112,6 +96,9 @@ public final class PartitionSplits {
 
   private static boolean isUnderWay(RegionDirectoryState state, PartitionEntry child) {
     Layout layout = state.layout().orElseThrow();
+    if (SlotChanges.findCopy(state.moves()).isPresent()) {
+      return child.id() == layout.entries().size();
+    }
     return child.id() == layout.entries().size() - 1
         && !child.slots().isEmpty()
         && (state.moves().containsKey(child.log())
@@ -132,38 +119,12 @@ public final class PartitionSplits {
               + RegionTopology.PARTITIONS_MAX
               + " partitions, merged ones included");
     }
-    return count(layout.partition(id).slots()) < 2
+    return SlotChanges.count(layout.partition(id).slots()) < 2
         ? Optional.of("partition " + id + " has a single slot, which can't be split")
         : Optional.empty();
   }
 
   static String missing(int partition) {
     return "there is no partition " + partition + "; see 'isochrone partition list'";
-  }
-
-  static int count(List<SlotRange> slots) {
-    return slots.stream().mapToInt(SlotRange::size).sum();
-  }
-
-  private static Layout halve(Layout layout, int id) {
-    PartitionEntry parent = layout.partition(id);
-    List<SlotRange> kept = new ArrayList<>();
-    List<SlotRange> given = new ArrayList<>();
-    int toKeep = (count(parent.slots()) + 1) / 2;
-    for (SlotRange range : parent.slots()) {
-      int keeping = Math.min(toKeep, range.size());
-      toKeep -= keeping;
-      if (keeping > 0) {
-        kept.add(new SlotRange(range.first(), range.first() + keeping - 1));
-      }
-      if (keeping < range.size()) {
-        given.add(new SlotRange(range.first() + keeping, range.last()));
-      }
-    }
-    List<PartitionEntry> partitions = new ArrayList<>(layout.entries());
-    int child = partitions.size();
-    partitions.set(id, parent.withSlots(kept));
-    partitions.add(new PartitionEntry(child, given, parent.replicas(), child, id));
-    return new Layout(layout.version() + 1, partitions);
   }
 }

@@ -325,7 +325,14 @@ public final class RegionNodes {
       ClusterId cluster, RegionDirectoryCommand command) {
     return unless(
         controlPlane.checkCluster(cluster).or(this::checkChangeable),
-        () -> propose(cluster, command));
+        () -> propose(cluster, copyFirstIfOn(command)));
+  }
+
+  private RegionDirectoryCommand copyFirstIfOn(RegionDirectoryCommand command) {
+    return LayoutCommand.CopyFirst.mayBeginTransfer(command)
+            && FormatFeature.COPIES_BEFORE_HAND_OVERS.isOn(controlPlane.global().formatLevel())
+        ? new LayoutCommand.CopyFirst((LayoutCommand) command)
+        : command;
   }
 
   private CompletableFuture<Outcome<RegionDirectoryState>> propose(

@@ -1,6 +1,6 @@
 package dev.isochrone.region.nodes;
 
-import static dev.isochrone.region.nodes.PartitionSplits.count;
+import static dev.isochrone.server.directory.SlotChanges.count;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.isochrone.model.ClusterId;
@@ -11,6 +11,7 @@ import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryState;
+import dev.isochrone.server.directory.SlotChanges;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,18 +19,25 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Lets a partition end its transactions before the directory takes slots from it: docs/adr/0079.
- * From that change on, the rows of these slots would wait for a transaction in doubt. Thread-safe.
+ * From that change on, the rows of these slots would wait for a transaction in doubt. It does so
+ * before a copy, too, which would hold up other moves. Thread-safe.
  */
 record SlotHandover(SplitCalls calls) {
   /** Completes empty when the command may be proposed; at once if it takes no slots. */
   CompletableFuture<Optional<Refusal>> prepare(
       ClusterId cluster, RegionDirectoryState state, RegionDirectoryCommand command) {
+    RegionDirectoryState next = state.apply(command).state();
     Optional<PartitionEntry> giver =
         state
-            .apply(command)
-            .state()
             .layout()
-            .flatMap(after -> state.layout().flatMap(before -> findGiver(before, after)));
+            .flatMap(
+                before ->
+                    findGiver(before, next.layout().orElseThrow())
+                        .or(
+                            () ->
+                                SlotChanges.findCopy(next.moves())
+                                    .filter(any -> SlotChanges.findCopy(state.moves()).isEmpty())
+                                    .map(copy -> before.partition(copy.giver()))));
     return giver.isEmpty()
         ? completedFuture(Optional.empty())
         : pause(cluster, state.entry().orElseThrow(), giver.get());

@@ -20,6 +20,7 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.region.directory.DirectoryLimits;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.GlobalDraft;
 import dev.isochrone.region.directory.HomeScopes;
@@ -79,8 +80,8 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
       }
       require(
           next.homes().countKeysAndValues()
-              <= Math.max(MovedHomes.SCOPES_MAX, state.homes().countKeysAndValues()),
-          "a cluster has at most " + MovedHomes.SCOPES_MAX + " moved keys and values");
+              <= Math.max(DirectoryLimits.of(state).scopes(), state.homes().countKeysAndValues()),
+          "a cluster has at most " + DirectoryLimits.of(state).scopes() + " moved keys and values");
       return state.validated(next).outcome().orThrow();
     } catch (IllegalArgumentException e) {
       throw Refusal.of(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage())).asException();

@@ -12,6 +12,7 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.region.directory.CommandResult;
+import dev.isochrone.region.directory.DirectoryLimits;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.IdCounters;
 import dev.isochrone.region.directory.Overlaps;
@@ -31,9 +32,6 @@ import java.util.function.Predicate;
  * state.
  */
 record TableChanges(GlobalDirectoryState state) {
-  /** Maximum number of columns and mapped values in all tables. */
-  static final int NAMES_MAX = 20_000;
-
   CommandResult<GlobalDirectoryState> apply(TableCommand command) {
     if (command instanceof TableCommand.CreateTable create) {
       return create(create.requestId(), create.definition());
@@ -71,12 +69,14 @@ record TableChanges(GlobalDirectoryState state) {
         Overlaps.Operation.CREATE.check(state).or(() -> checkDomainsStay(definition));
     if (overlap.isPresent()) {
       return new CommandResult<>(state, overlap);
-    } else if (state.tables().size() == GlobalDirectoryState.TABLES_MAX) {
+    } else if (state.tables().size() == DirectoryLimits.of(state).tables()) {
       return createInPlaceOfDropped(
-          request, definition, GlobalDirectoryState.TABLES_MAX + " tables");
-    } else if (countNames() + countNames(definition) > NAMES_MAX) {
+          request, definition, DirectoryLimits.of(state).tables() + " tables");
+    } else if (countNames() + countNames(definition) > DirectoryLimits.of(state).names()) {
       return createInPlaceOfDropped(
-          request, definition, NAMES_MAX + " columns and mapped values in all tables");
+          request,
+          definition,
+          DirectoryLimits.of(state).names() + " columns and mapped values in all tables");
     } else if (definition.load().firstId() >= state.numbers().table()) {
       return state.refused(RefusalCode.INVALID_REQUEST, "subjects_of: no table has had this id");
     }
@@ -142,8 +142,9 @@ record TableChanges(GlobalDirectoryState state) {
       return state.refused(
           RefusalCode.INVALID_REQUEST,
           table.name() + " has no declared columns, and existing rows may not match a new one");
-    } else if (countNames() == NAMES_MAX) {
-      return tooMany(NAMES_MAX + " columns and mapped values in all tables");
+    } else if (countNames() == DirectoryLimits.of(state).names()) {
+      return tooMany(
+          DirectoryLimits.of(state).names() + " columns and mapped values in all tables");
     }
     List<Column> columns = new ArrayList<>(table.columns());
     columns.add(column);

@@ -311,11 +311,11 @@ class GlobalDirectoryStateTest {
   @Test
   void createTable_limits_areEnforced() {
     GlobalDirectoryState state = Places.running();
-    for (int i = 0; i < GlobalDirectoryState.TABLES_MAX; i++) {
+    for (int i = 0; i < DirectoryLimits.FIRST.tables(); i++) {
       state = state.apply(create("r" + i, pinned("t" + i, EU))).state();
     }
 
-    assertThat(state.tables()).hasSize(GlobalDirectoryState.TABLES_MAX);
+    assertThat(state.tables()).hasSize(DirectoryLimits.FIRST.tables());
     assertThat(state.numbers().created()).hasSize(IdCounters.CREATED_MAX);
     assertThat(refusal(state, create("more", pinned("more", EU)))).isEqualTo(RefusalCode.TOO_LARGE);
   }

@@ -22,6 +22,7 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.region.directory.DirectoryLimits;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.AddRegion;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.Restore;
@@ -150,7 +151,7 @@ class HomeChangesTest {
     homes.apply(homes.move("users", NL, EU));
     MovedScope moved = homes.state.homes().all().get(0);
     List<MovedScope> many = new ArrayList<>(List.of(moved));
-    while (many.size() < MovedHomes.SCOPES_MAX) {
+    while (many.size() < DirectoryLimits.FIRST.scopes()) {
       ScopeId id = new HomeScopes(homes.state).value(homes.table("users"), "v" + many.size());
       many.add(
           new MovedScope(

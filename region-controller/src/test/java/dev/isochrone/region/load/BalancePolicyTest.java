@@ -2,10 +2,17 @@ package dev.isochrone.region.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
+import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Zone;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.region.load.BalancePolicy.Split;
 import dev.isochrone.region.load.BalancePolicy.Step;
@@ -13,14 +20,18 @@ import dev.isochrone.region.load.BalancePolicy.Transfer;
 import dev.isochrone.testing.ForSeeds;
 import dev.isochrone.wire.traffic.NodeLoad;
 import dev.isochrone.wire.traffic.NodeLoad.PartitionLoad;
+import dev.isochrone.wire.traffic.NodeUsage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -54,7 +65,20 @@ class BalancePolicyTest {
   private double busySlots = 1;
 
   private List<String> notes = List.of();
+  private double processor = 0.3;
   private int round;
+
+  @Test
+  void decide_onlyPartition_isSplitOnlyIfItsLeaderIsStrained() {
+    leaders = new ArrayList<>(List.of(A));
+
+    play(2 * ROUNDS_PER_STEP, rates(20_000));
+    assertThat(steps).isEmpty();
+    processor = 0.9;
+    play(ROUNDS_PER_STEP + 1, rates(20_000));
+
+    assertThat(steps).containsExactly(new Split(0, 1));
+  }
 
   @Test
   void decide_nodeLeadsTwoBusyLogs_exchangesOne_afterTheWholeTime() {
@@ -114,8 +138,9 @@ class BalancePolicyTest {
   }
 
   @Test
-  void decide_byDefault_onlySuggestsASplit() {
-    policy = new BalancePolicy(BalanceConfig.DEFAULT);
+  void decide_splitsAreOff_onlySuggestsOne() {
+    policy =
+        new BalancePolicy(new BalanceConfig(Duration.ofMinutes(10), 1_000, /* maySplit= */ false));
 
     play(ROUNDS_PER_STEP + 1, rates(100, 100, 100, 5_000, 100, 100));
 
@@ -181,10 +206,24 @@ class BalancePolicyTest {
       Map<NodeId, NodeLoad> reports = new HashMap<>();
       answering.forEach(node -> reports.put(node, report(layout, node, rates)));
       BalancePolicy.Decision decision =
-          policy.decide(layout, reports, Duration.ofSeconds(10L * round++).toNanos());
+          policy.decide(
+              region(layout), reports, usages(), Duration.ofSeconds(10L * round++).toNanos());
       notes = decision.notes();
       decision.step().ifPresent(this::take);
     }
+  }
+
+  private static RegionEntry region(Layout layout) {
+    SortedMap<NodeId, NodeEntry> nodes = new TreeMap<>();
+    for (NodeId node : NODES) {
+      Endpoint at = new Endpoint(node, "localhost", 7400);
+      nodes.put(node, new NodeEntry(node, new Zone(node.name()), at, at, Optional.empty()));
+    }
+    return new RegionEntry(new Region("eu-west"), new Origin(1), layout, nodes);
+  }
+
+  private Map<NodeId, NodeUsage> usages() {
+    return Maps.toMap(NODES, node -> new NodeUsage(processor, 0, 1L << 40, Map.of(), 0));
   }
 
   private void take(Step step) {

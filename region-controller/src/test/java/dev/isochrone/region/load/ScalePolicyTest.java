@@ -36,7 +36,8 @@ class ScalePolicyTest {
   private static final int ROUNDS_OUT = 30;
   private static final int ROUNDS_IN = 180;
 
-  private ScalePolicy policy = new ScalePolicy(ScaleConfig.DEFAULT);
+  private ScalePolicy policy =
+      new ScalePolicy(ScaleConfig.DEFAULT, /* hasAutomaticSplits= */ false);
   private RegionEntry region = region(2, 16);
   private Set<NodeId> leaving = Set.of();
   private Set<NodeId> silent = Set.of();
@@ -62,20 +63,23 @@ class ScalePolicyTest {
 
   @Test
   void advise_fillingDisks_asksForMore() {
-    assertThat(play(ROUNDS_OUT + 1, new NodeUsage(0, 0, 20, Map.of(0, 80L))).advised())
+    assertThat(play(ROUNDS_OUT + 1, new NodeUsage(0, 0, 20, Map.of(0, 80L), 0)).advised())
         .isEqualTo(3);
   }
 
   @Test
   void advise_longQueues_asksForOneMore_untilItIsThere() {
-    assertThat(play(10 * ROUNDS_OUT, new NodeUsage(0.1, 5_000, 1, Map.of())).advised())
+    assertThat(play(10 * ROUNDS_OUT, new NodeUsage(0.1, 5_000, 1, Map.of(), 0)).advised())
         .isEqualTo(3);
   }
 
   @Test
   void advise_idleZone_goesDownOneByOneToTheMinimum() {
     region = region(4, 16);
-    policy = new ScalePolicy(new ScaleConfig(2, 9, Duration.ofMinutes(5), Duration.ofMinutes(30)));
+    policy =
+        new ScalePolicy(
+            new ScaleConfig(2, 9, Duration.ofMinutes(5), Duration.ofMinutes(30)),
+            /* hasAutomaticSplits= */ false);
 
     assertThat(play(ROUNDS_IN + 1, processor(0)).advised()).isEqualTo(3);
     assertThat(play(10 * ROUNDS_IN, processor(0)).advised()).isEqualTo(2);
@@ -113,7 +117,10 @@ class ScalePolicyTest {
                 assertThat(advice.reason()).endsWith("first run 'isochrone partition split'"));
 
     region = region(3, 16);
-    policy = new ScalePolicy(new ScaleConfig(1, 2, Duration.ofMinutes(5), Duration.ofMinutes(30)));
+    policy =
+        new ScalePolicy(
+            new ScaleConfig(1, 2, Duration.ofMinutes(5), Duration.ofMinutes(30)),
+            /* hasAutomaticSplits= */ false);
     assertThat(play(2 * ROUNDS_IN, processor(1)))
         .satisfies(
             advice -> assertThat(advice.advised()).isEqualTo(3),
@@ -152,7 +159,7 @@ class ScalePolicyTest {
   }
 
   private static NodeUsage processor(double fraction) {
-    return new NodeUsage(fraction, 0, 1 << 30, Map.of());
+    return new NodeUsage(fraction, 0, 1 << 30, Map.of(), 0);
   }
 
   private static NodeId node(int number) {

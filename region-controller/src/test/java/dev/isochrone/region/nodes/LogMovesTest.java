@@ -196,7 +196,7 @@ public class LogMovesTest {
   }
 
   /** Nodes 0, 1 and 2 store so many partitions with a common log. */
-  static RegionDirectoryState placed(int partitions) {
+  public static RegionDirectoryState placed(int partitions) {
     RegionDirectoryState state =
         apply(
             RegionDirectoryState.EMPTY,
@@ -220,7 +220,7 @@ public class LogMovesTest {
   }
 
   /** The reports of all nodes with partitions. */
-  static RegionDirectoryCommand recorded(RegionDirectoryState state) {
+  public static RegionDirectoryCommand recorded(RegionDirectoryState state) {
     TreeMap<NodeId, SortedMap<Integer, LogPosition>> logs = new TreeMap<>();
     for (PartitionEntry partition : state.layout().orElseThrow().partitions()) {
       partition

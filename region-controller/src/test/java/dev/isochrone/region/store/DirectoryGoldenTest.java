@@ -328,6 +328,10 @@ class DirectoryGoldenTest {
         "region-divide-log", codec, new LayoutCommand.DivideLog(0, new TreeSet<>(List.of(2, 3))));
     require("region-split-partition", codec, new LayoutCommand.SplitPartition(2, 3));
     require("region-merge-partition", codec, new LayoutCommand.MergePartition(3));
+    require(
+        "region-copy-first",
+        codec,
+        new LayoutCommand.CopyFirst(new LayoutCommand.MergePartition(3)));
     PartitionEntry child =
         new PartitionEntry(3, List.of(new SlotRange(4, 7)), List.of(new NodeId("a")), 3, 2);
     require("region-place-child", codec, new RegionDirectoryCommand.Place(List.of(child)));
@@ -348,7 +352,11 @@ class DirectoryGoldenTest {
             /* formatLevel= */ 1));
     require("region-state", new RegionStateCodec(), region(new TreeMap<>()));
     require("region-state-logs", new RegionStateCodec(), region(logs()));
-    RegionDirectoryState moving = moving(region(logs()));
+    RegionDirectoryState moving = moving(region(logs()), Optional.empty());
+    require(
+        "region-state-copy",
+        new RegionStateCodec(),
+        moving(region(logs()), Optional.of(new Move.Transfer(1, 2))));
     require("region-state-moves", new RegionStateCodec(), moving);
     require(
         "region-state-nodes",
@@ -500,7 +508,8 @@ class DirectoryGoldenTest {
         Optional.empty());
   }
 
-  private static RegionDirectoryState moving(RegionDirectoryState state) {
+  private static RegionDirectoryState moving(
+      RegionDirectoryState state, Optional<Move.Transfer> copy) {
     NodeId a = new NodeId("eu-west-0");
     return new RegionDirectoryState(
         state.version(),
@@ -508,7 +517,15 @@ class DirectoryGoldenTest {
         state.nodes(),
         state.layout(),
         state.logs(),
-        new TreeMap<>(Map.of(1, new Move(5, List.of(a), List.of(a, new NodeId("eu-west-1"))))),
+        new TreeMap<>(
+            Map.of(
+                1,
+                new Move(
+                    5,
+                    List.of(a),
+                    List.of(a, new NodeId("eu-west-1")),
+                    /* isForMerge= */ false,
+                    copy))),
         state.leaving(),
         state.former(),
         Optional.empty());

@@ -58,18 +58,20 @@ public final class FetchedDirectoryWire {
     copy.directory()
         .region(copy.region())
         .ifPresent(
-            region ->
-                region
-                    .moves()
-                    .forEach(
-                        (log, move) ->
-                            proto
-                                .addMoveBuilder()
-                                .setLog(log)
-                                .setVersion(move.version())
-                                .addAllTo(move.to().stream().map(NodeId::name).toList())
-                                .addAllHost(move.hosts().stream().map(NodeId::name).toList())));
+            region -> region.moves().forEach((log, move) -> proto.addMove(toProto(log, move))));
     copy.keys().ifPresent(keys -> proto.setRegionKeys(ProtoBytes.toProto(keys.encode())));
+    return proto.build();
+  }
+
+  private static LogMove toProto(int log, Move move) {
+    LogMove.Builder proto =
+        LogMove.newBuilder()
+            .setLog(log)
+            .setVersion(move.version())
+            .addAllTo(move.to().stream().map(NodeId::name).toList())
+            .addAllHost(move.hosts().stream().map(NodeId::name).toList());
+    move.copy()
+        .ifPresent(copy -> proto.getCopyBuilder().setGiver(copy.giver()).setTaker(copy.taker()));
     return proto.build();
   }
 
@@ -148,7 +150,12 @@ public final class FetchedDirectoryWire {
             new Move(
                 move.getVersion(),
                 move.getToList().stream().map(NodeId::new).toList(),
-                move.getHostList().stream().map(NodeId::new).toList()));
+                move.getHostList().stream().map(NodeId::new).toList(),
+                /* isForMerge= */ false,
+                move.hasCopy()
+                    ? Optional.of(
+                        new Move.Transfer(move.getCopy().getGiver(), move.getCopy().getTaker()))
+                    : Optional.empty()));
   }
 
   /** Adds what only the nodes of the region know. */

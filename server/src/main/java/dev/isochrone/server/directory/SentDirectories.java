@@ -5,7 +5,9 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
 import dev.isochrone.api.internal.v1.Difference;
 import dev.isochrone.api.internal.v1.FetchAnswer;
+import dev.isochrone.model.LastResult;
 import java.time.Duration;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /**
@@ -13,8 +15,8 @@ import java.util.function.ToIntFunction;
  * from one of them: docs/adr/0099. Thread-safe.
  */
 public final class SentDirectories {
-  /** The limit of each cache. It holds several of the largest directories. */
-  private static final long BYTES_MAX = 16 << 20;
+  /** The limit of each cache. It holds two of the largest directories. */
+  private static final long BYTES_MAX = 64 << 20;
 
   /** Every node fetches the directory once a minute. */
   private static final Duration KEPT = Duration.ofMinutes(2);
@@ -23,6 +25,9 @@ public final class SentDirectories {
   private record Step(ByteString from, ByteString to) {}
 
   private final Cache<ByteString, ByteString> answers = cache(ByteString::size);
+
+  private final Function<FetchAnswer, ReceivedDirectory> encoded =
+      new LastResult<>(ReceivedDirectory::of);
 
   /** Most nodes of a region take the same step. */
   private final Cache<Step, Difference> differences = cache(Difference::getSerializedSize);
@@ -37,8 +42,9 @@ public final class SentDirectories {
       return answer;
     }
     ByteString earlier = answers.getIfPresent(known);
-    ByteString later = answer.toByteString();
-    Step step = new Step(known, Differences.digest(later));
+    ReceivedDirectory whole = encoded.apply(answer);
+    ByteString later = whole.bytes();
+    Step step = new Step(known, whole.digest());
     answers.put(step.to(), later);
     if (earlier == null) {
       return answer;

@@ -35,6 +35,7 @@ class RandomOperatorTest {
               "add",
               "removed regions",
               "forgotten regions",
+              "steps Sync",
               "steps Begin",
               "steps Take",
               "moved replicas",

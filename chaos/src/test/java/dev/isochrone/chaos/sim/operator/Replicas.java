@@ -29,6 +29,7 @@ import dev.isochrone.replication.FeatureLevels;
 import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.LinkSource;
 import dev.isochrone.replication.driver.RegionInbox;
+import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.health.stats.ReplicaStats;
 import dev.isochrone.zone.history.HistoryFetch;
@@ -94,6 +95,7 @@ final class Replicas implements LocalReplicas {
   private Directory followed;
 
   private boolean isSplitting;
+  private boolean isHandingOver;
 
   /** Opens nothing yet. The stores are those on the node's disk, by partition. */
   Replicas(Node node, SortedMap<Integer, Disk> stores, PartitionReplica.Context context) {
@@ -128,12 +130,16 @@ final class Replicas implements LocalReplicas {
     return region;
   }
 
+  private RegionEntry planned() {
+    return SlotChanges.withPlannedChild(region());
+  }
+
   void tick() {
     if (node.directory().version() != followed.version()) {
       followed = node.directory();
       open.forEach((partition, each) -> each.replica().follow(preambles.of(partition, followed)));
     }
-    region().layout().entries().stream()
+    planned().layout().entries().stream()
         .filter(each -> each.log() == each.id())
         .forEach(this::move);
     context.responseBatch().run(() -> open.values().forEach(each -> each.replica().tick()));
@@ -145,6 +151,16 @@ final class Replicas implements LocalReplicas {
       }
     }
     split();
+    splits
+        .findHandOver(region)
+        .filter(any -> !isHandingOver)
+        .ifPresent(
+            log -> {
+              isHandingOver = true;
+              node.whenDone(
+                  end(log, Objects.requireNonNull(region.moves().get(log))),
+                  outcome -> isHandingOver = false);
+            });
     boolean unused = historyFetch.run(histories());
   }
 
@@ -173,7 +189,7 @@ final class Replicas implements LocalReplicas {
   private void split() {
     if (!isSplitting) {
       splits
-          .next(region.layout())
+          .next(region)
           .ifPresent(
               step -> {
                 isSplitting = true;
@@ -194,7 +210,7 @@ final class Replicas implements LocalReplicas {
   private void move(PartitionEntry first) {
     int log = first.log();
     Open own = open.get(log);
-    if (!region.hosts(log).contains(node.id())) {
+    if (!planned().hosts(log).contains(node.id())) {
       if (stores.containsKey(log)
           && (first.isMerged()
               ? splits.mayDelete(region.layout(), first)
@@ -206,14 +222,13 @@ final class Replicas implements LocalReplicas {
       open(first);
     } else if (own.replica().isLeader()
         && region.moves().containsKey(log)
-        && !splits.mustKeepMembers(region.layout(), log)) {
+        && !splits.mustKeepMembers(region, log)) {
       lead(log, Objects.requireNonNull(region.moves().get(log)), own);
     }
   }
 
   private void lead(int log, Move move, Open own) {
     Group<?> group = own.replica().group();
-    Controller controller = node.site().controller();
     if (move.hosts().equals(move.to()) || own.mover().advance(group, RaftLog.members(move.to()))) {
       node.whenDone(
           group.confirmLeadership(),
@@ -223,17 +238,16 @@ final class Replicas implements LocalReplicas {
                     .group()
                     .members()
                     .equals(move.to().stream().map(PartitionReplica::member).toList())) {
-              node.call(
-                  controller,
-                  () ->
-                      controller
-                          .parts()
-                          .nodes()
-                          .change(World.CLUSTER, new LayoutCommand.EndMove(log, move.version())),
-                  outcome -> {});
+              var unused = end(log, move);
             }
           });
     }
+  }
+
+  private CompletableFuture<?> end(int log, Move move) {
+    Controller controller = node.site().controller();
+    var command = new LayoutCommand.EndMove(log, move.version());
+    return node.call(controller, () -> controller.parts().nodes().change(World.CLUSTER, command));
   }
 
   private void open(PartitionEntry first) {
@@ -298,7 +312,7 @@ final class Replicas implements LocalReplicas {
             new FlushedRecoveryPoints(),
             node + "-" + partition,
             fault -> node.scheduler.fail(node + " can't flush", fault));
-    Layout layout = region.layout();
+    Layout layout = preambles.regionOf(partition).layout();
     LinkSource source =
         new LinkSource(
             World.CLUSTER,
@@ -338,7 +352,7 @@ final class Replicas implements LocalReplicas {
   }
 
   private List<Integer> sharing(PartitionEntry first) {
-    return region.layout().entries().stream()
+    return planned().layout().entries().stream()
         .filter(each -> each.log() == first.log())
         .map(PartitionEntry::id)
         .toList();
@@ -392,11 +406,16 @@ final class Replicas implements LocalReplicas {
   }
 
   SortedMap<Integer, LogPosition> applied() {
-    return new TreeMap<>(Maps.transformValues(open, each -> each.replica().metadata().applied()));
+    return new TreeMap<>(
+        Maps.transformValues(published(), each -> each.replica().metadata().applied()));
   }
 
   SortedMap<Integer, ReplicaStats> stats() {
-    return Maps.transformValues(open, each -> NO_STATS);
+    return Maps.transformValues(published(), each -> NO_STATS);
+  }
+
+  private SortedMap<Integer, Open> published() {
+    return open.headMap(region().layout().entries().size());
   }
 
   SortedMap<MemberId, Duration> silentMembers(int partition) {

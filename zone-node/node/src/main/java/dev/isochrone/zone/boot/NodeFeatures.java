@@ -137,7 +137,8 @@ final class NodeFeatures {
             new ReplicasFeature(node, replicas, gossip::takeAnswering),
             historyUpkeep,
             expiry,
-            new IdleFeature(node, replicas::all, gateway.replicaStaleness()::onIdleNotice),
+            new IdleFeature(
+                node, replicas::all, gossip::suspected, gateway.replicaStaleness()::onIdleNotice),
             links,
             comparisons,
             new ResidencyFeature(localNode.node(), gateway, replicas, comparisons.threads()),
@@ -201,7 +202,8 @@ final class NodeFeatures {
   }
 
   private UsageMeter usageMeter(ReplicaManager replicas) {
-    return new UsageMeter(replicas::stats, replicas.disk(), node.config().dataDir(), node.ticker());
+    return new UsageMeter(
+        replicas::byPartition, replicas.disk(), node.config().dataDir(), node.ticker());
   }
 
   private ErasureFeature erasure(Gateway gateway, ReplicaManager replicas, Executor historyReads) {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.conflicts;
 
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
@@ -19,12 +20,17 @@ record ReplicaConflicts(PartitionReplica replica, PartitionEntry partition)
     implements ConflictView.Records {
   @Override
   public Outcome<List<ConflictRecord>> list(int tableId, Optional<ConflictId> after, int max) {
-    return unlessSplitting(() -> replica.records().conflicts(tableId, after, max));
+    return unlessSplitting(() -> replica.records().conflicts(tableId, after, max, this::isOwn));
   }
 
   @Override
   public Outcome<Optional<ConflictRecord>> find(ConflictId id) {
     return unlessSplitting(() -> replica.records().conflict(id));
+  }
+
+  /** The store has records of a child before their slots merge. */
+  private boolean isOwn(StoredKey key) {
+    return OwnSlots.check(replica.metadata(), key).isEmpty();
   }
 
   /** During a split, a partition lacks records of its slots or has those of others. */

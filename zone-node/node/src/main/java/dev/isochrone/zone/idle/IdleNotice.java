@@ -18,4 +18,16 @@ public record IdleNotice(
   public IdleNotice {
     since = Collections.unmodifiableSortedMap(new TreeMap<>(since));
   }
+
+  /** What two notices of a region say together. */
+  IdleNotice join(IdleNotice other) {
+    SortedMap<Integer, HlcTimestamp> both = new TreeMap<>(since);
+    other.since.forEach((partition, time) -> both.merge(partition, time, HlcTimestamp::max));
+    return new IdleNotice(origin, until.min(other.until), both);
+  }
+
+  /** All times of last changes up to this one are equally useful to replicas. */
+  public HlcTimestamp longAgo() {
+    return HlcTimestamp.of(Math.max(0, until.millis() - IdlePeriods.BRIDGE_MAX.toMillis()), 0);
+  }
 }

@@ -149,8 +149,7 @@ public record LocalPartitionDelivery(
 
   private static Outcome<Inbox.Applied> progress(
       PartitionReplica replica, OriginPartition origin, Cursor cursor) {
-    boolean hasRestarted =
-        cursor.sequence() == 0 && replica.wasOpenedAfterFrontier(origin.origin());
+    boolean hasRestarted = replica.wasOpenedAfterFrontier(origin.origin());
     return cursor.isMerged()
         ? Outcome.refused(OwnSlots.SENDER_MERGED)
         : Outcome.done(applied(cursor).withRestart(hasRestarted));

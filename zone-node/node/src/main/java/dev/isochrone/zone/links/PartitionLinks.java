@@ -314,9 +314,15 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   /**
    * Continues to copy rows to peers that lacked changes, and to relay those of departed regions.
    * Blocks; called by one thread. Never throws, so that other partitions continue.
+   *
+   * @return whether there was a step to take
    */
-  public void copyRows() {
-    copyTasks().forEach(task -> takeTurn(task.name(), task.next()));
+  public boolean copyRows() {
+    boolean hadWork = false;
+    for (CopyTask task : copyTasks()) {
+      hadWork |= takeTurn(task.name(), task.next());
+    }
+    return hadWork;
   }
 
   /** The tasks of {@link #copyRows}. Never blocks; called by the same thread. */
@@ -350,20 +356,23 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
     return relocation.finishedSlots(homeVersion);
   }
 
-  private void takeTurn(
+  private boolean takeTurn(
       String task, Supplier<Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>>> steps) {
     TimeLimit turn = TimeLimit.in(COPY_TURN, context.ticker());
+    boolean hadWork = false;
     try {
       boolean isAdvancing = true;
       while (isAdvancing && !turn.isExpired()) {
         logSteps();
         isAdvancing =
             steps.get().filter(step -> step.join() instanceof Outcome.Done<?>).isPresent();
+        hadWork |= isAdvancing;
       }
     } catch (RuntimeException e) {
       LOG.warn(
           "partition {} could not {}; trying again", source.source().origin().partition(), task, e);
     }
+    return hadWork;
   }
 
   /** Only the leader logs, so that a step appears once in each region. */

@@ -14,6 +14,7 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.Threads;
+import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.history.HistoryFetch;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -26,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -33,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,8 +51,6 @@ public final class LogMover implements AutoCloseable {
   /** While a log moves: each step waits for the next look. */
   private static final Duration INTERVAL = Duration.ofMillis(50);
 
-  private static final Duration IDLE_INTERVAL = Duration.ofMillis(500);
-
   private static final Duration DELETE_RETRY_INTERVAL = Duration.ofSeconds(5);
 
   private final NodeId self;
@@ -58,9 +59,9 @@ public final class LogMover implements AutoCloseable {
   private final HistoryCalls histories;
   private final Ticker ticker;
   private final ScheduledExecutorService scheduler;
+  private final QuietWait quiet = new QuietWait();
 
   // Accessed by the scheduler's thread only.
-  private long lastRunNanos;
   private final LogDivision division;
   private final SplitRunner splits;
   private final Map<Integer, MemberMover> movers = new HashMap<>();
@@ -84,12 +85,12 @@ public final class LogMover implements AutoCloseable {
     this.division = new LogDivision(replicas.logs(), node.data().logNotes(), replicas::find);
     this.splits = new SplitRunner(replicas::find, replicas.disk()::isFull, ticker);
     this.leaders = new LeaderSpreading(self, ticker);
-    this.lastRunNanos = ticker.nanos();
   }
 
   /** Starts to follow the directory. */
   public static LogMover start(NodeParts node, ReplicaManager replicas) {
     LogMover mover = new LogMover(node, replicas);
+    node.controllers().onChange(mover.quiet::wake);
     Threads.every(mover.scheduler, INTERVAL, mover::run);
     return mover;
   }
@@ -98,6 +99,7 @@ public final class LogMover implements AutoCloseable {
   @Override
   public void close() {
     scheduler.shutdown();
+    quiet.wake();
     Threads.awaitEnd(
         scheduler,
         Duration.ofSeconds(30),
@@ -110,15 +112,11 @@ public final class LogMover implements AutoCloseable {
   /** Starts what is due now. */
   private void run() {
     RegionEntry region = replicas.region();
-    long now = ticker.nanos();
-    if (region.moves().isEmpty() && now - lastRunNanos < IDLE_INTERVAL.toNanos()) {
-      return;
-    }
-    lastRunNanos = now;
-    for (PartitionEntry partition : region.layout().entries()) {
+    RegionEntry planned = SlotChanges.withPlannedChild(region);
+    for (PartitionEntry partition : planned.layout().entries()) {
       if (partition.log() == partition.id()) {
         try {
-          run(region, partition.log());
+          run(planned, partition.log());
         } catch (IOException | RuntimeException e) { // An exception would end the schedule.
           if (log(partition.log(), "could not be moved, and is tried again: " + e)) {
             LOG.warn("log {}", partition.log(), e);
@@ -127,7 +125,10 @@ public final class LogMover implements AutoCloseable {
       }
     }
     try {
-      splits.run(region.layout());
+      splits.run(region);
+      splits
+          .findHandOver(region)
+          .ifPresent(log -> report(region, log, move -> calls.endMove(log, move.version())));
     } catch (RuntimeException e) {
       if (log(region.layout().entries().size() - 1, "waits for a split or merge to go on: " + e)) {
         LOG.warn("a step of a split or merge failed", e);
@@ -140,6 +141,7 @@ public final class LogMover implements AutoCloseable {
     } catch (RuntimeException e) {
       LOG.warn("leaders can't be spread now", e);
     }
+    quiet.after(!region.moves().isEmpty());
   }
 
   private void spreadLeaders(RegionEntry region) {
@@ -206,7 +208,7 @@ public final class LogMover implements AutoCloseable {
         boolean unused = replicas.tryClose(log);
       } else if (group.isLeader()
           && region.moves().containsKey(log)
-          && !splits.mustKeepMembers(region.layout(), log)) {
+          && !splits.mustKeepMembers(region, log)) {
         lead(region, log, group);
       }
     }
@@ -250,10 +252,16 @@ public final class LogMover implements AutoCloseable {
     boolean hasMoved =
         region.hosts(log).equals(region.target(log))
             || mover.advance(group, PartitionLogs.members(region, region.target(log)));
-    CompletableFuture<?> lastReport = reports.get(log);
-    if (hasMoved && (lastReport == null || lastReport.isDone())) {
-      Move move = Optional.ofNullable(region.moves().get(log)).orElseThrow(); // Checked by run.
-      reports.put(log, end(move, log, group));
+    if (hasMoved) {
+      report(region, log, move -> end(move, log, group));
+    }
+  }
+
+  /** Reports the end of a log's move, unless the last report is still on its way. */
+  private void report(RegionEntry region, int log, Function<Move, CompletableFuture<?>> report) {
+    CompletableFuture<?> last = reports.get(log);
+    if (last == null || last.isDone()) {
+      reports.put(log, report.apply(Objects.requireNonNull(region.moves().get(log))));
     }
   }
 

@@ -7,6 +7,7 @@ import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.replication.Peer;
+import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.zone.partition.preamble.LogPreamble;
 import dev.isochrone.zone.partition.split.SplitPlan;
 import dev.isochrone.zone.store.record.ActiveRule;
@@ -27,7 +28,7 @@ public record Preambles(
     RegionEntry region, Supplier<RegionEntry> newest, Optional<IntSupplier> formatLevel) {
 
   public LogPreamble of(int partition, Directory directory) {
-    RegionEntry current = newest.get();
+    RegionEntry current = regionOf(partition);
     return new LogPreamble(
         SplitPlan.identity(region.origin(), current.layout(), partition),
         peers(directory).stream().map(Peer::origin).toList(),
@@ -39,6 +40,16 @@ public record Preambles(
         SplitPlan.of(current, partition),
         failed(directory),
         isOn(FormatFeature.VERIFIED_STARTS));
+  }
+
+  /**
+   * The newest region as a partition knows it. Only the child of a split knows that it is planned.
+   */
+  public RegionEntry regionOf(int partition) {
+    RegionEntry current = newest.get();
+    return partition < current.layout().entries().size()
+        ? current
+        : SlotChanges.withPlannedChild(current);
   }
 
   private boolean isOn(FormatFeature feature) {

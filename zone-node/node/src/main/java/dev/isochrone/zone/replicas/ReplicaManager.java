@@ -19,6 +19,7 @@ import dev.isochrone.replication.LinkSource;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.replication.driver.LinkSet;
 import dev.isochrone.server.Threads;
+import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.comparison.grpc.GrpcSurvey;
 import dev.isochrone.zone.disk.DiskUsageMonitor;
@@ -92,6 +93,7 @@ public final class ReplicaManager implements LocalReplicas {
   /** Copies rows to regions that lacked changes, one partition after the other. */
   private final ScheduledExecutorService copies;
 
+  private final QuietWait quietCopies = new QuietWait();
   private final Optional<RetentionThread> retention;
   private final Map<Integer, OpenReplica> openReplicas = new ConcurrentHashMap<>();
 
@@ -116,7 +118,7 @@ public final class ReplicaManager implements LocalReplicas {
             : Optional.empty();
     this.preambles = new Preambles(context.region(), this::region, formatLevel);
     this.directory = context.directory().get();
-    this.logs = new PartitionLogs(context, this::region, this::onLogStopped);
+    this.logs = new PartitionLogs(context, this::planned, this::onLogStopped);
     this.copies = Threads.scheduler("copies-" + context.config().node());
     Threads.every(copies, COPY_PAUSE, this::copyRows);
     this.retention = formatLevel.map(this::startRetention);
@@ -139,11 +141,21 @@ public final class ReplicaManager implements LocalReplicas {
   }
 
   public List<PartitionReplica> all() {
-    return openReplicas.values().stream().map(OpenReplica::replica).toList();
+    return published().values().stream().map(OpenReplica::replica).toList();
   }
 
   public SortedMap<Integer, PartitionReplica> byPartition() {
-    return new TreeMap<>(Maps.transformValues(openReplicas, OpenReplica::replica));
+    return new TreeMap<>(Maps.transformValues(published(), OpenReplica::replica));
+  }
+
+  /** The open replicas, without the child of a split that the layout does not have yet. */
+  private Map<Integer, OpenReplica> published() {
+    int ids = region().layout().entries().size();
+    return Maps.filterKeys(openReplicas, partition -> partition < ids);
+  }
+
+  private RegionEntry planned() {
+    return SlotChanges.withPlannedChild(region());
   }
 
   /** The histories of this node's replicas, by partition. */
@@ -260,7 +272,7 @@ public final class ReplicaManager implements LocalReplicas {
   /** Opens this node's replica of a partition: its store, its log, and its links once it leads. */
   private void open(PartitionEntry partition, Path replicaDirectory) throws IOException {
     OriginPartition self = new OriginPartition(context.region().origin(), partition.id());
-    Layout layout = region().layout();
+    Layout layout = preambles.regionOf(partition.id()).layout();
     LinkSource source =
         new LinkSource(
             directory.cluster().id(),
@@ -269,7 +281,7 @@ public final class ReplicaManager implements LocalReplicas {
             FeatureLevels.SUPPORTED);
     Directory known = directory;
     PartitionStore store = stores.open(partition.id(), replicaDirectory);
-    limits.onOpened(region(), store);
+    limits.onOpened(planned(), store);
     StateArrival arrival =
         new StateArrival(replicaDirectory, context.replicaContext().keys(), context.ticker());
     PartitionLinks[] links = new PartitionLinks[1];
@@ -311,7 +323,7 @@ public final class ReplicaManager implements LocalReplicas {
   }
 
   private void onLogStopped(List<PartitionEntry> partitions, Throwable cause) {
-    if (!region().target(partitions.get(0).log()).contains(context.config().node())) {
+    if (!planned().target(partitions.get(0).log()).contains(context.config().node())) {
       LOG.info("the log {} stopped, because it moves to other nodes", partitions.get(0).log());
       return;
     }
@@ -332,7 +344,7 @@ public final class ReplicaManager implements LocalReplicas {
   /** The current figures of this node's replicas by partition. */
   public SortedMap<Integer, ReplicaStats> stats() {
     SortedMap<Integer, ReplicaStats> stats = new TreeMap<>();
-    openReplicas.forEach((partition, open) -> stats.put(partition, stats(open)));
+    published().forEach((partition, open) -> stats.put(partition, stats(open)));
     return stats;
   }
 
@@ -392,16 +404,20 @@ public final class ReplicaManager implements LocalReplicas {
   public ControllerLink.Report report() {
     SortedMap<Integer, LogPosition> applied = new TreeMap<>();
     Set<NodeId> answering = new TreeSet<>();
-    openReplicas.forEach(
-        (partition, open) -> {
-          LogPosition last = open.replica().metadata().applied();
-          if (last.isAfter(LogPosition.START)) {
-            applied.put(partition, last);
-          }
-          if (open.replica().status().role() instanceof MemberStatus.Leader leader) {
-            leader.followers().keySet().forEach(member -> answering.add(new NodeId(member.name())));
-          }
-        });
+    published()
+        .forEach(
+            (partition, open) -> {
+              LogPosition last = open.replica().metadata().applied();
+              if (last.isAfter(LogPosition.START)) {
+                applied.put(partition, last);
+              }
+              if (open.replica().status().role() instanceof MemberStatus.Leader leader) {
+                leader
+                    .followers()
+                    .keySet()
+                    .forEach(member -> answering.add(new NodeId(member.name())));
+              }
+            });
     return new ControllerLink.Report(applied, answering, context.config().memory().logsMax());
   }
 
@@ -411,7 +427,10 @@ public final class ReplicaManager implements LocalReplicas {
    * @param scanBytes what scans keep of flushed memtables
    */
   public void divideMemory(long scanBytes) {
-    limits.divide(region(), all().stream().map(PartitionReplica::store).toList(), scanBytes);
+    limits.divide(
+        planned(),
+        openReplicas.values().stream().map(open -> open.replica().store()).toList(),
+        scanBytes);
   }
 
   /** Applies the pauses that the partition logs contain to the running links. */
@@ -433,7 +452,8 @@ public final class ReplicaManager implements LocalReplicas {
     return new DiskRoom() {
       @Override
       public boolean isFull() {
-        return disks().refusesWrites(region().layout().partition(partition).replicas());
+        return disks()
+            .refusesWrites(preambles.regionOf(partition).layout().partition(partition).replicas());
       }
 
       @Override
@@ -451,6 +471,7 @@ public final class ReplicaManager implements LocalReplicas {
     Directory current = context.directory().get();
     if (current.version() != directory.version()) {
       directory = current;
+      quietCopies.wake();
       openReplicas.forEach(
           (partition, open) -> open.replica().follow(preambles.of(partition, current)));
     }
@@ -482,8 +503,12 @@ public final class ReplicaManager implements LocalReplicas {
   }
 
   private void copyRows() {
-    openReplicas.values().forEach(open -> open.links().copyRows());
-    openReplicas.values().forEach(ReplicaManager::cleanUpAfterFetches);
+    boolean hadWork = false;
+    for (OpenReplica open : openReplicas.values()) {
+      hadWork |= open.links().copyRows();
+      cleanUpAfterFetches(open);
+    }
+    quietCopies.after(hadWork);
   }
 
   /** Waits for the disk, so the thread of the ticks must not call it. */
@@ -496,7 +521,7 @@ public final class ReplicaManager implements LocalReplicas {
 
   /** The replicas for the watchdog to monitor. */
   public List<Watchdog.Target> watchdogTargets() {
-    RegionEntry region = region();
+    RegionEntry region = planned();
     boolean lacksKey = context.replicaContext().keys().isAwaited();
     return openReplicas.entrySet().stream()
         // A restart brings a follower no key. A leader without it must make way, though.
@@ -550,7 +575,7 @@ public final class ReplicaManager implements LocalReplicas {
     retention.ifPresent(RetentionThread::close);
     openReplicas.putAll(retiredReplicas);
     openReplicas.values().forEach(partition -> partition.links().close());
-    all().forEach(end);
+    openReplicas.values().forEach(partition -> end.accept(partition.replica()));
   }
 
   private List<Peer> peers() {

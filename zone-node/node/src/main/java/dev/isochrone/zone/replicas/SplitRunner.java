@@ -4,18 +4,25 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.Move.Transfer;
 import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.split.RowSync;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SlotTransferReader;
 import dev.isochrone.zone.partition.split.SplitPlan;
 import dev.isochrone.zone.partition.split.SplitStep;
 import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PartitionMetadataCodec;
 import dev.isochrone.zone.store.record.SplitProgress;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the region's split or merge as far as this node leads its partitions: docs/adr/0038
- * and 0040. The next leader continues from the logs alone. Used by one thread.
+ * Carries out the region's split or merge as far as this node leads its partitions: docs/adr/0038,
+ * 0040 and 0100. The next leader continues from the logs alone. Used by one thread.
  */
 public final class SplitRunner {
   private static final Logger LOG = LoggerFactory.getLogger(SplitRunner.class);
@@ -36,13 +43,6 @@ public final class SplitRunner {
 
   /** A step that takes longer is proposed again. */
   private static final Duration STEP_MAX = Duration.ofSeconds(5);
-
-  /** Two partitions, of which one gives slots to the other. */
-  private record Transfer(int giver, int taker) {
-    boolean isMerge() {
-      return taker < giver;
-    }
-  }
 
   /**
    * A step for the log of a partition that this node leads.
@@ -70,6 +70,11 @@ public final class SplitRunner {
 
   private final Set<String> logged = new HashSet<>();
 
+  /** Present while this node leads a taker that syncs. */
+  private Optional<RowSync> sync = Optional.empty();
+
+  private long syncSteps;
+
   public SplitRunner(
       IntFunction<Optional<PartitionReplica>> replicas, BooleanSupplier isDiskFull, Ticker ticker) {
     this.replicas = replicas;
@@ -81,9 +86,10 @@ public final class SplitRunner {
    * Whether this log must stay on its nodes. In a split or merge, each leader needs a local replica
    * of the other partition. A partition that merges stays too, because it is deleted, not moved.
    */
-  public boolean mustKeepMembers(Layout layout, int log) {
+  public boolean mustKeepMembers(RegionEntry region, int log) {
+    Layout layout = SlotChanges.withPlannedChild(region.layout(), region.moves());
     return layout.partition(log).isMerging()
-        || find(layout)
+        || find(region)
             .filter(
                 transfer ->
                     log == layout.partition(transfer.giver()).log()
@@ -99,6 +105,25 @@ public final class SplitRunner {
     return progress(layout.mergeTarget(merged).id())
         .map(parent -> parent.merged().ids().contains(merged.id()))
         .orElse(true);
+  }
+
+  /**
+   * The log whose move this node shall end now, so that the slots change hands. It waits while the
+   * giver could not give them at once.
+   */
+  public Optional<Integer> findHandOver(RegionEntry region) {
+    return SlotChanges.findCopy(region.moves())
+        .filter(copy -> copy.equals(transfer) && sync.filter(RowSync::isCaughtUp).isPresent())
+        .filter(copy -> replicas.apply(copy.giver()).filter(SplitRunner::canGive).isPresent())
+        .map(copy -> region.layout().partition(Math.min(copy.giver(), copy.taker())).log());
+  }
+
+  private static boolean canGive(PartitionReplica giver) {
+    return giver.checkSplittable().isEmpty() && giver.metadata().lineage().loss().isEmpty();
+  }
+
+  private Optional<Transfer> find(RegionEntry region) {
+    return SlotChanges.findCopy(region.moves()).or(() -> find(region.layout()));
   }
 
   /** Looks at the logs themselves, because a replica's plan may be older than the layout. */
@@ -129,35 +154,90 @@ public final class SplitRunner {
   }
 
   /** Takes steps for about a second, or until it has to wait. Blocks. */
-  void run(Layout layout) {
+  void run(RegionEntry region) {
     long start = ticker.nanos();
     boolean isAdvancing = true;
     while (isAdvancing && ticker.nanos() - start < TURN.toNanos()) {
-      Optional<Step> applied = next(layout).filter(SplitRunner::await);
+      Optional<Step> applied = next(region).filter(SplitRunner::await);
       applied.ifPresent(step -> step.onApplied().run());
       isAdvancing = applied.isPresent();
     }
   }
 
-  /** The next step; empty if this node has to wait. Never blocks. */
-  public Optional<Step> next(Layout layout) {
-    Optional<Transfer> found = find(layout);
+  /** The next step; empty if this node has to wait. Never waits for a log. */
+  public Optional<Step> next(RegionEntry region) {
+    Optional<Transfer> found = find(region);
     Optional<PartitionReplica> giver = found.map(Transfer::giver).flatMap(replicas::apply);
     Optional<PartitionReplica> taker = found.map(Transfer::taker).flatMap(replicas::apply);
     if (giver.isEmpty() || taker.isEmpty()) {
+      endSync();
       return Optional.empty();
     }
     if (!found.orElseThrow().equals(transfer)) {
       transfer = found.get();
       released = Bytes.EMPTY;
       logged.clear();
+      giver.get().resumePrepares();
     }
+    SplitProgress progress = taker.get().metadata().parts().split();
+    boolean isSyncing =
+        progress.isSyncing()
+            || (SlotChanges.findCopy(region.moves()).isPresent()
+                && !progress.isTaking()
+                && !isTaken(taker.get()));
+    if (isSyncing && taker.get().isLeader()) {
+      return hasRoom(taker.get()) ? sync(region, giver.get(), taker.get()) : Optional.empty();
+    }
+    endSync();
     return next(giver.get(), taker.get());
   }
 
+  private Optional<Step> sync(RegionEntry region, PartitionReplica giver, PartitionReplica taker) {
+    if (sync.filter(running -> running.connects(giver, taker)).isEmpty()) {
+      endSync();
+      sync =
+          givenSlots(region, giver)
+              .map(
+                  slots ->
+                      new RowSync(
+                          giver,
+                          transfer.giver(),
+                          taker,
+                          slots,
+                          () -> SplitProgress.token(taker.term(), ++syncSteps)));
+    }
+    log(transfer.taker(), "copies rows while partition " + transfer.giver() + " serves them");
+    return sync.flatMap(RowSync::next).map(step -> new Step(taker, step, () -> {}));
+  }
+
+  /** Once the layout has merged the slots, only the giver's GIVE tells them apart. */
+  private Optional<List<SlotRange>> givenSlots(RegionEntry region, PartitionReplica giver) {
+    Layout layout = SlotChanges.withPlannedChild(region.layout(), region.moves());
+    PartitionEntry child = layout.partition(Math.max(transfer.giver(), transfer.taker()));
+    return child.isMerging()
+        ? given(giver).flatMap(given -> given.giver().identity()).map(PartitionIdentity::slots)
+        : Optional.of(child.slots());
+  }
+
+  private void endSync() {
+    sync.ifPresent(RowSync::close);
+    sync = Optional.empty();
+  }
+
+  private boolean hasRoom(PartitionReplica taker) {
+    if (isDiskFull.getAsBoolean()) {
+      log(transfer.taker(), "waits for disk space to copy its rows");
+      return false;
+    }
+    return !taker.store().isFull();
+  }
+
+  private Optional<SplitProgress.SlotTransfer> given(PartitionReplica giver) {
+    return giver.metadata().parts().split().transfer().filter(this::isForTaker);
+  }
+
   private Optional<Step> next(PartitionReplica giver, PartitionReplica taker) {
-    Optional<SplitProgress.SlotTransfer> given =
-        giver.metadata().parts().split().transfer().filter(this::isForTaker);
+    Optional<SplitProgress.SlotTransfer> given = given(giver);
     if (given.isEmpty()) {
       return Optional.empty();
     }
@@ -168,17 +248,9 @@ public final class SplitRunner {
               + transfer.taker());
     }
     if (!isTaken(taker)) {
-      if (taker.isLeader() && isDiskFull.getAsBoolean()) {
-        log(
-            transfer.taker(),
-            "waits for disk space to copy its rows, which are unavailable until then");
-        return Optional.empty();
-      }
       boolean isReady =
           !transfer.isMerge() || taker.metadata().knowsDirectoryOf(given.get().giver());
-      return taker.isLeader() && isReady && !taker.store().isFull()
-          ? adopt(giver, taker)
-          : Optional.empty();
+      return taker.isLeader() && hasRoom(taker) && isReady ? adopt(giver, taker) : Optional.empty();
     }
     // A partition that merges is deleted with its rows.
     return !transfer.isMerge() && giver.isLeader() && !giver.store().isFull()
@@ -198,8 +270,11 @@ public final class SplitRunner {
   }
 
   private Optional<Step> adopt(PartitionReplica giver, PartitionReplica taker) {
-    Bytes after = taker.metadata().parts().split().adopted();
-    Optional<SplitStep> step = read(giver, reader -> reader.adopt(after));
+    SplitProgress progress = taker.metadata().parts().split();
+    Optional<SplitStep> step =
+        progress.isSyncing()
+            ? Optional.empty()
+            : read(giver, reader -> reader.adopt(progress.adopted()));
     if (step.isEmpty()) {
       return Optional.empty();
     }
@@ -232,13 +307,15 @@ public final class SplitRunner {
       return Optional.empty();
     }
     log(transfer.giver(), "removes the rows of partition " + transfer.taker());
-    return Optional.of(new Step(parent, removal.get().step(), () -> onReleased(removal.get())));
+    return Optional.of(
+        new Step(parent, removal.get().step(), () -> onReleased(parent, removal.get())));
   }
 
-  private void onReleased(SlotTransferReader.Removal removal) {
+  private void onReleased(PartitionReplica parent, SlotTransferReader.Removal removal) {
     released = removal.upTo();
     if (removal.step().isLast()) {
       log(transfer.giver(), "split is complete");
+      parent.store().requestFlush(); // The controllers go by its size on disk.
     }
   }
 

@@ -254,6 +254,21 @@ enum GoldenEntry {
               new RowCommand.Remote(batch, LateChanges.NONE, 3)));
     }
   },
+  SYNC("sync", "b23b1700a83c0bead1ead4bf45f26ac9fedb0c17b58ec116bfd3bae8830a8683") {
+    @Override
+    LogEntry entry() {
+      List<KvChange> changes =
+          List.of(
+              new KvChange.Put(ColumnFamily.ROWS, single(0xaa), single(0xbb)),
+              new KvChange.Delete(ColumnFamily.ROWS, single(0xcc)));
+      return new LogEntry(
+          at(42),
+          at(42),
+          List.of(
+              new SlotCommand.Split(
+                  new SplitStep.Sync(1, Bytes.EMPTY, SplitProgress.token(2, 3), changes))));
+    }
+  },
   FAILOVER("failover", "ac83fd2f5ecd07852b72bfabf9d57d971e6a72e6b88b19752b8c8d341ecaa7ab") {
     @Override
     LogEntry entry() {

@@ -10,6 +10,7 @@ import dev.isochrone.zone.store.history.HistoryConfig;
 import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
@@ -91,6 +92,8 @@ public final class PartitionStore implements AutoCloseable {
   /** The size of the entries applied so far. Only the apply thread writes it. */
   private final AtomicLong loggedBytes = new AtomicLong();
 
+  private volatile Optional<FlushedKeys> watcher = Optional.empty();
+  private volatile boolean isFlushRequested;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   // Used only by the apply thread.
@@ -120,8 +123,9 @@ public final class PartitionStore implements AutoCloseable {
     }
 
     @Override
-    public void onWritten(RowTable written) {
+    public void onWritten(RowTable written, KvBatch batch) {
       cache.putFlushed(written);
+      watcher.ifPresent(keys -> keys.onWritten(batch));
     }
 
     @Override
@@ -424,7 +428,8 @@ public final class PartitionStore implements AutoCloseable {
     return view.active().bytes()
             >= Math.min(config.memtableBytesMax(), memoryShare / MEMTABLES_PER_SHARE)
         // No need to freeze a small memtable while another one is being flushed.
-        || (view.frozen().isEmpty() && ticker.nanos() - firstEndNanos >= flushDelayNanos);
+        || (view.frozen().isEmpty()
+            && (isFlushRequested || ticker.nanos() - firstEndNanos >= flushDelayNanos));
   }
 
   private void freeze(CompletedEntry completed) {
@@ -438,6 +443,7 @@ public final class PartitionStore implements AutoCloseable {
           "metadata has " + metadata.outbox() + ", but the store has " + outbox.marks());
     }
     lastFrozen = metadata.applied();
+    isFlushRequested = false;
     completedEntry = null;
     flusher.rotate(metadata, completed.sessions().get());
   }
@@ -457,6 +463,20 @@ public final class PartitionStore implements AutoCloseable {
     }
     source.readableView();
     return flusher.hurry();
+  }
+
+  /** Hurries the running flush, and starts another one with the first entry that ends after it. */
+  public void requestFlush() {
+    isFlushRequested = true;
+    var unused = flusher.hurry();
+  }
+
+  /**
+   * Replaces the store's watcher. It gets the keys of each later flush before {@link #durable}
+   * covers them.
+   */
+  public void watch(Optional<FlushedKeys> keys) {
+    watcher = keys;
   }
 
   /** The changes that peers have not acknowledged yet. */
@@ -545,6 +565,7 @@ public final class PartitionStore implements AutoCloseable {
     lastFrozen = installed.applied();
     outbox.reset(installed.outbox());
     completeEntry(() -> installed);
+    watcher.ifPresent(FlushedKeys::onMissed);
     flusher.resume(installed);
     return installed;
   }

@@ -14,12 +14,14 @@ import dev.isochrone.api.v1.StatusRequest;
 import dev.isochrone.api.v1.Table;
 import dev.isochrone.api.v1.WhereAnswer;
 import dev.isochrone.api.v1.WhereRequest;
+import dev.isochrone.model.LastResult;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.UnaryResponses;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.wire.cluster.ClusterWire;
+import dev.isochrone.wire.cluster.DirectoryWire;
 import dev.isochrone.wire.cluster.SampleWire;
 import dev.isochrone.wire.cluster.SplitWire;
 import dev.isochrone.wire.cluster.StatusWire;
@@ -33,6 +35,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -43,6 +46,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase implements
   private final ClusterView view;
   private final LoadSamples samples;
   private final Supplier<String> requestIds;
+  private final Function<dev.isochrone.placement.Directory, Directory> encoded =
+      new LastResult<>(DirectoryWire::toProto);
 
   public ClusterService(ClusterView view, LoadSamples samples, Supplier<String> requestIds) {
     this.view = view;
@@ -71,7 +76,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase implements
 
   @Override
   public void describe(DescribeRequest request, StreamObserver<DescribeAnswer> observer) {
-    DescribeAnswer answer = ClusterWire.toProto(view.describe(request.getKnownVersion()));
+    DescribeAnswer answer = ClusterWire.toProto(view.describe(request.getKnownVersion()), encoded);
     observer.onNext(request.getKnowsSplits() ? answer : SplitWire.withoutSplits(answer));
     observer.onCompleted();
   }

@@ -26,6 +26,7 @@ import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.FutureOutcomes;
 import dev.isochrone.server.Services;
+import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.wire.cluster.MoveWire;
 import dev.isochrone.wire.cluster.ReplicaMove;
 import dev.isochrone.zone.feature.NodeFeature;
@@ -130,15 +131,20 @@ public record NodesFeature(NodeParts node, Supplier<RegionEntry> region, LocalRe
   }
 
   private Optional<Refusal> checkSplit(SplitRequest request) {
-    boolean isNew = request.getNumber() >= region.get().layout().nextSplit();
+    boolean isNew = request.getNumber() >= region.get().layout().nextSplit() && !isCopying();
     return isNew ? checkVerified(request.getPartition()) : Optional.empty();
   }
 
   private Optional<Refusal> checkMerge(MergeRequest request) {
     boolean isNew =
         region.get().layout().partitions().stream()
-            .anyMatch(each -> each.id() == request.getPartition() && !each.isMerging());
+                .anyMatch(each -> each.id() == request.getPartition() && !each.isMerging())
+            && !isCopying();
     return isNew ? checkVerified(request.getPartition()) : Optional.empty();
+  }
+
+  private boolean isCopying() {
+    return SlotChanges.findCopy(region.get().moves()).isPresent();
   }
 
   /**

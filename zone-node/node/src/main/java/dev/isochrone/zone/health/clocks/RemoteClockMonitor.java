@@ -15,16 +15,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
- * Chooses which nodes to measure and keeps round trips and clock offsets. It measures all other
- * nodes of its region and one node of each other region, which changes only when it does not
+ * Chooses which nodes to measure and keeps round trips and clock offsets. It measures its
+ * neighbours in its region, and one node of each other region, which changes only when it does not
  * answer. Thread-safe; never blocks.
  */
 public final class RemoteClockMonitor {
+  /** On each side, in the order of the names. */
+  private static final int NEIGHBOURS = 4;
+
   private final NodeId self;
   private final Region region;
   private final Duration offsetMax;
@@ -74,9 +79,7 @@ public final class RemoteClockMonitor {
     for (RegionEntry regionEntry : directory.regions().values()) {
       List<NodeEntry> nodes = List.copyOf(regionEntry.nodes().values());
       if (regionEntry.region().equals(region)) {
-        nodes.stream()
-            .filter(node -> !node.id().equals(self))
-            .forEach(node -> round.add(new Target(region, node)));
+        neighbours(regionEntry, nodeIndex).forEach(node -> round.add(new Target(region, node)));
       } else if (!nodes.isEmpty()) {
         int index = nodeIndex + skippedNodes.getOrDefault(regionEntry.region(), 0);
         round.add(new Target(regionEntry.region(), nodes.get(Math.floorMod(index, nodes.size()))));
@@ -84,6 +87,26 @@ public final class RemoteClockMonitor {
     }
     targets = List.copyOf(round);
     return targets;
+  }
+
+  /** They include the members of this node's logs, whose answers say if their disks are full. */
+  private List<NodeEntry> neighbours(RegionEntry own, int selfIndex) {
+    Set<NodeId> members =
+        own.layout().partitions().stream()
+            .map(partition -> own.hosts(partition.log()))
+            .filter(hosts -> hosts.contains(self))
+            .flatMap(List::stream)
+            .collect(Collectors.toSet());
+    List<NodeEntry> nodes = List.copyOf(own.nodes().values());
+    List<NodeEntry> neighbours = new ArrayList<>();
+    for (int i = 0; i < nodes.size(); i++) {
+      int distance = Math.min(Math.abs(i - selfIndex), nodes.size() - Math.abs(i - selfIndex));
+      NodeId id = nodes.get(i).id();
+      if (!id.equals(self) && (distance <= NEIGHBOURS || members.contains(id))) {
+        neighbours.add(nodes.get(i));
+      }
+    }
+    return neighbours;
   }
 
   /**

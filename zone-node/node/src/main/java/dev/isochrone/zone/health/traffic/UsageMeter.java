@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.wire.traffic.NodeUsage;
 import dev.isochrone.zone.disk.DiskUsageMonitor;
-import dev.isochrone.zone.health.stats.ReplicaStats;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /** Measures how much of its machine this node uses. Used by one thread. */
 public final class UsageMeter {
-  private final Supplier<SortedMap<Integer, ReplicaStats>> replicas;
+  private final Supplier<SortedMap<Integer, PartitionReplica>> replicas;
   private final DiskUsageMonitor disk;
   private final File directory;
   private final Ticker ticker;
@@ -22,7 +22,7 @@ public final class UsageMeter {
   private long lastProcessorNanos;
 
   public UsageMeter(
-      Supplier<SortedMap<Integer, ReplicaStats>> replicas,
+      Supplier<SortedMap<Integer, PartitionReplica>> replicas,
       DiskUsageMonitor disk,
       Path directory,
       Ticker ticker) {
@@ -36,12 +36,17 @@ public final class UsageMeter {
 
   /** The usage now; for the processors, since the last call. */
   public NodeUsage take() {
-    SortedMap<Integer, ReplicaStats> stats = replicas.get();
+    SortedMap<Integer, PartitionReplica> open = replicas.get();
     return new NodeUsage(
         takeProcessor(),
-        stats.values().stream().mapToLong(replica -> replica.queue().commands()).sum(),
+        open.values().stream().mapToLong(replica -> replica.queue().commands()).sum(),
         (long) (disk.roomFraction() * directory.getTotalSpace()),
-        Maps.transformValues(stats, replica -> replica.content().storedBytes()));
+        Maps.transformValues(open, replica -> replica.store().storedBytes()),
+        open.values().stream()
+            .map(replica -> replica.metadata().outbox())
+            .mapToLong(outbox -> outbox.last() - outbox.trimmed())
+            .max()
+            .orElse(0));
   }
 
   /** The number of processors respects the limits of a container. */

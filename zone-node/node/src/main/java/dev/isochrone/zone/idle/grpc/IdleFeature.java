@@ -1,29 +1,58 @@
 package dev.isochrone.zone.idle.grpc;
 
-import static java.util.stream.Collectors.toSet;
-
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.server.Services;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
 import dev.isochrone.zone.idle.IdleAnnouncer;
 import dev.isochrone.zone.idle.IdleNotice;
+import dev.isochrone.zone.idle.NoticeRelay;
+import dev.isochrone.zone.idle.NoticeTree;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Connects a node's idle notices to its own reads and to all other nodes. */
-public final class IdleFeature implements NodeFeature {
+/** Connects a node's idle notices to its own reads and to the other nodes. Thread-safe. */
+public final class IdleFeature implements NodeFeature, NoticeRelay.Node {
+  /** In a cluster of up to so many nodes, a leader tells them all. That needs fewer messages. */
+  private static final int DIRECT_NODES_MAX = 12;
+
   private final NodeParts node;
   private final Supplier<List<PartitionReplica>> replicas;
+  private final Supplier<List<NodeId>> suspected;
   private final Consumer<IdleNotice> onNotice;
+  private final Duration interval;
+  private final IdleAnnouncer announcer;
+  private final NoticeRelay relay;
+  private final IdleNoticeStreams streams;
   private final IdlenessService service;
+  private volatile Others others =
+      new Others(
+          0,
+          List.of(),
+          Map.of(),
+          Set.of(),
+          new NoticeTree(/* isRoot= */ false, List.of(), 0, List.of()));
+
+  /** The other nodes, by a version of the directory and the suspicions of that time. */
+  private record Others(
+      long version,
+      List<NodeId> suspected,
+      Map<NodeId, Endpoint> byId,
+      Set<Endpoint> all,
+      NoticeTree tree) {}
 
   /**
    * Creates the feature.
@@ -31,11 +60,20 @@ public final class IdleFeature implements NodeFeature {
    * @param onNotice takes the notices of all nodes, including this one
    */
   public IdleFeature(
-      NodeParts node, Supplier<List<PartitionReplica>> replicas, Consumer<IdleNotice> onNotice) {
+      NodeParts node,
+      Supplier<List<PartitionReplica>> replicas,
+      Supplier<List<NodeId>> suspected,
+      Consumer<IdleNotice> onNotice) {
     this.node = node;
     this.replicas = replicas;
+    this.suspected = suspected;
     this.onNotice = onNotice;
-    this.service = new IdlenessService(node.cluster(), onNotice);
+    this.interval = node.config().intervals().idleNotice();
+    this.announcer =
+        new IdleAnnouncer(node.region().origin(), node.clock(), interval, this::onOwnNotice);
+    this.relay = new NoticeRelay(node.self().id(), this);
+    this.streams = new IdleNoticeStreams(node.cluster(), node.channels());
+    this.service = new IdlenessService(node.cluster(), onNotice, relay::onMessage);
   }
 
   @Override
@@ -45,28 +83,94 @@ public final class IdleFeature implements NodeFeature {
 
   @Override
   public void schedule(NodeTasks tasks) {
-    Duration pause = node.config().intervals().idleNotice();
-    IdleNoticeStreams streams = new IdleNoticeStreams(node.cluster(), node.channels());
-    IdleAnnouncer announcer =
-        new IdleAnnouncer(
-            node.region().origin(),
-            node.clock(),
-            pause,
-            notice -> {
-              onNotice.accept(notice);
-              streams.send(notice, others(node.directory().get(), node.self()));
-            });
-    if (!pause.isZero()) {
-      tasks.every(pause, () -> announcer.announce(replicas.get()));
+    if (!interval.isZero()) {
+      tasks.every(interval, this::tick);
     }
   }
 
-  private static Set<Endpoint> others(Directory directory, NodeEntry self) {
-    return directory.regions().values().stream()
-        .flatMap(region -> region.nodes().values().stream())
-        .map(NodeEntry::internal)
-        .filter(endpoint -> !endpoint.equals(self.internal()))
-        .collect(toSet());
+  private void tick() {
+    if (!isRelaying()) {
+      announce();
+    } else if (tree().isRoot()) {
+      relay.poll();
+      after(interval.dividedBy(2), relay::flush);
+    }
+  }
+
+  private boolean isRelaying() {
+    return others().all().size() >= DIRECT_NODES_MAX
+        && FormatFeature.MERGED_IDLE_NOTICES.isOn(node.formatLevel());
+  }
+
+  private void onOwnNotice(IdleNotice notice) {
+    take(notice);
+    if (isRelaying()) {
+      relay.gather(notice);
+    } else {
+      Set<Endpoint> all = others().all();
+      streams.send(IdleWire.toProto(notice), all, all);
+    }
+  }
+
+  @Override
+  public NoticeTree tree() {
+    return others().tree();
+  }
+
+  @Override
+  public void send(NoticeRelay.Message message, List<NodeId> to) {
+    Others known = others();
+    if (!to.isEmpty()) {
+      streams.send(
+          IdleWire.toProto(message),
+          to.stream().map(known.byId()::get).filter(Objects::nonNull).toList(),
+          known.all());
+    }
+  }
+
+  @Override
+  public void take(IdleNotice notice) {
+    onNotice.accept(notice);
+  }
+
+  @Override
+  public void announce() {
+    announcer.announce(replicas.get());
+  }
+
+  @Override
+  public void after(Duration delay, Runnable task) {
+    try {
+      var unused =
+          node.channels().eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      // The node is stopping.
+    }
+  }
+
+  private Others others() {
+    Directory directory = node.directory().get();
+    List<NodeId> failed = suspected.get();
+    Others known = others;
+    if (known.version() != directory.version() || !known.suspected().equals(failed)) {
+      Map<NodeId, Endpoint> byId = new HashMap<>();
+      directory
+          .regions()
+          .values()
+          .forEach(region -> region.nodes().forEach((id, entry) -> byId.put(id, entry.internal())));
+      byId.remove(node.self().id());
+      List<Set<NodeId>> regions =
+          directory.regions().values().stream().map(region -> region.nodes().keySet()).toList();
+      known =
+          new Others(
+              directory.version(),
+              failed,
+              byId,
+              Set.copyOf(byId.values()),
+              NoticeTree.of(node.self().id(), regions, Set.copyOf(failed)));
+      others = known;
+    }
+    return known;
   }
 
   @Override

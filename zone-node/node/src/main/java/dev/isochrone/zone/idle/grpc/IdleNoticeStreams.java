@@ -1,23 +1,22 @@
 package dev.isochrone.zone.idle.grpc;
 
 import dev.isochrone.api.internal.v1.IdleNotices;
-import dev.isochrone.api.internal.v1.IdlePartition;
 import dev.isochrone.api.internal.v1.IdlenessGrpc;
 import dev.isochrone.api.internal.v1.NotifyAnswer;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.server.Threads;
 import dev.isochrone.wire.grpc.Channels;
-import dev.isochrone.zone.idle.IdleNotice;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,17 +38,12 @@ public final class IdleNoticeStreams {
     this.channels = channels;
   }
 
-  /** Sends a notice to these nodes, and ends the streams to all others. */
-  public void send(IdleNotice notice, Set<Endpoint> nodes) {
-    IdleNotices message = write(notice);
-    try {
-      channels.eventLoop().execute(() -> sendOnLoop(message, nodes));
-    } catch (RejectedExecutionException e) {
-      // The node is stopping.
-    }
+  /** Sends a message to some nodes, and ends the streams to those that the cluster has lost. */
+  public void send(IdleNotices message, Collection<Endpoint> to, Set<Endpoint> nodes) {
+    Threads.runUnlessStopped(channels.eventLoop(), () -> sendOnLoop(message, to, nodes));
   }
 
-  private void sendOnLoop(IdleNotices message, Set<Endpoint> nodes) {
+  private void sendOnLoop(IdleNotices message, Collection<Endpoint> to, Set<Endpoint> nodes) {
     streams.forEach(
         (node, stream) -> {
           if (!nodes.contains(node)) {
@@ -58,7 +52,7 @@ public final class IdleNoticeStreams {
         });
     streams.keySet().retainAll(nodes);
     streams.values().removeIf(Outgoing::mayReopen);
-    for (Endpoint node : nodes) {
+    for (Endpoint node : to) {
       try {
         streams.computeIfAbsent(node, this::open).send(message);
       } catch (IllegalStateException e) {
@@ -74,20 +68,6 @@ public final class IdleNoticeStreams {
     stream.call.start(stream, new Metadata());
     stream.call.request(1);
     return stream;
-  }
-
-  private static IdleNotices write(IdleNotice notice) {
-    IdleNotices.Builder message =
-        IdleNotices.newBuilder()
-            .setOrigin(notice.origin().number())
-            .setUntil(notice.until().packed());
-    notice
-        .since()
-        .forEach(
-            (partition, since) ->
-                message.addPartition(
-                    IdlePartition.newBuilder().setPartition(partition).setSince(since.packed())));
-    return message.build();
   }
 
   /** One gRPC stream to a node. */

@@ -1,21 +1,17 @@
 package dev.isochrone.zone.idle.grpc;
 
 import dev.isochrone.api.internal.v1.IdleNotices;
-import dev.isochrone.api.internal.v1.IdlePartition;
 import dev.isochrone.api.internal.v1.IdlenessGrpc;
 import dev.isochrone.api.internal.v1.NotifyAnswer;
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.ClusterId;
-import dev.isochrone.model.Origin;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.wire.grpc.GrpcRefusals;
 import dev.isochrone.zone.idle.IdleNotice;
+import dev.isochrone.zone.idle.NoticeRelay;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -23,18 +19,17 @@ import java.util.function.Consumer;
 public final class IdlenessService extends IdlenessGrpc.IdlenessImplBase implements AutoCloseable {
   private final ClusterId cluster;
   private final Consumer<IdleNotice> notices;
+  private final Consumer<NoticeRelay.Message> relay;
 
   /** The thread that removes a stream ends it. */
   private final Set<Incoming> open = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isClosed;
 
-  /**
-   * Creates the service.
-   *
-   * @param notices called on event loops; must not block
-   */
-  public IdlenessService(ClusterId cluster, Consumer<IdleNotice> notices) {
+  /** Creates the service. The consumers run on event loops, and must not block. */
+  public IdlenessService(
+      ClusterId cluster, Consumer<IdleNotice> notices, Consumer<NoticeRelay.Message> relay) {
+    this.relay = relay;
     this.cluster = cluster;
     this.notices = notices;
   }
@@ -57,15 +52,6 @@ public final class IdlenessService extends IdlenessGrpc.IdlenessImplBase impleme
     open.forEach(Incoming::onCompleted);
   }
 
-  private static IdleNotice read(IdleNotices message) {
-    SortedMap<Integer, HlcTimestamp> since = new TreeMap<>();
-    for (IdlePartition partition : message.getPartitionList()) {
-      since.put(partition.getPartition(), new HlcTimestamp(partition.getSince()));
-    }
-    return new IdleNotice(
-        new Origin(message.getOrigin()), new HlcTimestamp(message.getUntil()), since);
-  }
-
   /** The messages of one stream; all arrive on the connection's event loop. */
   private final class Incoming implements StreamObserver<IdleNotices> {
     private final StreamObserver<NotifyAnswer> sender;
@@ -83,7 +69,11 @@ public final class IdlenessService extends IdlenessGrpc.IdlenessImplBase impleme
         return;
       }
       try {
-        notices.accept(read(message));
+        if (message.hasRelayed()) {
+          relay.accept(IdleWire.message(message.getRelayed()));
+        } else {
+          notices.accept(IdleWire.notice(message));
+        }
       } catch (IllegalArgumentException e) {
         refuse(Refusal.of(RefusalCode.INVALID_REQUEST, "invalid notice: " + e.getMessage()));
       }

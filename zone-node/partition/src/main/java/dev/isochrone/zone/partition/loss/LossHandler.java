@@ -79,10 +79,9 @@ public final class LossHandler {
   ApplyResult endRestore(LossCommand.EndRestore end) {
     if (lineage.lossPosition() == end.position()
         && state.identity().orElseThrow().layoutVersion() == end.layoutVersion()
-        && state
+        && !state
             .split()
-            .adopted()
-            .isEmpty()) { // The copies would skip the rows of a merge that is under way.
+            .isTaking()) { // The copies would skip the rows of a merge that is under way.
       lineage = lineage.accepted(end.position(), outbox.last(), outbox.trimmed());
       outbox.copyToAll();
     }

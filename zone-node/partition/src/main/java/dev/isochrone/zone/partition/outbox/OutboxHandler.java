@@ -124,10 +124,7 @@ public final class OutboxHandler {
     PeerProgress progress = peers.get(begin.peer());
     if (progress != null
         && progress.copyBegin() == begin.former()
-        && state
-            .split()
-            .adopted()
-            .isEmpty() // The copy would skip the rows of a merge that is under way.
+        && !state.split().isTaking() // The copy would skip the rows of a merge that is under way.
         && !state.departures().isSealed(begin.peer())) {
       peers.put(begin.peer(), progress.copying(lastBefore));
     }

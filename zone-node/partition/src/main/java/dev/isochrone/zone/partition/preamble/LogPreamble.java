@@ -15,7 +15,9 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -51,32 +53,26 @@ public record LogPreamble(
 
   /** The commands that the log does not contain yet. */
   public List<Command> missingCommands(PartitionMetadata metadata) {
+    return missingCommands(metadata, this::missingRules);
+  }
+
+  /** The same with a function that may remember the result of {@link #missingRules}. */
+  public List<Command> missingCommands(
+      PartitionMetadata metadata,
+      Function<SortedMap<Integer, ActiveRule>, List<Command>> missingRules) {
     List<Command> commands = new ArrayList<>();
     if (split.isAdopting(metadata)) {
       return commands;
     } else if (metadata.identity().isEmpty()) {
       commands.add(new PreambleCommand.Init(split.beforeSplit(identity), peers));
     }
-    for (ActiveRule rule : rules) {
-      ActiveRule logged = metadata.parts().rules().get(rule.tableId());
-      if (logged == null || rule.canReplace(logged)) {
-        commands.add(new PreambleCommand.Rule(rule));
-      }
-    }
+    commands.addAll(missingRules.apply(metadata.parts().rules()));
     if (metadata.identity().isPresent()) {
       peers.stream()
           .filter(peer -> !metadata.parts().peers().containsKey(peer))
           .filter(peer -> !metadata.parts().departures().isSealed(peer))
           .forEach(peer -> commands.add(new OutboxCommand.PeerBehind(peer)));
     }
-    Set<Integer> existing = rules.stream().map(ActiveRule::tableId).collect(Collectors.toSet());
-    metadata.parts().rules().values().stream()
-        .filter(
-            rule ->
-                !rule.isDropped()
-                    && rule.tableId() <= lastTableId
-                    && !existing.contains(rule.tableId()))
-        .forEach(rule -> commands.add(new PreambleCommand.Rule(rule.dropped())));
     departures.stream()
         .filter(departure -> !metadata.parts().departures().hasReached(departure))
         .forEach(departure -> commands.add(new OwnershipCommand.Depart(departure)));
@@ -88,6 +84,26 @@ public record LogPreamble(
           new OwnershipCommand.FreezeHomes(
               homeVersions.current(), !homeVersions.failovers().isEmpty(), failedOverAt, failed));
     }
+    return commands;
+  }
+
+  /** The commands for the rules that a log with these lacks. It looks at every table. */
+  public List<Command> missingRules(SortedMap<Integer, ActiveRule> ofLog) {
+    List<Command> commands = new ArrayList<>();
+    for (ActiveRule rule : rules) {
+      ActiveRule logged = ofLog.get(rule.tableId());
+      if (logged == null || rule.canReplace(logged)) {
+        commands.add(new PreambleCommand.Rule(rule));
+      }
+    }
+    Set<Integer> existing = rules.stream().map(ActiveRule::tableId).collect(Collectors.toSet());
+    ofLog.values().stream()
+        .filter(
+            rule ->
+                !rule.isDropped()
+                    && rule.tableId() <= lastTableId
+                    && !existing.contains(rule.tableId()))
+        .forEach(rule -> commands.add(new PreambleCommand.Rule(rule.dropped())));
     return commands;
   }
 

@@ -236,12 +236,14 @@ public final class LinkedOutbox implements PeerAckListener {
       return replica.isInDoubt();
     }
 
-    /** Once a time after the split has reached the peer, this check has been made. */
+    /** Once a time after the split or merge has reached the peer, this check has been made. */
     @Override
     public boolean mayLackInheritedRows(Inbox.Applied applied) {
+      SplitProgress split = replica.metadata().parts().split();
+      HlcTimestamp inheritedAt =
+          replica.splitPlan().isChild() ? split.since() : split.merged().at();
       return applied.hasRestarted()
-          && replica.splitPlan().isChild()
-          && replica.metadata().parts().split().since().isAfter(applied.frontier())
+          && inheritedAt.isAfter(applied.frontier())
           && hasPeerAllRows()
           && deletionsKept.get().isPresent();
     }
@@ -249,9 +251,7 @@ public final class LinkedOutbox implements PeerAckListener {
     @Override
     public boolean hasPeerAllRows() {
       PeerProgress progress = replica.metadata().parts().peers().get(peer);
-      return progress != null
-          && progress.state() == PeerProgress.State.ACTIVE
-          && progress.copy().isEmpty();
+      return progress != null && progress.hasAllRows();
     }
 
     /** A peer must not learn a time after a freeze without the freeze. */

@@ -15,6 +15,7 @@ import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.hlc.TickResult;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.LastResult;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
@@ -48,6 +49,7 @@ import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.partition.transaction.TransactionHandler;
 import dev.isochrone.zone.store.PartitionStore;
+import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.transfer.StateReceiver;
@@ -56,6 +58,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -128,6 +131,8 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   private final GroupCommit commit;
   private final Context context;
   private volatile LogPreamble preamble;
+  private final Function<LogPreamble, Function<SortedMap<Integer, ActiveRule>, List<Command>>>
+      missingRules = new LastResult<>(planned -> new LastResult<>(planned::missingRules));
   private volatile boolean hasBegun;
   private final DiskRoom disk;
   private volatile TimeLimit preparePause;
@@ -495,6 +500,11 @@ public final class PartitionReplica implements Replica, AutoCloseable {
             });
   }
 
+  /** Ends the pause, because the directory has begun the split or merge. */
+  public void resumePrepares() {
+    pausePrepares(Duration.ZERO);
+  }
+
   private void pausePrepares(Duration time) {
     preparePause = TimeLimit.in(time, context.ticker());
   }
@@ -561,7 +571,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   public void follow(LogPreamble preamble) {
     this.preamble = preamble;
     if (preamble.split().isGiveDue(metadata())) {
-      pausePrepares(Duration.ZERO); // From now on the plan refuses them.
+      resumePrepares(); // From now on the plan refuses them.
     }
   }
 
@@ -577,8 +587,9 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     }
     Optional<StartCheck> start = startCheck();
     start.flatMap(StartCheck::next).ifPresent(commit::submitAndForget);
+    LogPreamble current = preamble;
     boolean mayGive = start.flatMap(StartCheck::checkGive).isEmpty() && !isOlderThanLayout();
-    preamble.missingCommands(metadata()).stream()
+    current.missingCommands(metadata(), missingRules.apply(current)).stream()
         .filter(command -> mayGive || !(command instanceof SlotCommand.Split))
         .forEach(commit::submitAndForget);
     if (stateMachine.isFarBehindLog() || checkStart().isPresent()) {

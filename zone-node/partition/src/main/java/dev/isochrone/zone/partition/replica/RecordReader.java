@@ -19,6 +19,7 @@ import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Reads and decodes rows and conflict records of a store. A damaged record becomes a refusal, so
@@ -62,6 +63,12 @@ public record RecordReader(PartitionStore store) {
    * @param max the page size; a shorter page is the last one
    */
   public Outcome<List<ConflictRecord>> conflicts(int tableId, Optional<ConflictId> after, int max) {
+    return conflicts(tableId, after, max, row -> true);
+  }
+
+  /** The same for some rows. */
+  public Outcome<List<ConflictRecord>> conflicts(
+      int tableId, Optional<ConflictId> after, int max, Predicate<StoredKey> rows) {
     List<ConflictRecord> records = new ArrayList<>();
     try {
       Optional<ConflictId> from = after;
@@ -69,7 +76,9 @@ public record RecordReader(PartitionStore store) {
         List<StoredConflict> page = store.conflicts().list(tableId, from, max);
         for (StoredConflict conflict : page) {
           from = Optional.of(conflict.id());
-          if (records.size() < max && !ConflictCodec.isUndecided(conflict.record())) {
+          if (records.size() < max
+              && rows.test(conflict.id().key())
+              && !ConflictCodec.isUndecided(conflict.record())) {
             records.add(ConflictCodec.decode(conflict.id().key(), conflict.record()));
           }
         }

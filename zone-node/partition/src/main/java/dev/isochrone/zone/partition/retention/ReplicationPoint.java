@@ -51,8 +51,7 @@ record ReplicationPoint(long written, SortedMap<OriginPartition, Long> received)
     }
     SortedMap<Origin, PeerProgress> peers = metadata.parts().peers();
     for (PeerProgress peer : peers.values()) {
-      boolean hasApplied =
-          peer.state() == State.ACTIVE && !peer.lacksRows() && peer.acknowledged() >= written;
+      boolean hasApplied = peer.hasAllRows() && peer.acknowledged() >= written;
       if (!hasApplied && peer.state() != State.REMOVED) {
         return false;
       }

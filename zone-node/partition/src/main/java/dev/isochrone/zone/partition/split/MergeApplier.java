@@ -1,6 +1,7 @@
 package dev.isochrone.zone.partition.split;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.row.OriginPartition;
@@ -19,6 +20,7 @@ import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.OutboxCodec;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.PeerProgress;
 import dev.isochrone.zone.store.record.SessionCodec;
 import dev.isochrone.zone.store.record.SplitProgress;
 import dev.isochrone.zone.store.record.StoredRecord;
@@ -112,7 +114,7 @@ record MergeApplier(
             before.time(),
             new PartitionMetadata.Parts(
                 lowerCursors(child),
-                own.peers(),
+                SlotEntries.followsSync(take.after()) ? peers(child) : own.peers(),
                 own.rules(),
                 own.rowCounts(),
                 departures(child.parts().departures()),
@@ -142,6 +144,24 @@ record MergeApplier(
                 Optional.ofNullable(child.parts().cursors().get(sender))
                     .ifPresent(other -> lower.put(sender, own.lower(other))));
     return lower;
+  }
+
+  /**
+   * SYNC puts no rows into the outbox. So a peer that lacks rows of either partition gets a new
+   * copy of all.
+   */
+  private SortedMap<Origin, PeerProgress> peers(PartitionMetadata child) {
+    SortedMap<Origin, PeerProgress> peers = new TreeMap<>(before.parts().peers());
+    peers.replaceAll(
+        (peer, own) -> {
+          PeerProgress ofChild =
+              child.parts().peers().getOrDefault(peer, PeerProgress.ofNewRegion());
+          return own.state() == PeerProgress.State.REMOVED
+                  || (own.hasAllRows() && ofChild.hasAllRows())
+              ? own
+              : PeerProgress.ofNewRegion().paused(own.paused());
+        });
+    return peers;
   }
 
   /** The relay may have passed the child's rows before they arrived. */

@@ -55,6 +55,8 @@ record SplitApplier(
   Optional<Result> apply(SplitStep step) {
     if (step instanceof SplitStep.Give give) {
       return give(give);
+    } else if (step instanceof SplitStep.Sync sync) {
+      return isDue(sync) ? Optional.of(sync(sync)) : Optional.empty();
     } else if (step instanceof SplitStep.Adopt adopt) {
       return isAt(adopt.after()) ? Optional.of(adopt(adopt)) : Optional.empty();
     } else if (step instanceof SplitStep.Begin begin) {
@@ -103,6 +105,44 @@ record SplitApplier(
         Optional.of(transfer),
         Bytes.EMPTY,
         split().merged());
+  }
+
+  /** A partition that has begun takes slots only from a descendant, and from each one once. */
+  private boolean isDue(SplitStep.Sync sync) {
+    return split().adopted().equals(sync.after())
+        && !split().isTaking()
+        && before.identity().map(own -> own.self().partition() < sync.giver()).orElse(true)
+        && !split().merged().ids().contains(sync.giver());
+  }
+
+  private Result sync(SplitStep.Sync sync) {
+    try {
+      for (KvChange change : sync.changes()) {
+        if (change.family() == ColumnFamily.ROWS) {
+          syncRow(change);
+        } else {
+          rows.put(
+              change instanceof KvChange.Put put
+                  ? Keyspaces.CONFLICTS.read(new KvEntry(put.key(), put.value()))
+                  : StoredRecord.removed(Keyspaces.CONFLICTS, change.key()));
+        }
+      }
+    } catch (FormatException e) { // The leader has verified each entry.
+      throw new IllegalStateException("this replica's log has a damaged copy of a row", e);
+    }
+    return with(split().adopting(sync.upTo()));
+  }
+
+  /** A row's key has its version, so the deletion of a replaced version has no effect. */
+  private void syncRow(KvChange change) throws FormatException {
+    RowKey key = RowKey.decode(change.key());
+    Optional<StoredRow> own = rows.newest(key.key());
+    if (change instanceof KvChange.Put put) {
+      rows.replace(
+          key.key(), new StoredRow(key.version(), put.value()), own, RowObserver.Cause.TRANSFER);
+    } else if (own.isPresent() && own.get().version().equals(key.version())) {
+      rows.remove(key.key(), own.get(), RowObserver.Cause.TRANSFER);
+    }
   }
 
   private boolean isAt(Bytes position) {
@@ -175,7 +215,7 @@ record SplitApplier(
     if (progress.state() == PeerProgress.State.REMOVED) {
       return progress;
     }
-    return progress.state() == PeerProgress.State.ACTIVE && !progress.lacksRows()
+    return progress.hasAllRows()
         ? new PeerProgress(PeerProgress.State.ACTIVE, 0, progress.paused(), Optional.empty())
         : PeerProgress.ofNewRegion().paused(progress.paused());
   }

@@ -6,6 +6,7 @@ import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SplitProgress;
@@ -62,6 +63,7 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended en
       Layout layout = region.layout();
       return lastChild(layout).equals(Optional.of(child))
           && layout.merging().isEmpty()
+          && SlotChanges.findCopy(region.moves()).isEmpty()
           && region.moves().containsKey(layout.partition(child.parent()).log());
     }
 

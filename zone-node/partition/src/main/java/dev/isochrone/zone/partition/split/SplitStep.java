@@ -28,6 +28,18 @@ public sealed interface SplitStep {
   }
 
   /**
+   * The taker makes some rows and conflict records equal to the giver's, which may still change.
+   *
+   * @param after the token of the step before it; empty for the first
+   * @param upTo its own token; for the last step, the position at which the taker continues
+   */
+  record Sync(int giver, Bytes after, Bytes upTo, List<KvChange> changes) implements SplitStep {
+    public Sync {
+      changes = List.copyOf(changes);
+    }
+  }
+
+  /**
    * The child takes a part of what its parent's store has of it.
    *
    * @param after the position in that store up to which the child had come

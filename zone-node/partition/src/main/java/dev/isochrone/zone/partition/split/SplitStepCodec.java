@@ -6,6 +6,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.zone.partition.CommandCodec;
+import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.RecordKeyspace;
 import dev.isochrone.zone.store.record.SplitProgressCodec;
@@ -21,6 +22,7 @@ final class SplitStepCodec {
   private static final int RELEASE = 4;
   private static final int ABSORB = 5;
   private static final int TAKE = 6;
+  private static final int SYNC = 7;
 
   private SplitStepCodec() {}
 
@@ -29,6 +31,10 @@ final class SplitStepCodec {
     if (step instanceof SplitStep.Give give) {
       return SplitProgressCodec.write(
           SplitProgressCodec.write(out.u8(GIVE), give.kept()), give.taker());
+    } else if (step instanceof SplitStep.Sync sync) {
+      out.u8(SYNC).u32(sync.giver()).bytes(sync.after()).bytes(sync.upTo());
+      return SplitProgressCodec.write(
+          out, sync.changes().stream().map(SplitStepCodec::toEntry).toList());
     } else if (step instanceof SplitStep.Adopt adopt) {
       return write(out.u8(ADOPT), adopt);
     } else if (step instanceof SplitStep.Absorb absorb) {
@@ -58,6 +64,12 @@ final class SplitStepCodec {
     return switch (kind) {
       case GIVE ->
           new SplitStep.Give(SplitProgressCodec.identity(in), SplitProgressCodec.identity(in));
+      case SYNC ->
+          new SplitStep.Sync(
+              in.nonNegativeInt("giver"),
+              in.bytes(),
+              in.bytes(),
+              SplitProgressCodec.entries(in).stream().map(SplitStepCodec::toChange).toList());
       case ADOPT -> adopt(in);
       case BEGIN -> new SplitStep.Begin(in.bytes(), SplitProgressCodec.transfer(in));
       case RELEASE -> release(in);
@@ -69,6 +81,17 @@ final class SplitStepCodec {
           throw new FormatException(
               FormatException.Problem.NEWER_FORMAT, "step of a split of kind " + kind);
     };
+  }
+
+  /** No stored value is empty, so an empty one stands for a deletion. */
+  private static KvChange.Put toEntry(KvChange change) {
+    return change instanceof KvChange.Put put
+        ? put
+        : new KvChange.Put(change.family(), change.key(), Bytes.EMPTY);
+  }
+
+  private static KvChange toChange(KvChange.Put entry) {
+    return entry.value().isEmpty() ? new KvChange.Delete(entry.family(), entry.key()) : entry;
   }
 
   private static SplitStep.Adopt adopt(ByteReader in) throws FormatException {

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.server.Threads;
+import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.Pace;
 import dev.isochrone.zone.store.kv.StoreException;
@@ -42,7 +43,7 @@ public final class Flusher {
     void onFlushing();
 
     /** The engine has these rows, and readers still find them in the memtables. */
-    void onWritten(RowTable rows);
+    void onWritten(RowTable rows, KvBatch batch);
 
     /**
      * The engine durably holds this metadata, and nothing else writes to it until this method
@@ -236,8 +237,9 @@ public final class Flusher {
     try {
       listener.onFlushing();
       Pace pace = new Pace(DELAY_MAX, this::isUrgent);
-      engine.write(FlushPlan.batch(flushedMetadata, frozen, pace::step), pace::step);
-      listener.onWritten(frozen.rows());
+      KvBatch batch = FlushPlan.batch(flushedMetadata, frozen, pace::step);
+      engine.write(batch, pace::step);
+      listener.onWritten(frozen.rows(), batch);
       removeFlushed(frozen);
       frozen.flushed().complete(frozen.metadata().applied());
       listener.onFlushed(frozen.metadata());

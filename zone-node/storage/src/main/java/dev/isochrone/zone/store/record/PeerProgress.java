@@ -74,6 +74,11 @@ public record PeerProgress(State state, long acknowledged, boolean paused, Optio
     return copy.isPresent();
   }
 
+  /** Whether the peer has all rows up to what it has acknowledged, and the outbox has the rest. */
+  public boolean hasAllRows() {
+    return state == State.ACTIVE && !lacksRows();
+  }
+
   /** The outbox keeps everything after its last sequence, and the peer gets a copy of all rows. */
   public PeerProgress copying(long outboxLast) {
     return new PeerProgress(

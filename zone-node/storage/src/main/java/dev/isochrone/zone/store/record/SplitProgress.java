@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.record;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.row.MergedPartitions;
 import java.util.Optional;
@@ -14,15 +15,19 @@ import java.util.Optional;
  *   state     transfer  adopted    entered by      left by
  *   settled   empty     empty
  *   giving    present   empty      GIVE            the last RELEASE; a merged child is deleted
- *   taking    empty     position   ADOPT, ABSORB   BEGIN in a split, TAKE in a merge
+ *   syncing   empty     token      SYNC            the last SYNC, after the giver's GIVE
+ *   taking    empty     position   the last SYNC   BEGIN in a split, TAKE in a merge
  * </pre>
+ *
+ * <p>Below format level 3 there is no SYNC, and the first ADOPT or ABSORB enters "taking".
  *
  * @param partitions the number of the region's partition ids after the last split or merge; 0 if
  *     there was none
  * @param since a time just after the last split or merge. A replica with this closed timestamp
  *     knows of that change
  * @param transfer the slots that this partition has given away, while its store has their rows
- * @param adopted the position up to which this partition has copied a giver's store
+ * @param adopted the position up to which this partition has copied a giver's store, or the token
+ *     of its last SYNC
  * @param merged the partitions that have merged into this partition
  */
 public record SplitProgress(
@@ -31,6 +36,9 @@ public record SplitProgress(
     Optional<SlotTransfer> transfer,
     Bytes adopted,
     MergedPartitions merged) {
+  /** The first byte of a token. No position begins with it. */
+  private static final int TOKEN = 0x7f;
+
   public static final SplitProgress NONE =
       new SplitProgress(0, HlcTimestamp.MIN, Optional.empty(), Bytes.EMPTY, MergedPartitions.NONE);
 
@@ -59,6 +67,21 @@ public record SplitProgress(
     public boolean isMerge() {
       return partition() < from();
     }
+  }
+
+  /** Whether the partition copies rows that their giver may still serve. */
+  public boolean isSyncing() {
+    return !adopted.isEmpty() && adopted.at(0) == TOKEN;
+  }
+
+  /** Whether the partition copies what a giver had when it gave its slots away. */
+  public boolean isTaking() {
+    return !adopted.isEmpty() && !isSyncing();
+  }
+
+  /** The token of a SYNC. A leader counts its steps, so no other step has the same. */
+  public static Bytes token(long term, long step) {
+    return new ByteWriter().u8(TOKEN).u64(term).u64(step).toBytes();
   }
 
   /** Returns a progress that has copied up to this position. */

@@ -1,0 +1,154 @@
+package dev.isochrone.region.load;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.region.directory.RegionTopology;
+import dev.isochrone.region.load.BalancePolicy.Merge;
+import dev.isochrone.region.load.BalancePolicy.Proposal;
+import dev.isochrone.region.load.BalancePolicy.Split;
+import dev.isochrone.region.nodes.LogSpreading;
+import dev.isochrone.server.directory.SlotChanges;
+import dev.isochrone.wire.traffic.NodeUsage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Finds the splits and merges by which partitions follow the size of the data and the number of
+ * nodes. Each log costs puts, so it keeps partitions as few as it can. Pure.
+ *
+ * @param usages of all nodes of the region that are not leaving
+ */
+record SizePolicy(
+    BalanceConfig config, RegionEntry region, RegionLoad load, Map<NodeId, NodeUsage> usages) {
+  /** Less than this part of the largest size is not worth a log of its own. */
+  private static final int SMALL = 32;
+
+  /**
+   * A partition with this multiple of the others' bytes per slot has rows that no split divides.
+   */
+  private static final int DENSE = 4;
+
+  /** Above this use of its processors, a node needs relief. */
+  private static final double BUSY = 0.6;
+
+  /** Sizes don't waver as load does, so their steps take this part of the time. */
+  private static final int QUICK = 10;
+
+  /** A merge can undo an operator's split, so it takes this multiple of the time. */
+  private static final int SLOW = 6;
+
+  /** The worthwhile steps, the most urgent first. Adds a note for each that would not help. */
+  List<Proposal> proposals(List<String> notes) {
+    List<Proposal> proposals = new ArrayList<>();
+    for (PartitionEntry partition : bySizeDescending()) {
+      if (size(partition) > config.partitionBytesMax()) {
+        String why = "partition %s has %s MiB".formatted(partition.id(), size(partition) >> 20);
+        if (isDense(partition)) {
+          notes.add(
+              why
+                  + ". A few partition keys or a table in key order cause that, so it is not split");
+        } else {
+          proposals.add(split(partition, config.after().dividedBy(QUICK), why));
+        }
+      }
+    }
+    spread().ifPresent(proposals::add);
+    Lists.reverse(bySizeDescending()).forEach(child -> merge(child).ifPresent(proposals::add));
+    return proposals;
+  }
+
+  /** Whether the node's processors or logs are the limit. */
+  boolean isStrained(NodeId node) {
+    NodeUsage usage = usages.get(node);
+    return usage != null && (usage.processor() > BUSY || usage.queued() > ZoneDemand.QUEUED_HIGH);
+  }
+
+  /** Splits a partition so that an emptier node can get a part of it. */
+  private Optional<Proposal> spread() {
+    return LogSpreading.findObstacle(
+            region, Sets.difference(region.nodes().keySet(), usages.keySet()))
+        .filter(obstacle -> !isDense(obstacle.partition()))
+        .flatMap(
+            obstacle -> {
+              PartitionEntry partition = obstacle.partition();
+              String why =
+                  "partition %s is too large to share %s's rows with an emptier node"
+                      .formatted(partition.id(), obstacle.fuller());
+              if (bytesPerSlot(List.of(partition)) * obstacle.gapSlots()
+                  > 2.0 * config.partitionBytesMax() / SMALL) {
+                return Optional.of(split(partition, config.after().dividedBy(QUICK), why));
+              }
+              return isStrained(obstacle.fuller())
+                      && requests(partition) >= config.requestsPerSecondMin() / 2.0
+                  ? Optional.of(split(partition, config.after(), why))
+                  : Optional.empty();
+            });
+  }
+
+  /** A merge of partitions on different nodes undoes their spreading, so they must be small. */
+  private Optional<Proposal> merge(PartitionEntry child) {
+    Layout layout = region.layout();
+    PartitionEntry target = layout.mergeTarget(child);
+    long bytesMax =
+        config.partitionBytesMax() / (child.replicas().equals(target.replicas()) ? 2 : SMALL);
+    boolean isDue =
+        child.isChild()
+            && size(child) + size(target) < bytesMax
+            && requests(child) + requests(target) < config.requestsPerSecondMin() / 4.0
+            && layout.entries().size() < RegionTopology.PARTITIONS_MAX / 2; // No id is used twice.
+    return isDue
+        ? Optional.of(
+            new Proposal(
+                new Merge(child.id()),
+                config.after().multipliedBy(SLOW),
+                "partitions %s and %s are small and quiet".formatted(target.id(), child.id())))
+        : Optional.empty();
+  }
+
+  private Proposal split(PartitionEntry partition, Duration after, String why) {
+    return new Proposal(new Split(partition.id(), region.layout().nextSplit()), after, why);
+  }
+
+  private boolean isDense(PartitionEntry partition) {
+    List<PartitionEntry> others =
+        region.layout().partitions().stream()
+            .filter(other -> other.id() != partition.id())
+            .toList();
+    return SlotChanges.count(partition.slots()) == 1
+        || (!others.isEmpty() && bytesPerSlot(List.of(partition)) > DENSE * bytesPerSlot(others));
+  }
+
+  private double bytesPerSlot(List<PartitionEntry> partitions) {
+    return (double) partitions.stream().mapToLong(this::size).sum()
+        / partitions.stream().mapToInt(partition -> SlotChanges.count(partition.slots())).sum();
+  }
+
+  private List<PartitionEntry> bySizeDescending() {
+    return region.layout().partitions().stream()
+        .sorted(Comparator.comparingLong(this::size).reversed())
+        .toList();
+  }
+
+  /** The least of its replicas, because the others may not have flushed the end of a split yet. */
+  private long size(PartitionEntry partition) {
+    return partition.replicas().stream()
+        .map(usages::get)
+        .filter(Objects::nonNull)
+        .mapToLong(usage -> usage.storedBytes().getOrDefault(partition.id(), 0L))
+        .min()
+        .orElse(0);
+  }
+
+  private double requests(PartitionEntry partition) {
+    return RegionLoad.sum(load.ofPartition(partition.id()));
+  }
+}

@@ -1,0 +1,60 @@
+package dev.isochrone.region.nodes;
+
+import dev.isochrone.placement.Move;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.region.directory.RegionDraft;
+import dev.isochrone.server.directory.SlotChanges;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The stages that splits and merges have in common. Their logs get moves that change no members,
+ * and so keep other moves away. Pure functions, with the same result on each member.
+ *
+ * <pre>
+ *   stage       layout      ended by
+ *   copy        unchanged   the taker's leader, with the move of the parent's log
+ *   hand-over   changed     the leaders of both logs, each with its move
+ * </pre>
+ */
+final class SlotTransfers {
+  private SlotTransfers() {}
+
+  /**
+   * Begins a transfer.
+   *
+   * @param isCopiedFirst false begins with the hand-over, in which the rows are then copied
+   */
+  static void begin(RegionDraft next, long version, Move.Transfer transfer, boolean isCopiedFirst) {
+    PartitionEntry parent = parent(next, transfer);
+    next.moves.put(
+        parent.log(),
+        new Move(
+            version,
+            parent.replicas(),
+            parent.replicas(),
+            /* isForMerge= */ false,
+            Optional.of(transfer)));
+    if (transfer.isMerge()) {
+      next.moves.put(transfer.giver(), new Move(version, parent.replicas(), parent.replicas()));
+    }
+    if (!isCopiedFirst) {
+      handOver(next, version, transfer);
+    }
+  }
+
+  /** Changes the layout. A log that has got another target meanwhile keeps it. */
+  static void handOver(RegionDraft next, long version, Move.Transfer transfer) {
+    PartitionEntry parent = parent(next, transfer);
+    Move inPlace = new Move(version, parent.replicas(), parent.replicas());
+    for (int log : List.of(parent.log(), Math.max(transfer.giver(), transfer.taker()))) {
+      Move move = next.moves.getOrDefault(log, inPlace);
+      next.moves.put(log, new Move(version, move.to(), move.hosts()));
+    }
+    next.layout = next.layout.map(layout -> SlotChanges.after(layout, transfer));
+  }
+
+  private static PartitionEntry parent(RegionDraft next, Move.Transfer transfer) {
+    return next.layout.orElseThrow().partition(Math.min(transfer.giver(), transfer.taker()));
+  }
+}

@@ -1,0 +1,134 @@
+package dev.isochrone.zone.idle;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Origin;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Merges the idle notices of a region on their way up its {@link NoticeTree}, and passes those of
+ * all regions down: docs/adr/0101. Thread-safe; never blocks.
+ *
+ * <pre>
+ *   message   from              to            the receiver
+ *   POLL      parent            child         as for DOWN; it also announces, and gathers for a while
+ *   UP        child             its poller    gathers the notice
+ *   ACROSS    root              other roots   takes the notice, and keeps it for the next POLL or DOWN
+ *   DOWN      parent            child         takes the notices, and passes them on
+ * </pre>
+ */
+public final class NoticeRelay {
+  /** Enough to confirm a leader across zones. */
+  private static final Duration GATHER = Duration.ofMillis(12);
+
+  private static final Duration GATHER_PER_LEVEL = Duration.ofMillis(5);
+
+  /** What a message is for. */
+  public enum Kind {
+    POLL,
+    UP,
+    ACROSS,
+    DOWN
+  }
+
+  /**
+   * Notices on their way; at most one of each region.
+   *
+   * @param poller the sender of a POLL
+   */
+  public record Message(Kind kind, Optional<NodeId> poller, List<IdleNotice> notices) {}
+
+  /** What the relay needs of its node. No method blocks. */
+  public interface Node {
+    NoticeTree tree();
+
+    void send(Message message, List<NodeId> to);
+
+    /** Lets this node's reads use a notice. */
+    void take(IdleNotice notice);
+
+    /** Makes this node's notices, which then arrive at {@link #gather}. */
+    void announce();
+
+    void after(Duration delay, Runnable task);
+  }
+
+  private final NodeId self;
+  private final Node node;
+
+  @GuardedBy("this") private Optional<IdleNotice> gathered = Optional.empty();
+
+  @GuardedBy("this") private final SortedMap<Origin, IdleNotice> unsent = new TreeMap<>();
+
+  public NoticeRelay(NodeId self, Node node) {
+    this.self = self;
+    this.node = node;
+  }
+
+  /** Begins a round. Call it on a root, once in each interval of notices. */
+  public void poll() {
+    passUnsent(Kind.POLL);
+  }
+
+  /** Call it between two polls, so that notices wait less at the root. */
+  public void flush() {
+    passUnsent(Kind.DOWN);
+  }
+
+  private synchronized void passUnsent(Kind kind) {
+    List<IdleNotice> notices = List.copyOf(unsent.values());
+    unsent.clear();
+    passDown(kind, notices, Optional.empty());
+  }
+
+  public synchronized void onMessage(Message message) {
+    switch (message.kind()) {
+      case UP -> message.notices().forEach(this::gather);
+      case ACROSS -> message.notices().forEach(this::publish);
+      case POLL, DOWN -> {
+        message.notices().forEach(node::take);
+        passDown(message.kind(), message.notices(), message.poller());
+      }
+    }
+  }
+
+  /** Adds a notice of this region to the next one that goes up. */
+  public synchronized void gather(IdleNotice notice) {
+    gathered = Optional.of(gathered.map(notice::join).orElse(notice));
+  }
+
+  private synchronized void passDown(Kind kind, List<IdleNotice> notices, Optional<NodeId> parent) {
+    NoticeTree tree = node.tree();
+    if (kind == Kind.POLL || !notices.isEmpty()) {
+      node.send(
+          new Message(kind, Optional.of(self).filter(any -> kind == Kind.POLL), notices),
+          tree.children());
+    }
+    if (kind == Kind.POLL) {
+      gathered = Optional.empty(); // A late notice would make the merged one old.
+      node.announce();
+      node.after(GATHER.plus(GATHER_PER_LEVEL.multipliedBy(tree.height())), () -> passUp(parent));
+    }
+  }
+
+  private synchronized void passUp(Optional<NodeId> parent) {
+    if (gathered.isPresent() && parent.isPresent()) {
+      node.send(
+          new Message(Kind.UP, Optional.empty(), List.of(gathered.get())), List.of(parent.get()));
+    } else if (gathered.isPresent()) {
+      publish(gathered.get());
+      node.send(
+          new Message(Kind.ACROSS, Optional.empty(), List.of(gathered.get())),
+          node.tree().otherRoots());
+    }
+  }
+
+  private synchronized void publish(IdleNotice notice) {
+    node.take(notice);
+    unsent.put(notice.origin(), notice);
+  }
+}

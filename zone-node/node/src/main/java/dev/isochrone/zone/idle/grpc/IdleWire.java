@@ -1,0 +1,86 @@
+package dev.isochrone.zone.idle.grpc;
+
+import com.google.protobuf.ByteString;
+import dev.isochrone.api.internal.v1.IdleNotices;
+import dev.isochrone.api.internal.v1.IdlePartition;
+import dev.isochrone.api.internal.v1.RelayedNotices;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Origin;
+import dev.isochrone.zone.idle.IdleNotice;
+import dev.isochrone.zone.idle.NoticeRelay;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Converts idle notices to and from protobuf. Invalid ones throw IllegalArgumentException. */
+public final class IdleWire {
+
+  /** Greater ages would only take more bytes. */
+  private static final long LONG_IDLE_MILLIS_MAX = 16_000;
+
+  private IdleWire() {}
+
+  /** The form that 0.2.0 reads, too. */
+  public static IdleNotices toProto(IdleNotice notice) {
+    return toProto(notice, HlcTimestamp.MIN);
+  }
+
+  public static IdleNotices toProto(NoticeRelay.Message message) {
+    RelayedNotices.Builder relayed =
+        RelayedNotices.newBuilder().setKind(RelayedNotices.Kind.valueOf("KIND_" + message.kind()));
+    message.poller().ifPresent(poller -> relayed.setPoller(poller.name()));
+    message.notices().forEach(notice -> relayed.addNotice(toProto(notice, notice.longAgo())));
+    return IdleNotices.newBuilder().setRelayed(relayed).build();
+  }
+
+  /** Partitions that changed before a time share the latest of their times, rounded up. */
+  private static IdleNotices toProto(IdleNotice notice, HlcTimestamp longAgo) {
+    IdleNotices.Builder message =
+        IdleNotices.newBuilder()
+            .setOrigin(notice.origin().number())
+            .setUntil(notice.until().packed());
+    BitSet longIdle = new BitSet();
+    long millis = LONG_IDLE_MILLIS_MAX;
+    for (Map.Entry<Integer, HlcTimestamp> since : notice.since().entrySet()) {
+      if (longAgo.isAfter(since.getValue())) {
+        longIdle.set(since.getKey());
+        millis = Math.min(millis, notice.until().millis() - since.getValue().millis() - 1);
+      } else {
+        message
+            .addPartitionBuilder()
+            .setPartition(since.getKey())
+            .setSince(since.getValue().packed());
+      }
+    }
+    if (!longIdle.isEmpty()) {
+      message
+          .setLongIdle(ByteString.copyFrom(longIdle.toByteArray()))
+          .setLongIdleMillis((int) millis);
+    }
+    return message.build();
+  }
+
+  public static IdleNotice notice(IdleNotices message) {
+    HlcTimestamp until = new HlcTimestamp(message.getUntil());
+    SortedMap<Integer, HlcTimestamp> since = new TreeMap<>();
+    BitSet.valueOf(message.getLongIdle().asReadOnlyByteBuffer()).stream()
+        .forEach(
+            partition ->
+                since.put(
+                    partition, HlcTimestamp.of(until.millis() - message.getLongIdleMillis(), 0)));
+    for (IdlePartition partition : message.getPartitionList()) {
+      since.put(partition.getPartition(), new HlcTimestamp(partition.getSince()));
+    }
+    return new IdleNotice(new Origin(message.getOrigin()), until, since);
+  }
+
+  public static NoticeRelay.Message message(RelayedNotices relayed) {
+    return new NoticeRelay.Message(
+        NoticeRelay.Kind.valueOf(relayed.getKind().name().replace("KIND_", "")),
+        Optional.of(relayed.getPoller()).filter(name -> !name.isEmpty()).map(NodeId::new),
+        relayed.getNoticeList().stream().map(IdleWire::notice).toList());
+  }
+}

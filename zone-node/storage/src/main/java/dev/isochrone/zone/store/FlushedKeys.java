@@ -1,0 +1,64 @@
+package dev.isochrone.zone.store;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvBatch;
+import dev.isochrone.zone.store.kv.KvChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The keys that a store has flushed since they were last taken. With them, a reader keeps a copy of
+ * the engine's content up to date. Thread-safe.
+ */
+public final class FlushedKeys {
+  private static final long BYTES_MAX = 32L << 20;
+
+  /** The estimated size of a key's objects, in addition to its bytes. */
+  private static final int OVERHEAD_BYTES = 80;
+
+  /** A key of an engine. */
+  public record Key(ColumnFamily family, Bytes key) {}
+
+  private final Predicate<Key> isWatched;
+
+  @GuardedBy("this") private List<Key> keys = new ArrayList<>();
+
+  @GuardedBy("this") private long bytes;
+
+  @GuardedBy("this") private boolean isComplete = true;
+
+  /** Creates an empty list. The predicate runs on the flusher's thread, and must not throw. */
+  public FlushedKeys(Predicate<Key> isWatched) {
+    this.isWatched = isWatched;
+  }
+
+  /** Takes the keys. Empty for good once keys were missed: too many, or by an installed state. */
+  public synchronized Optional<List<Key>> take() {
+    List<Key> taken = keys;
+    keys = new ArrayList<>();
+    bytes = 0;
+    return isComplete ? Optional.of(taken) : Optional.empty();
+  }
+
+  synchronized void onWritten(KvBatch batch) {
+    for (KvChange change : batch.changes()) {
+      Key key = new Key(change.family(), change.key());
+      if (isComplete && isWatched.test(key)) {
+        keys.add(key);
+        bytes += change.key().length() + OVERHEAD_BYTES;
+      }
+    }
+    if (bytes > BYTES_MAX) {
+      onMissed();
+    }
+  }
+
+  synchronized void onMissed() {
+    isComplete = false;
+    keys = new ArrayList<>();
+  }
+}
