@@ -68,7 +68,7 @@ public final class LoadWire {
         .setQueued(usage.queued())
         .setRoomBytes(usage.roomBytes())
         .putAllStoredBytes(usage.storedBytes())
-        .setUnsent(usage.unsent())
+        .setAwaitsPeers(usage.awaitsPeers())
         .build();
   }
 
@@ -79,7 +79,7 @@ public final class LoadWire {
             answer.getQueued(),
             answer.getRoomBytes(),
             answer.getStoredBytesMap(),
-            answer.getUnsent()));
+            answer.getAwaitsPeers()));
   }
 
   public static Outcome<NodeLoad> fromProto(PartitionLoadAnswer answer) {

@@ -9,10 +9,15 @@ import java.util.Map;
  * @param queued the commands that wait for log entries
  * @param roomBytes what its disk takes until it counts as full
  * @param storedBytes by partition
- * @param unsent the changes in its longest outbox
+ * @param awaitsPeers whether a split or merge would have to wait for other regions, or copy many
+ *     changes that they lack
  */
 public record NodeUsage(
-    double processor, long queued, long roomBytes, Map<Integer, Long> storedBytes, long unsent) {
+    double processor,
+    long queued,
+    long roomBytes,
+    Map<Integer, Long> storedBytes,
+    boolean awaitsPeers) {
   public NodeUsage {
     storedBytes = Map.copyOf(storedBytes);
   }

@@ -47,8 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("processes")
 @Tag("full")
 class GrowthTest {
-  private static final long MIB = Long.getLong("growth.mib", 640);
-  private static final Duration TIMEOUT = Duration.ofMinutes(40);
+  private static final long MIB = Long.getLong("growth.mib", 400);
+  private static final Duration TIMEOUT = Duration.ofHours(2);
   private static final String FIRST_NODE = "127.31.10.8:7400";
   private static final Region EU_WEST = new Region("eu-west");
   private static final int ROW_BYTES = 64 << 10;

@@ -38,8 +38,8 @@ public enum MutatedClass {
   /** The store persists its position first, and the rows only later. */
   FLUSHED_IN_PARTS(
       "Flusher",
-      "engine.write(FlushPlan.batch(flushedMetadata, frozen, pace::step), pace::step);",
-      "var parts = FlushPlan.batch(flushedMetadata, frozen, () -> {}).changes().stream()"
+      "engine.write(batch, pace::step);",
+      "var parts = batch.changes().stream()"
           + ".collect(java.util.stream"
           + ".Collectors.partitioningBy(one -> one.family()"
           + " == dev.isochrone.zone.store.kv.ColumnFamily.ROWS));"
@@ -127,14 +127,12 @@ public enum MutatedClass {
   /** A new partition begins without the rows of its slots. */
   ROWS_NOT_ADOPTED(
       "SplitApplier",
-      "rows.replace(key.key(), row, Optional.empty(), RowObserver.Cause.TRANSFER);",
-      ""),
+      "syncRow(change);",
+      "if (before.identity().isPresent()) { syncRow(change); }"),
 
   /** A parent takes the slots of its child without their rows. */
   ROWS_NOT_TAKEN_BACK(
-      "MergeApplier",
-      "rows.replace(key.key(), row, rows.newest(key.key()), RowObserver.Cause.TRANSFER);",
-      ""),
+      "SplitApplier", "syncRow(change);", "if (before.identity().isEmpty()) { syncRow(change); }"),
 
   /** A commit locks the ranges that it has scanned, but does not scan them again. */
   RANGES_UNVALIDATED("SnapshotReads", "return locked.isEmpty()", "return true"),

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     name = "merge",
     description = {
       "Returns a partition's slots to the one that it was split from, and waits for the end.",
-      "Its rows are unavailable until the other partition has copied them. Once that has begun, the merge"
+      "Its rows are served while they are copied, and pause for the hand-over. Once the copy has begun, the merge"
           + " goes on if this command is interrupted."
     },
     footer = "  isochrone partition merge eu-west 1 --dry-run")

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     name = "split",
     description = {
       "Gives half of a partition's slots to a new partition, and waits for the end.",
-      "The rows of these slots are unavailable until the new partition has copied them. A split"
+      "Their rows are served while they are copied, and pause for the hand-over. A split"
           + " goes on if this command is interrupted."
     },
     footer = "  isochrone partition split eu-west 0 --dry-run")

@@ -16,9 +16,9 @@ public record BalanceConfig(
   public static final BalanceConfig DEFAULT =
       new BalanceConfig(Duration.ofMinutes(10), 1_000, /* maySplit= */ true);
 
-  /** Creates a configuration with partitions of up to 2 GiB. */
+  /** Creates a configuration with partitions of up to 8 GiB. */
   public BalanceConfig(Duration after, int requestsPerSecondMin, boolean maySplit) {
-    this(after, requestsPerSecondMin, maySplit, 2L << 30);
+    this(after, requestsPerSecondMin, maySplit, 8L << 30);
   }
 
   public BalanceConfig {

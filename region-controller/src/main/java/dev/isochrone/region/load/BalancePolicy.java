@@ -37,11 +37,16 @@ public final class BalancePolicy {
   /** A node that gives a log back, as one with a wrong clock does, is spared for this long. */
   static final Duration RETRY_INTERVAL = Duration.ofHours(6);
 
-  /** A split or merge copies the changes that other regions lack while its rows pause. */
-  private static final long UNSENT_MAX = 20_000;
+  /**
+   * A refused split or merge rests for this multiple of the time, so that a merge gets its turn.
+   */
+  private static final int REFUSED_WAITS = 2 * SizePolicy.MERGE_TIME_FACTOR;
 
   private final BalanceConfig config;
+
+  /** For each recent step, when it may be repeated. A refused one must not hold up the others. */
   private final Map<Step, Long> taken = new HashMap<>();
+
   private Optional<Plan> plan = Optional.empty();
 
   /** What the controller does about uneven load. */
@@ -104,9 +109,10 @@ public final class BalancePolicy {
       return new Decision(Optional.empty(), List.of());
     }
     RegionLoad load = complete.get();
-    taken.values().removeIf(at -> nanos - at >= RETRY_INTERVAL.toNanos());
+    taken.values().removeIf(until -> nanos - until >= 0);
     List<String> notes = new ArrayList<>();
     List<Proposal> proposals = proposals(new SizePolicy(config, region, load, usages), notes);
+    proposals.removeIf(proposal -> taken.containsKey(proposal.step()));
     // A slower step makes way, but among equal ones the plan stands.
     proposals.sort(
         Comparator.comparing(Proposal::after)
@@ -129,9 +135,13 @@ public final class BalancePolicy {
       return new Decision(Optional.empty(), notes);
     }
     restart();
-    if (best.step() instanceof Transfer) {
-      taken.put(best.step(), nanos);
-    }
+    taken.put(
+        best.step(),
+        nanos
+            + (best.step() instanceof Transfer
+                    ? RETRY_INTERVAL
+                    : config.after().multipliedBy(REFUSED_WAITS))
+                .toNanos());
     return new Decision(Optional.of(best.step()), notes);
   }
 
@@ -139,21 +149,19 @@ public final class BalancePolicy {
     RegionLoad load = sizes.load();
     List<Proposal> proposals = new ArrayList<>();
     for (Transfer transfer : transfers(load)) {
-      if (!taken.containsKey(transfer)) {
-        proposals.add(
-            new Proposal(
-                transfer,
-                config.after(),
-                share("node " + transfer.from(), load.ofNode(transfer.from()), load)));
-      }
+      proposals.add(
+          new Proposal(
+              transfer,
+              config.after(),
+              share("node " + transfer.from(), load.ofNode(transfer.from()), load)));
     }
     List<Proposal> changes = new ArrayList<>(splits(sizes, notes));
     changes.addAll(sizes.proposals(notes));
-    if (!config.maySplit() || !sizes.usages().keySet().containsAll(load.nodes().keySet())) {
+    if (!config.maySplit() || !sizes.knowsAllSizes()) {
       changes.stream()
           .filter(change -> change.step() instanceof Split)
           .forEach(split -> notes.add(split.why() + ". 'isochrone partition split' would help"));
-    } else if (sizes.usages().values().stream().anyMatch(usage -> usage.unsent() > UNSENT_MAX)) {
+    } else if (sizes.usages().values().stream().anyMatch(NodeUsage::awaitsPeers)) {
       changes.stream()
           .limit(1)
           .forEach(

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 /**
  * Advises how many nodes each zone of a region needs. The advice begins at the number that a zone
  * has, and changes once every report of {@link ScaleConfig#outAfter} or {@link ScaleConfig#inAfter}
- * has asked for more or for fewer. It stands while a node is silent or replicas move. Not
- * thread-safe.
+ * has asked for more or for fewer. It stands while a node is silent. While rows are copied, only
+ * full disks change it. Not thread-safe.
  */
 final class ScalePolicy {
   private final ScaleConfig config;
@@ -73,6 +73,7 @@ final class ScalePolicy {
                       ZoneDemand.of(
                           nodes.stream().map(reports::get).toList(), config.nodeBytesMax()),
                       usable,
+                      /* isCopying= */ !region.moves().isEmpty(),
                       nanos);
           trends.put(zone, next);
           advice.add(new Advice(zone, nodes, next.advised(), next.reason()));
@@ -80,8 +81,10 @@ final class ScalePolicy {
     return advice;
   }
 
-  private Trend follow(Trend trend, ZoneDemand demand, int usable, long nanos) {
-    int wanted = demand.wanted(trend.advised());
+  private Trend follow(Trend trend, ZoneDemand demand, int usable, boolean isCopying, long nanos) {
+    // A copy adds load that will end. But a region whose data grows may copy all the time.
+    int wanted =
+        isCopying ? demand.wantedForDisks(trend.advised()) : demand.wanted(trend.advised());
     // The upper limits end growth, but take no node away that is needed.
     int ceiling = Math.max(trend.advised(), Math.min(usable, config.nodesMax()));
     int next = Math.max(config.nodesMin(), Math.min(wanted, ceiling));
@@ -105,12 +108,12 @@ final class ScalePolicy {
         : new Trend(next, 0, nanos, reason);
   }
 
-  /** The load of a silent node would be missing, and a copy adds load that will end. */
+  /** The load of a silent or draining node would be missing. */
   private static Optional<String> findUnrest(
       RegionEntry region, Set<NodeId> leaving, Map<NodeId, NodeUsage> reports) {
     boolean isDraining =
         LoadCalls.serving(region).stream().anyMatch(node -> leaving.contains(node.id()));
-    return isDraining || !region.moves().isEmpty()
+    return isDraining
         ? Optional.of("replicas move")
         : region.nodes().keySet().stream()
             .filter(node -> !leaving.contains(node) && !reports.containsKey(node))

@@ -29,22 +29,22 @@ import java.util.Optional;
  */
 record SizePolicy(
     BalanceConfig config, RegionEntry region, RegionLoad load, Map<NodeId, NodeUsage> usages) {
-  /** Less than this part of the largest size is not worth a log of its own. */
-  private static final int SMALL = 32;
+  /** Nodes that differ by less than this part of the largest size are not worth another log. */
+  private static final int GAP_DIVISOR = 16;
 
   /**
    * A partition with this multiple of the others' bytes per slot has rows that no split divides.
    */
-  private static final int DENSE = 4;
+  private static final int DENSITY_FACTOR = 4;
 
   /** Above this use of its processors, a node needs relief. */
   private static final double BUSY = 0.6;
 
   /** Sizes don't waver as load does, so their steps take this part of the time. */
-  private static final int QUICK = 10;
+  private static final int SIZE_TIME_DIVISOR = 10;
 
   /** A merge can undo an operator's split, so it takes this multiple of the time. */
-  private static final int SLOW = 6;
+  static final int MERGE_TIME_FACTOR = 6;
 
   /** The worthwhile steps, the most urgent first. Adds a note for each that would not help. */
   List<Proposal> proposals(List<String> notes) {
@@ -57,13 +57,24 @@ record SizePolicy(
               why
                   + ". A few partition keys or a table in key order cause that, so it is not split");
         } else {
-          proposals.add(split(partition, config.after().dividedBy(QUICK), why));
+          proposals.add(split(partition, config.after().dividedBy(SIZE_TIME_DIVISOR), why));
         }
       }
     }
     spread().ifPresent(proposals::add);
     Lists.reverse(bySizeDescending()).forEach(child -> merge(child).ifPresent(proposals::add));
     return proposals;
+  }
+
+  /** Whether every replica has reported its size. */
+  boolean knowsAllSizes() {
+    return region.layout().partitions().stream()
+        .allMatch(
+            partition ->
+                partition.replicas().stream()
+                    .map(usages::get)
+                    .allMatch(
+                        usage -> usage != null && usage.storedBytes().containsKey(partition.id())));
   }
 
   /** Whether the node's processors or logs are the limit. */
@@ -83,9 +94,9 @@ record SizePolicy(
               String why =
                   "partition %s is too large to share %s's rows with an emptier node"
                       .formatted(partition.id(), obstacle.fuller());
-              if (bytesPerSlot(List.of(partition)) * obstacle.gapSlots()
-                  > 2.0 * config.partitionBytesMax() / SMALL) {
-                return Optional.of(split(partition, config.after().dividedBy(QUICK), why));
+              if (bytesPerSlot(List.of(partition)) * obstacle.gapSlots() > gapBytesMin()) {
+                return Optional.of(
+                    split(partition, config.after().dividedBy(SIZE_TIME_DIVISOR), why));
               }
               return isStrained(obstacle.fuller())
                       && requests(partition) >= config.requestsPerSecondMin() / 2.0
@@ -94,24 +105,35 @@ record SizePolicy(
             });
   }
 
-  /** A merge of partitions on different nodes undoes their spreading, so they must be small. */
+  /** A merge of partitions on different nodes must leave no gap that a split would close again. */
   private Optional<Proposal> merge(PartitionEntry child) {
     Layout layout = region.layout();
     PartitionEntry target = layout.mergeTarget(child);
-    long bytesMax =
-        config.partitionBytesMax() / (child.replicas().equals(target.replicas()) ? 2 : SMALL);
     boolean isDue =
         child.isChild()
-            && size(child) + size(target) < bytesMax
+            && size(child) + size(target) < config.partitionBytesMax() / 2
+            && (child.replicas().equals(target.replicas())
+                || fullestNode() + size(child) < gapBytesMin() / 2)
             && requests(child) + requests(target) < config.requestsPerSecondMin() / 4.0
             && layout.entries().size() < RegionTopology.PARTITIONS_MAX / 2; // No id is used twice.
     return isDue
         ? Optional.of(
             new Proposal(
                 new Merge(child.id()),
-                config.after().multipliedBy(SLOW),
+                config.after().multipliedBy(MERGE_TIME_FACTOR),
                 "partitions %s and %s are small and quiet".formatted(target.id(), child.id())))
         : Optional.empty();
+  }
+
+  private long gapBytesMin() {
+    return config.partitionBytesMax() / GAP_DIVISOR;
+  }
+
+  private long fullestNode() {
+    return usages.values().stream()
+        .mapToLong(usage -> usage.storedBytes().values().stream().mapToLong(Long::longValue).sum())
+        .max()
+        .orElse(0);
   }
 
   private Proposal split(PartitionEntry partition, Duration after, String why) {
@@ -124,7 +146,8 @@ record SizePolicy(
             .filter(other -> other.id() != partition.id())
             .toList();
     return SlotChanges.count(partition.slots()) == 1
-        || (!others.isEmpty() && bytesPerSlot(List.of(partition)) > DENSE * bytesPerSlot(others));
+        || (!others.isEmpty()
+            && bytesPerSlot(List.of(partition)) > DENSITY_FACTOR * bytesPerSlot(others));
   }
 
   private double bytesPerSlot(List<PartitionEntry> partitions) {

@@ -50,6 +50,11 @@ record ZoneDemand(int nodes, double processor, double disk, long queued) {
     return hasSpare ? advised - 1 : advised;
   }
 
+  /** The same without processors and queues, and never fewer. */
+  int wantedForDisks(int advised) {
+    return disk > HIGH * advised ? (int) Math.ceil(disk / TARGET) : advised;
+  }
+
   /** For people: the use of a node on average. */
   String describe() {
 

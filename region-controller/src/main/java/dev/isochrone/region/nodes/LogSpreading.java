@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * too large to move is divided first. Pure.
  */
 public final class LogSpreading {
+  /** Partitions that should be equal differ by some slots, which is not worth a move. */
   private static final double MARGIN = 1.1;
 
   /** A node with more than this multiple of another's slots should give it some. */
@@ -170,7 +171,6 @@ public final class LogSpreading {
     return Optional.ofNullable(region.nodes().get(id)).orElseThrow();
   }
 
-  /** Partitions that should be equal differ by some slots, which is not worth a move. */
   private double gain(NodeId from, NodeEntry to, List<PartitionEntry> moving) {
     return load(node(from), 0) - load(to, count(moving) * MARGIN);
   }

@@ -8,6 +8,7 @@ import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.nodes.LayoutCommand.RemoveNode;
 import dev.isochrone.region.nodes.LayoutCommand.StartMove;
+import dev.isochrone.server.directory.SlotChanges;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,10 +162,21 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
       }
     }
 
-    /** One log moves at a time, but it may get another target. */
+    /**
+     * One log moves at a time, but it may get another target. The copy of a split or merge does not
+     * count, because it may have to wait for long.
+     */
     private void beginFirst(List<StartMove> moves) {
+      Set<Integer> moving = new TreeSet<>(region.moves().keySet());
+      SlotChanges.findCopy(region.moves())
+          .ifPresent(
+              copy -> {
+                moving.remove(region.layout().partition(copy.giver()).log());
+                moving.removeIf(
+                    log -> copy.isMerge() && log == region.layout().partition(copy.taker()).log());
+              });
       moves.stream()
-          .filter(move -> region.moves().isEmpty() || region.moves().containsKey(move.log()))
+          .filter(move -> moving.isEmpty() || region.moves().containsKey(move.log()))
           .findFirst()
           .ifPresent(this::begin);
     }

@@ -223,7 +223,15 @@ class BalancePolicyTest {
   }
 
   private Map<NodeId, NodeUsage> usages() {
-    return Maps.toMap(NODES, node -> new NodeUsage(processor, 0, 1L << 40, Map.of(), 0));
+    return Maps.toMap(
+        NODES,
+        node ->
+            new NodeUsage(
+                processor,
+                0,
+                1L << 40,
+                Maps.toMap(IntStream.range(0, leaders.size()).iterator(), partition -> 0L),
+                /* awaitsPeers= */ false));
   }
 
   private void take(Step step) {

@@ -11,6 +11,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.Move;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
@@ -63,13 +64,17 @@ class ScalePolicyTest {
 
   @Test
   void advise_fillingDisks_asksForMore() {
-    assertThat(play(ROUNDS_OUT + 1, new NodeUsage(0, 0, 20, Map.of(0, 80L), 0)).advised())
+    assertThat(
+            play(ROUNDS_OUT + 1, new NodeUsage(0, 0, 20, Map.of(0, 80L), /* awaitsPeers= */ false))
+                .advised())
         .isEqualTo(3);
   }
 
   @Test
   void advise_longQueues_asksForOneMore_untilItIsThere() {
-    assertThat(play(10 * ROUNDS_OUT, new NodeUsage(0.1, 5_000, 1, Map.of(), 0)).advised())
+    assertThat(
+            play(10 * ROUNDS_OUT, new NodeUsage(0.1, 5_000, 1, Map.of(), /* awaitsPeers= */ false))
+                .advised())
         .isEqualTo(3);
   }
 
@@ -159,7 +164,7 @@ class ScalePolicyTest {
   }
 
   private static NodeUsage processor(double fraction) {
-    return new NodeUsage(fraction, 0, 1 << 30, Map.of(), 0);
+    return new NodeUsage(fraction, 0, 1 << 30, Map.of(), /* awaitsPeers= */ false);
   }
 
   private static NodeId node(int number) {
@@ -167,6 +172,18 @@ class ScalePolicyTest {
   }
 
   /** The first node stores all partitions, in one log. */
+  @Test
+  void advise_whileLogsMove_followsOnlyFullDisks() {
+    region =
+        region.moving(new TreeMap<>(Map.of(0, new Move(1, List.of(node(0)), List.of(node(0))))));
+
+    assertThat(play(2 * ROUNDS_OUT, processor(0.95)).advised()).isEqualTo(2);
+    assertThat(
+            play(ROUNDS_OUT + 1, new NodeUsage(0, 0, 20, Map.of(0, 80L), /* awaitsPeers= */ false))
+                .advised())
+        .isEqualTo(3);
+  }
+
   private static RegionEntry region(int nodes, int partitions) {
     SortedMap<NodeId, NodeEntry> entries = new TreeMap<>();
     for (int number = 0; number < nodes; number++) {

@@ -41,7 +41,7 @@ class SizePolicyTest {
   private static final long GIB = 1L << 30;
   private static final int ROUNDS_PER_HOUR = 360;
 
-  private BalancePolicy policy = new BalancePolicy(BalanceConfig.DEFAULT);
+  private BalancePolicy policy = new BalancePolicy(config(/* maySplit= */ true));
   private RegionDirectoryState state = LogMovesTest.placed(1);
   private final List<BalancePolicy.Step> steps = new ArrayList<>();
   private List<String> notes = List.of();
@@ -50,7 +50,7 @@ class SizePolicyTest {
   private long bytes;
 
   private long bytesInFirstSlot;
-  private long unsent;
+  private boolean awaitsPeers;
   private int round;
 
   @Test
@@ -94,6 +94,18 @@ class SizePolicyTest {
     assertThat(byZone.values()).allMatch(disks -> disks.getMax() <= 1.2 * disks.getMin());
   }
 
+  /** The shared log can't be divided, and its partitions are small enough to merge. */
+  @Test
+  void partitions_smallOneWasSplitForAnEmptyNode_isNotMergedAgain() {
+    state = LogMovesTest.placed(3);
+    bytes = 150L << 20;
+    apply(new LayoutCommand.Register(Places.node(Places.EU, 3)));
+
+    play(24);
+
+    assertThat(steps).isNotEmpty().allMatch(BalancePolicy.Split.class::isInstance);
+  }
+
   @Test
   void partitions_littleDataOnManyNodes_stayOne() {
     bytes = GIB / 100;
@@ -117,18 +129,22 @@ class SizePolicyTest {
   @Test
   void partitions_anotherRegionLagsOrSplitsAreOff_stayAndSayWhy() {
     bytes = 5 * GIB;
-    unsent = 1_000_000;
+    awaitsPeers = true;
     play(1);
     assertThat(notes)
         .containsExactly("partition 0 has 5120 MiB. That waits until other regions have caught up");
 
-    unsent = 0;
-    policy = new BalancePolicy(new BalanceConfig(Duration.ofMinutes(10), 1, /* maySplit= */ false));
+    awaitsPeers = false;
+    policy = new BalancePolicy(config(/* maySplit= */ false));
     play(1);
 
     assertThat(notes)
         .containsExactly("partition 0 has 5120 MiB. 'isochrone partition split' would help");
     assertThat(steps).isEmpty();
+  }
+
+  private static BalanceConfig config(boolean maySplit) {
+    return new BalanceConfig(Duration.ofMinutes(10), 1_000, maySplit, 2 * GIB);
   }
 
   private void play(int hours) {
@@ -141,7 +157,7 @@ class SizePolicyTest {
           policy.decide(
               region(),
               Maps.toMap(nodes, this::load),
-              Maps.toMap(nodes, node -> new NodeUsage(0.1, 0, 1L << 40, stored(node), unsent)),
+              Maps.toMap(nodes, node -> new NodeUsage(0.1, 0, 1L << 40, stored(node), awaitsPeers)),
               Duration.ofSeconds(10L * round).toNanos());
       notes = decision.notes();
       decision.step().ifPresent(this::take);

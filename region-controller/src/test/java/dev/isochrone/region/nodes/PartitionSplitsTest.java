@@ -93,7 +93,11 @@ public class PartitionSplitsTest {
             Map.of(
                 node,
                 new NodeUsage(
-                    0, 0, 40 << 20, Map.of(0, 70L << 20, 1, 100L << 20, 2, 60L << 20), 0)),
+                    0,
+                    0,
+                    40 << 20,
+                    Map.of(0, 70L << 20, 1, 100L << 20, 2, 60L << 20),
+                    /* awaitsPeers= */ false)),
             List.of());
     RegionDirectoryState split = ended(placed.apply(FIRST).state());
     var merge = new LayoutCommand.MergePartition(2);

@@ -73,6 +73,7 @@ public enum Protocol {
    */
   SPLIT(
       "a split",
+      step("child copies served rows", "copies rows while partition", NONE),
       step("parent gives slots", "gives slots to partition", NONE),
       step("child copies rows", "copies rows of partition", NONE),
       step("child has all rows", "has all rows of partition", NONE),
@@ -83,6 +84,7 @@ public enum Protocol {
   /** A partition merges: docs/adr/0040. Each step needs its own merge. */
   MERGE(
       "a merge",
+      step("parent copies served rows", "copies rows while partition", NONE),
       step("child gives slots", "returns its slots to partition", NONE),
       step("parent copies rows", "takes back rows of partition", NONE),
       step("parent has all rows", "has taken back all rows of partition", NONE),

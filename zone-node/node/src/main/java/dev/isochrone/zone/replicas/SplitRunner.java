@@ -114,12 +114,9 @@ public final class SplitRunner {
   public Optional<Integer> findHandOver(RegionEntry region) {
     return SlotChanges.findCopy(region.moves())
         .filter(copy -> copy.equals(transfer) && sync.filter(RowSync::isCaughtUp).isPresent())
-        .filter(copy -> replicas.apply(copy.giver()).filter(SplitRunner::canGive).isPresent())
+        .filter(copy -> replicas.apply(copy.giver()).filter(PartitionReplica::canGive).isPresent())
+        .filter(any -> !isDiskFull.getAsBoolean())
         .map(copy -> region.layout().partition(Math.min(copy.giver(), copy.taker())).log());
-  }
-
-  private static boolean canGive(PartitionReplica giver) {
-    return giver.checkSplittable().isEmpty() && giver.metadata().lineage().loss().isEmpty();
   }
 
   private Optional<Transfer> find(RegionEntry region) {
@@ -189,7 +186,7 @@ public final class SplitRunner {
       return hasRoom(taker.get()) ? sync(region, giver.get(), taker.get()) : Optional.empty();
     }
     endSync();
-    return next(giver.get(), taker.get());
+    return afterGive(giver.get(), taker.get());
   }
 
   private Optional<Step> sync(RegionEntry region, PartitionReplica giver, PartitionReplica taker) {
@@ -207,7 +204,8 @@ public final class SplitRunner {
                           () -> SplitProgress.token(taker.term(), ++syncSteps)));
     }
     log(transfer.taker(), "copies rows while partition " + transfer.giver() + " serves them");
-    return sync.flatMap(RowSync::next).map(step -> new Step(taker, step, () -> {}));
+    return sync.flatMap(running -> running.next(giver.canGive()))
+        .map(step -> new Step(taker, step, () -> {}));
   }
 
   /** Once the layout has merged the slots, only the giver's GIVE tells them apart. */
@@ -236,7 +234,7 @@ public final class SplitRunner {
     return giver.metadata().parts().split().transfer().filter(this::isForTaker);
   }
 
-  private Optional<Step> next(PartitionReplica giver, PartitionReplica taker) {
+  private Optional<Step> afterGive(PartitionReplica giver, PartitionReplica taker) {
     Optional<SplitProgress.SlotTransfer> given = given(giver);
     if (given.isEmpty()) {
       return Optional.empty();

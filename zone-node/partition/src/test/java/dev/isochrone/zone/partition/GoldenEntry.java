@@ -254,7 +254,7 @@ enum GoldenEntry {
               new RowCommand.Remote(batch, LateChanges.NONE, 3)));
     }
   },
-  SYNC("sync", "b23b1700a83c0bead1ead4bf45f26ac9fedb0c17b58ec116bfd3bae8830a8683") {
+  SYNC("sync", "bfbe350ccbb900bdda0041662d0c0c6fe84a8f951cd9921b24fdc1de50bb4f3f") {
     @Override
     LogEntry entry() {
       List<KvChange> changes =

@@ -5,6 +5,7 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.wire.traffic.NodeUsage;
 import dev.isochrone.zone.disk.DiskUsageMonitor;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +14,9 @@ import java.util.function.Supplier;
 
 /** Measures how much of its machine this node uses. Used by one thread. */
 public final class UsageMeter {
+  /** A split or merge copies the changes that other regions lack while its rows pause. */
+  private static final long UNSENT_MAX = 20_000;
+
   private final Supplier<SortedMap<Integer, PartitionReplica>> replicas;
   private final DiskUsageMonitor disk;
   private final File directory;
@@ -42,11 +46,12 @@ public final class UsageMeter {
         open.values().stream().mapToLong(replica -> replica.queue().commands()).sum(),
         (long) (disk.roomFraction() * directory.getTotalSpace()),
         Maps.transformValues(open, replica -> replica.store().storedBytes()),
-        open.values().stream()
-            .map(replica -> replica.metadata().outbox())
-            .mapToLong(outbox -> outbox.last() - outbox.trimmed())
-            .max()
-            .orElse(0));
+        open.values().stream().anyMatch(UsageMeter::awaitsPeers));
+  }
+
+  private static boolean awaitsPeers(PartitionReplica replica) {
+    PartitionMetadata.OutboxMarks outbox = replica.metadata().outbox();
+    return !replica.canGive() || outbox.last() - outbox.trimmed() > UNSENT_MAX;
   }
 
   /** The number of processors respects the limits of a container. */

@@ -72,6 +72,9 @@ public final class PartitionReplica implements Replica, AutoCloseable {
 
   private static final long DOUBT_MILLIS = 5_000;
 
+  /** A log has an entry at least every second. */
+  private static final long RECENT_MILLIS = 3_000;
+
   /** How long prepares wait for the directory that begins a split or merge. */
   private static final Duration PREPARE_PAUSE = Duration.ofSeconds(5);
 
@@ -661,6 +664,14 @@ public final class PartitionReplica implements Replica, AutoCloseable {
         && (metadata.lineage().loss().isPresent()
             || !metadata.lineage().unverified().isEmpty()
             || checkDecided().isPresent());
+  }
+
+  /** Whether the log could give slots away at once, and this replica would soon know that. */
+  public boolean canGive() {
+    PartitionMetadata metadata = metadata();
+    return checkSplittable().isEmpty()
+        && metadata.lineage().loss().isEmpty()
+        && context.clock().now().millis() - metadata.time().last().millis() <= RECENT_MILLIS;
   }
 
   /** Refuses to begin a split or merge that would have to wait. Followers know that, too. */

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Invariant: before the position of the walk, the taker has each entry as the giver's engine has
- * it, unless its key waits for a round.
+ * it, unless its key waits for a round or was missed. A walk that has missed keys is followed by
+ * another one.
  */
 public final class RowSync implements AutoCloseable {
   /** A round with so few steps is a short pause. */
@@ -66,12 +67,16 @@ public final class RowSync implements AutoCloseable {
     int rounds;
     int stepsInRound;
     boolean isCaughtUp;
-    boolean isBroken;
+    boolean hasMissedKeys;
 
     Attempt(PartitionMetadata ofTaker) {
       this.start = ofTaker.applied();
       this.token = ofTaker.parts().split().adopted();
       giver.store().watch(Optional.of(flushed));
+    }
+
+    boolean isWalked() {
+      return walked.equals(StoreDifference.END);
     }
   }
 
@@ -96,12 +101,15 @@ public final class RowSync implements AutoCloseable {
 
   /** Whether it is time to hand the slots over. */
   public boolean isCaughtUp() {
-    return attempt != null
-        && (attempt.isCaughtUp || (misses >= MISSES_MAX && attempt.last.isPresent()));
+    return misses >= MISSES_MAX || (attempt != null && attempt.isCaughtUp);
   }
 
-  /** The step to propose: the last one again, until the taker has it. Empty if none is due. */
-  public Optional<SplitStep.Sync> next() {
+  /**
+   * The step to propose: the last one again, until the taker has it. Empty if none is due.
+   *
+   * @param isHandOverPossible false spares the giver the flushes that keep the pause short
+   */
+  public Optional<SplitStep.Sync> next(boolean isHandOverPossible) {
     PartitionMetadata metadata = taker.metadata();
     Bytes token = metadata.parts().split().adopted();
     Attempt current = attempt;
@@ -110,26 +118,36 @@ public final class RowSync implements AutoCloseable {
     } else if (current == null || !current.token.equals(token)) {
       current = new Attempt(metadata);
     }
+    if (isHandOverPossible && current.isWalked()) {
+      giver.store().requestFlush();
+    }
     attempt = null; // An exception may lose keys.
-    Optional<SplitStep.Sync> next = next(current);
-    attempt = current.isBroken ? null : current;
+    Optional<SplitStep.Sync> next = isStarted(current) ? copy(current) : start(current);
+    if (current.hasMissedKeys && current.isWalked()) {
+      misses++; // The next walk has to write only what has changed.
+    } else {
+      attempt = current;
+    }
     return next;
   }
 
-  private Optional<SplitStep.Sync> next(Attempt current) {
-    if (current.last.isEmpty() || current.start.isAfter(taker.store().durable())) {
-      taker.store().requestFlush();
-      return taker.store().isFlushPending() ? Optional.empty() : step(current, List.of());
-    }
+  private boolean isStarted(Attempt current) {
+    return current.last.isPresent() && !current.start.isAfter(taker.store().durable());
+  }
+
+  /** A flush begins only at the end of an entry. */
+  private Optional<SplitStep.Sync> start(Attempt current) {
+    taker.store().requestFlush();
+    return current.last.isPresent() && taker.store().isFlushPending()
+        ? Optional.empty()
+        : step(current, List.of());
+  }
+
+  private Optional<SplitStep.Sync> copy(Attempt current) {
     // Before the keys are taken, so that they include those of this flush.
     LogPosition durable = giver.store().durable();
-    boolean isWalked = current.walked.equals(StoreDifference.END);
-    if (isWalked) {
-      giver.store().requestFlush();
-    }
-    if (current.round.isEmpty()
-        && !beginRound(current, isWalked && !current.walkEnd.isAfter(durable))) {
-      return Optional.empty();
+    if (current.round.isEmpty()) {
+      beginRound(current, current.isWalked() && !current.walkEnd.isAfter(durable));
     }
     try (KvSnapshot source = giver.store().flushed()) {
       if (PartitionMetadataCodec.isInstalling(source)) {
@@ -139,35 +157,33 @@ public final class RowSync implements AutoCloseable {
       if (!current.round.isEmpty()) {
         current.stepsInRound++;
         return step(current, difference.read(current.round));
-      } else if (!isWalked) {
+      } else if (!current.isWalked()) {
         return step(current, walk(current, difference));
       }
     }
-    return hasGiven(durable) ? step(current, SlotEntries.afterSync(), List.of()) : Optional.empty();
+    return hasGiven(durable) && !current.hasMissedKeys
+        ? step(current, SlotEntries.afterSync(), List.of())
+        : Optional.empty();
   }
 
   /**
-   * Takes the flushed keys; false if some were missed.
+   * Takes the flushed keys.
    *
    * @param isRecent whether they reach up to the end of the walk
    */
-  private boolean beginRound(Attempt current, boolean isRecent) {
+  private void beginRound(Attempt current, boolean isRecent) {
     Optional<List<FlushedKeys.Key>> keys = current.flushed.take();
-    if (keys.isEmpty()) {
-      misses++;
-      current.isBroken = true;
-      return false;
-    }
+    current.hasMissedKeys = keys.isEmpty();
     current.isCaughtUp |=
         current.rounds > 0
             && (current.stepsInRound <= SHORT_ROUND_STEPS_MAX || current.rounds >= ROUNDS_MAX);
     current.rounds += isRecent ? 1 : 0;
     current.stepsInRound = 0;
-    keys.get().stream()
+    keys.stream()
+        .flatMap(List::stream)
         .filter(
             key -> StoreDifference.position(key.family(), key.key()).compareTo(current.walked) < 0)
         .forEach(current.round::add);
-    return true;
   }
 
   private List<KvChange> walk(Attempt current, StoreDifference difference) {

@@ -107,7 +107,10 @@ record SplitApplier(
         split().merged());
   }
 
-  /** A partition that has begun takes slots only from a descendant, and from each one once. */
+  /**
+   * A partition that has begun takes slots only by a merge, so from a greater id, and from each one
+   * once.
+   */
   private boolean isDue(SplitStep.Sync sync) {
     return split().adopted().equals(sync.after())
         && !split().isTaking()

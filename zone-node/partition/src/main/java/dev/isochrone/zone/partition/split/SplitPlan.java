@@ -63,7 +63,9 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended en
       Layout layout = region.layout();
       return lastChild(layout).equals(Optional.of(child))
           && layout.merging().isEmpty()
-          && SlotChanges.findCopy(region.moves()).isEmpty()
+          && SlotChanges.findCopy(region.moves())
+              .map(copy -> copy.taker() == child.id() && !copy.isMerge())
+              .orElse(true)
           && region.moves().containsKey(layout.partition(child.parent()).log());
     }
 

@@ -37,7 +37,7 @@ public record SplitProgress(
     Bytes adopted,
     MergedPartitions merged) {
   /** The first byte of a token. No position begins with it. */
-  private static final int TOKEN = 0x7f;
+  private static final int TOKEN = 0x40;
 
   public static final SplitProgress NONE =
       new SplitProgress(0, HlcTimestamp.MIN, Optional.empty(), Bytes.EMPTY, MergedPartitions.NONE);
