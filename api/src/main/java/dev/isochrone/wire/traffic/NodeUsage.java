@@ -9,8 +9,8 @@ import java.util.Map;
  * @param queued the commands that wait for log entries
  * @param roomBytes what its disk takes until it counts as full
  * @param storedBytes by partition
- * @param awaitsPeers whether a split or merge would have to wait for other regions, or copy many
- *     changes that they lack
+ * @param awaitsPeers whether a split or merge would have to wait for a replica or another region,
+ *     or copy many changes that they lack
  */
 public record NodeUsage(
     double processor,

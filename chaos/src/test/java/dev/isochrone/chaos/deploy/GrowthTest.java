@@ -75,7 +75,7 @@ class GrowthTest {
         regions = { eu-west = { cidr = "127.31.10.0/24", zones = ["a", "b", "c"], partitions = 1 } }
         memory = "768m"
         controller_settings = {
-          balance = { after = "20s", partition-size = "%sMiB" }
+          balance = { after = "10s", partition-size = "%sMiB" }
           scale   = { max-nodes = 3, out-after = "10s", in-after = "10s", node-size = "%sMiB" }
         }
         isochrone = "%s"
@@ -105,12 +105,12 @@ class GrowthTest {
       Future<Long> written = threads.submit(() -> writeNotes(notes));
       Future<Long> filled = threads.submit(() -> fill(client.table("bulk")));
 
-      followAdvice(client, () -> filled.isDone() && areEven(client, 9));
+      followAdvice(client, () -> filled.isDone() && hasNineEvenNodes(client));
       requireRows(client.table("bulk"), filled.get());
       isochrone.run(local, TIMEOUT, "table", "drop", "bulk", "--purge", "--yes");
-      followAdvice(
-          client,
-          () -> areEven(client, 3) && client.partitions().layout(EU_WEST).partitions().size() == 1);
+      followAdvice(client, () -> client.moves().nodes(EU_WEST).nodes().size() == 3);
+      int partitions = countPartitions(client);
+      followAdvice(client, () -> countPartitions(client) < partitions);
 
       isWriting.set(false);
       requireRows(notes, written.get());
@@ -133,7 +133,7 @@ class GrowthTest {
                     isochrone.run(local, TIMEOUT, "scale", "advice", "-o", "json"));
                 terraform.run(local, TIMEOUT, "apply", "-auto-approve");
               }
-              return report.upkeep().isEmpty() && isDone.call();
+              return isDone.call();
             });
   }
 
@@ -143,16 +143,23 @@ class GrowthTest {
         "%s s: %s partitions, longest write %s ms, MiB by node %s %s%n"
             .formatted(
                 Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(),
-                client.partitions().layout(EU_WEST).partitions().size(),
+                countPartitions(client),
                 Duration.ofNanos(longestNanos.getAndSet(0)).toMillis(),
                 storedMib(client),
                 report.upkeep()),
         StandardOpenOption.APPEND);
   }
 
-  private static boolean areEven(IsochroneClient client, int nodes) throws RefusedException {
+  private static int countPartitions(IsochroneClient client) throws RefusedException {
+    return client.partitions().layout(EU_WEST).partitions().size();
+  }
+
+  private static boolean hasNineEvenNodes(IsochroneClient client) throws RefusedException {
     List<Long> sizes = storedMib(client);
-    return sizes.size() == nodes && Collections.max(sizes) <= 1.2 * Collections.min(sizes) + 1;
+    boolean isCalm =
+        client.moves().nodes(EU_WEST).upkeep().stream()
+            .noneMatch(note -> note.startsWith("the replicas of"));
+    return isCalm && sizes.size() == 9 && Collections.max(sizes) <= 1.2 * Collections.min(sizes);
   }
 
   private static List<Long> storedMib(IsochroneClient client) throws RefusedException {

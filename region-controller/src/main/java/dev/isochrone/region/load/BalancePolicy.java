@@ -166,7 +166,8 @@ public final class BalancePolicy {
           .limit(1)
           .forEach(
               change ->
-                  notes.add(change.why() + ". That waits until other regions have caught up"));
+                  notes.add(
+                      change.why() + ". That waits for a replica or another region to catch up"));
     } else {
       proposals.addAll(changes);
     }

@@ -32,8 +32,11 @@ public final class LogSpreading {
   /** Partitions that should be equal differ by some slots, which is not worth a move. */
   private static final double MARGIN = 1.1;
 
-  /** A node with more than this multiple of another's slots should give it some. */
-  private static final double UNEVEN = 1.15;
+  /**
+   * A node with more than this multiple of another's slots should give it some. Their disks differ
+   * more, by what splits leave behind.
+   */
+  private static final double UNEVEN = 1.07;
 
   private final RegionEntry region;
   private final Set<NodeId> unavailable;

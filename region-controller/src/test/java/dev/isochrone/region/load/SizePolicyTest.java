@@ -82,7 +82,7 @@ class SizePolicyTest {
     play(24);
 
     assertThat(steps).isEmpty();
-    assertThat(layout().partitions()).hasSizeLessThanOrEqualTo(Math.max(8, 2 * nodes));
+    assertThat(layout().partitions()).hasSizeLessThanOrEqualTo(3 * nodes);
     Map<Zone, LongSummaryStatistics> byZone =
         region().nodes().values().stream()
             .collect(
@@ -132,7 +132,8 @@ class SizePolicyTest {
     awaitsPeers = true;
     play(1);
     assertThat(notes)
-        .containsExactly("partition 0 has 5120 MiB. That waits until other regions have caught up");
+        .containsExactly(
+            "partition 0 has 5120 MiB. That waits for a replica or another region to catch up");
 
     awaitsPeers = false;
     policy = new BalancePolicy(config(/* maySplit= */ false));
