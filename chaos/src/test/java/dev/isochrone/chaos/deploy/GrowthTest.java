@@ -17,10 +17,12 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.wire.cluster.NodeReport;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -176,14 +178,21 @@ class GrowthTest {
   }
 
   /** Writes the rows from 0 on, and returns their number. */
-  private long writeNotes(Table notes) throws RefusedException {
+  private long writeNotes(Table notes) throws RefusedException, IOException {
     RateLimiter pace = RateLimiter.create(50);
     long id = 0;
     for (; isWriting.get(); id++) {
       pace.acquire();
       long start = System.nanoTime();
       notes.put(KeyForm.of(id), Document.EMPTY);
-      longestNanos.accumulateAndGet(System.nanoTime() - start, Math::max);
+      Duration took = Duration.ofNanos(System.nanoTime() - start);
+      longestNanos.accumulateAndGet(took.toNanos(), Math::max);
+      if (took.toSeconds() > 0) {
+        Files.writeString(
+            figures,
+            "a write of %s ms ended at %s%n".formatted(took.toMillis(), Instant.now()),
+            StandardOpenOption.APPEND);
+      }
     }
     return id;
   }
