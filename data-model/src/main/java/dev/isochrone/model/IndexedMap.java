@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * An unmodifiable sorted map with an index that is built at its first use. With it, a record has
  * quick look-ups without a further component. Thread-safe.
  */
+@SuppressWarnings("JdkObsolete") // Released records have components of the type SortedMap.
 public final class IndexedMap<K, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
   private final SortedMap<K, V> entries;
   private final Function<Collection<V>, ?> indexer;
