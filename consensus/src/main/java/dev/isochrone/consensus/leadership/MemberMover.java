@@ -30,6 +30,7 @@ public final class MemberMover {
   private CompletableFuture<?> step = CompletableFuture.completedFuture(null);
 
   private Set<MemberId> stepTarget = Set.of();
+  private Optional<MemberId> joining = Optional.empty();
 
   /**
    * Creates a mover for one group.
@@ -52,7 +53,7 @@ public final class MemberMover {
   public boolean advance(Group<?> group, List<Member> target) {
     Set<MemberId> ids = target.stream().map(Member::id).collect(Collectors.toSet());
     if (!step.isDone()) {
-      resignIfStuck(group, /* isOutdated= */ !stepTarget.equals(ids));
+      resignIfStuck(group, ids);
       return false;
     }
     Optional<Set<MemberId>> members = group.settledMembers();
@@ -67,6 +68,7 @@ public final class MemberMover {
                 group.self(), members.get(), answering, leader.unresponsive().keySet()),
             ids);
     stepTarget = ids;
+    joining = next instanceof MemberStep.Add add ? Optional.of(add.member()) : Optional.empty();
     step = perform(next, group, members.get(), target);
     return next instanceof MemberStep.End;
   }
@@ -112,10 +114,16 @@ public final class MemberMover {
   }
 
   /**
-   * Ends a step that Ratis would continue for ever: there is another target now, or the new member
-   * died while others write.
+   * Ends a step that Ratis might continue for ever: the new member died while others write, or
+   * another target makes the step needless. That costs an election, so a step that the new target
+   * needs as well goes on while all members answer.
    */
-  private void resignIfStuck(Group<?> group, boolean isOutdated) {
+  private void resignIfStuck(Group<?> group, Set<MemberId> target) {
+    boolean isAnySilent =
+        group.status().role() instanceof MemberStatus.Leader own && !own.unresponsive().isEmpty();
+    boolean isOutdated =
+        !stepTarget.equals(target)
+            && (isAnySilent || joining.filter(member -> !target.contains(member)).isPresent());
     Set<MemberId> members = group.settledMembers().orElse(Set.of());
     boolean isDead =
         !members.isEmpty()
