@@ -1,7 +1,5 @@
 package dev.isochrone.region.load;
 
-import com.google.common.collect.Lists;
-import com.google.common.collect.Sets;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.PartitionEntry;
@@ -16,10 +14,12 @@ import dev.isochrone.wire.traffic.NodeUsage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finds the splits and merges by which partitions follow the size of the data and the number of
@@ -62,7 +62,9 @@ record SizePolicy(
       }
     }
     spread().ifPresent(proposals::add);
-    Lists.reverse(bySizeDescending()).forEach(child -> merge(child).ifPresent(proposals::add));
+    region.layout().partitions().stream()
+        .sorted(Comparator.comparingLong(this::size))
+        .forEach(child -> merge(child).ifPresent(proposals::add));
     return proposals;
   }
 
@@ -85,8 +87,9 @@ record SizePolicy(
 
   /** Splits a partition so that an emptier node can get a part of it. */
   private Optional<Proposal> spread() {
-    return LogSpreading.findObstacle(
-            region, Sets.difference(region.nodes().keySet(), usages.keySet()))
+    Set<NodeId> unavailable = new HashSet<>(region.nodes().keySet());
+    unavailable.removeAll(usages.keySet());
+    return LogSpreading.findObstacle(region, unavailable)
         .filter(obstacle -> !isDense(obstacle.partition()))
         .flatMap(
             obstacle -> {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state machine of a directory. It applies commands in order and regularly saves the
- * whole state, which is small, as a checkpoint. After a restart the log is replayed from there.
- * Only the log's threads change the state; reading it is thread-safe.
+ * whole state as a checkpoint. After a restart the log is replayed from there. Only the log's
+ * threads change the state; reading it is thread-safe.
  *
  * <p>Invariant: the checkpoint is never ahead of the log, and the log has every later command.
  */

@@ -258,7 +258,7 @@ class StartCheckTest {
             partition -> Optional.empty());
 
     assertThat(new RegionInbox(new OriginPartition(REMOTE, 0), halves, delivery).progress().join())
-        .isEqualTo(Outcome.done(new Inbox.Applied(1, Entries.at(20))));
+        .isEqualTo(Outcome.done(new Inbox.Applied(1, Entries.at(20)).withRestart(true)));
   }
 
   /** A new leader can propose before it has applied its whole log. */
