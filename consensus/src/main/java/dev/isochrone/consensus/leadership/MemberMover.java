@@ -114,9 +114,9 @@ public final class MemberMover {
   }
 
   /**
-   * Ends a step that Ratis might continue for ever: the new member died while others write, or
-   * another target makes the step needless. That costs an election, so a step that the new target
-   * needs as well goes on while all members answer.
+   * Resigns if the running step may never end, because Ratis has no other way to cancel it. The
+   * leader does so if the joining member has died. After a change of the target, it also does so if
+   * that member is no longer wanted, or if any member is silent. Resigning costs an election.
    */
   private void resignIfStuck(Group<?> group, Set<MemberId> target) {
     boolean isAnySilent =

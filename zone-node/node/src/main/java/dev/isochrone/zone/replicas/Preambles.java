@@ -43,7 +43,8 @@ public record Preambles(
   }
 
   /**
-   * The newest region as a partition knows it. Only the child of a split knows that it is planned.
+   * This region's latest entry. For a child that the layout does not have yet, the entry includes
+   * that child.
    */
   public RegionEntry regionOf(int partition) {
     RegionEntry current = newest.get();

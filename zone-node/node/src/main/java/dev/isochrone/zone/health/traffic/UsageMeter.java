@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /** Measures how much of its machine this node uses. Used by one thread. */
 public final class UsageMeter {
-  /** A split or merge copies the changes that other regions lack while its rows pause. */
+  /** A longer outbox delays a split or merge, which would have to copy it during its pause. */
   private static final long UNSENT_MAX = 20_000;
 
   private final Supplier<SortedMap<Integer, PartitionReplica>> replicas;

@@ -79,9 +79,7 @@ public final class LossHandler {
   ApplyResult endRestore(LossCommand.EndRestore end) {
     if (lineage.lossPosition() == end.position()
         && state.identity().orElseThrow().layoutVersion() == end.layoutVersion()
-        && !state
-            .split()
-            .isTaking()) { // The copies would skip the rows of a merge that is under way.
+        && !state.split().isTaking()) { // During a merge, copyToAll would miss the new rows.
       lineage = lineage.accepted(end.position(), outbox.last(), outbox.trimmed());
       outbox.copyToAll();
     }
