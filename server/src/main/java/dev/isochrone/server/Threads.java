@@ -48,7 +48,10 @@ public final class Threads {
 
   /** One thread for delayed and periodic tasks. */
   public static ScheduledThreadPoolExecutor scheduler(String name) {
-    return new ScheduledThreadPoolExecutor(/* corePoolSize= */ 1, task -> daemon(name, task));
+    ScheduledThreadPoolExecutor scheduler =
+        new ScheduledThreadPoolExecutor(/* corePoolSize= */ 1, task -> daemon(name, task));
+    scheduler.setRemoveOnCancelPolicy(true); // Or each cancelled timeout would wake the thread.
+    return scheduler;
   }
 
   /** Runs a task after each pause, until it throws or the scheduler shuts down. */

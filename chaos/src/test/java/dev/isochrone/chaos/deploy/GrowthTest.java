@@ -82,7 +82,7 @@ class GrowthTest {
         }
         isochrone = "%s"
         """
-            .formatted(MIB * 2 / 5, MIB * 3 / 5, isochrone.program()));
+            .formatted(MIB * 2 / 5, Math.max(240, MIB / 8), isochrone.program()));
     terraform.run(local, TIMEOUT, "init");
     terraform.run(local, TIMEOUT, "apply", "-auto-approve");
     for (String table : List.of("notes", "bulk")) {

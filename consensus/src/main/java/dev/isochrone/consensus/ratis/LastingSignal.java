@@ -1,5 +1,6 @@
 package dev.isochrone.consensus.ratis;
 
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.AwaitForSignal;
@@ -14,8 +15,19 @@ import org.apache.ratis.util.AwaitForSignal;
 final class LastingSignal extends AwaitForSignal {
   private final Semaphore signals = new Semaphore(0);
 
+  private final Duration timeoutMin;
+
   LastingSignal(Object name) {
+    this(name, Duration.ZERO);
+  }
+
+  /**
+   * The signal of a thread whose timeouts only make up for lost signals, so that they can be
+   * longer.
+   */
+  LastingSignal(Object name, Duration timeoutMin) {
     super(name);
+    this.timeoutMin = timeoutMin;
   }
 
   @Override
@@ -32,6 +44,7 @@ final class LastingSignal extends AwaitForSignal {
 
   @Override
   public boolean await(long time, TimeUnit unit) throws InterruptedException {
-    return signals.tryAcquire(time, unit);
+    return signals.tryAcquire(
+        Math.max(unit.toNanos(time), timeoutMin.toNanos()), TimeUnit.NANOSECONDS);
   }
 }

@@ -14,6 +14,7 @@ import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -245,7 +246,7 @@ public final class RatisNode implements AutoCloseable {
       cutLogs.add(id, files(id).log(), state);
       group.ratisStateMachine().setRejoining(files(id).isRejoining());
       add(raftId, files(id), members);
-      ApplySignal.replace(group.division(), new LastingSignal(id));
+      ApplySignal.replace(group.division(), new LastingSignal(id, Duration.ofSeconds(1)));
     } catch (IOException | RuntimeException | LinkageError e) {
       machines.remove(raftId);
       cutLogs.remove(raftId);

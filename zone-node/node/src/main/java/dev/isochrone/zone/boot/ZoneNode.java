@@ -64,6 +64,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,7 +80,7 @@ public final class ZoneNode implements AutoCloseable {
   public record Clocks(PhysicalClock physical, Ticker ticker) {}
 
   private final NodeParts parts;
-  private final ScheduledExecutorService scheduler;
+  private final ScheduledThreadPoolExecutor scheduler;
   private final ReplicaManager replicas;
   private final Watchdog watchdog;
   private final NodeFeatures features;
@@ -139,6 +140,7 @@ public final class ZoneNode implements AutoCloseable {
     watchdogExits.checkLimit(clocks.physical().millis());
     try (CloseOnFailure cleanup = new CloseOnFailure()) {
       scheduler = Threads.scheduler("ticks-" + config.node());
+      scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
       Connections connections = Connections.ofProcess();
       parts =
           openParts(
@@ -164,7 +166,7 @@ public final class ZoneNode implements AutoCloseable {
               ? Optional.of(LogMover.start(parts, replicas))
               : Optional.empty();
       mover.ifPresent(cleanup::add);
-      features.start(new NodeTasks(scheduler, onFailure));
+      features.start(new NodeTasks(scheduler, parts.ticker(), onFailure));
       cleanup.release();
     }
   }

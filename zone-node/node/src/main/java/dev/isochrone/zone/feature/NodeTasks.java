@@ -1,35 +1,40 @@
 package dev.isochrone.zone.feature;
 
+import dev.isochrone.hlc.Ticker;
 import dev.isochrone.server.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
  * Runs a node's background tasks on one thread. An exception is reported and does not stop the
- * other tasks. Tasks with the same pause run one after another, because each time that a thread
- * wakes up costs an idle node more than the task.
+ * other tasks. Tasks run at multiples of their period since the start, so that many share one
+ * wake-up, which costs an idle node more than the tasks.
  */
 public final class NodeTasks {
-  /** The pause of tasks that react to changes. */
+  /** The period of tasks that react to changes. */
   public static final Duration TICK = Duration.ofMillis(200);
 
   private final ScheduledExecutorService thread;
+  private final Ticker ticker;
   private final Consumer<Throwable> onFailure;
-  private final Map<Duration, List<Runnable>> byPause = new LinkedHashMap<>();
+  private final Map<Duration, List<Runnable>> byPeriod = new LinkedHashMap<>();
 
-  public NodeTasks(ScheduledExecutorService thread, Consumer<Throwable> onFailure) {
+  public NodeTasks(ScheduledExecutorService thread, Ticker ticker, Consumer<Throwable> onFailure) {
+    this.ticker = ticker;
     this.thread = thread;
     this.onFailure = onFailure;
   }
 
   /** Adds periodic tasks. Call it before {@link #start}. */
-  public void every(Duration pause, Runnable... tasks) {
-    byPause.computeIfAbsent(pause, any -> new ArrayList<>()).addAll(List.of(tasks));
+  public void every(Duration period, Runnable... tasks) {
+    byPeriod.computeIfAbsent(period, any -> new ArrayList<>()).addAll(List.of(tasks));
   }
 
   /** Runs a task as soon as possible, unless the node stops. Thread-safe. */
@@ -39,7 +44,34 @@ public final class NodeTasks {
 
   /** Starts the periodic tasks. */
   public void start() {
-    byPause.forEach((pause, tasks) -> Threads.every(thread, pause, () -> tasks.forEach(this::run)));
+    long startNanos = ticker.nanos();
+    byPeriod.forEach((period, tasks) -> schedule(startNanos, period, tasks));
+  }
+
+  private void schedule(long startNanos, Duration period, List<Runnable> tasks) {
+    Runnable round =
+        () -> {
+          tasks.forEach(this::run);
+          schedule(startNanos, period, tasks);
+        };
+    try {
+      var unused =
+          thread.schedule(
+              round,
+              waitNanos(ticker.nanos() - startNanos, period.toNanos()),
+              TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      // The node stops.
+    }
+  }
+
+  /**
+   * The time until the first multiple of the period that is more than half a period away. Missed
+   * rounds are not made up for.
+   */
+  static long waitNanos(long elapsedNanos, long periodNanos) {
+    long half = periodNanos / 2;
+    return half + periodNanos - (elapsedNanos + half) % periodNanos;
   }
 
   private void run(Runnable task) {

@@ -72,6 +72,25 @@ class RowSyncTest {
   }
 
   @Test
+  void split_diskFillsDuringTheCopy_waitsWhileTheParentServes() throws IOException {
+    Random random = new Random(1);
+    IntStream.range(0, ROWS).forEach(row -> change(random, row));
+    here.beginCopy(SPLIT);
+    here.catchUp();
+
+    here.isDiskFull = true;
+    IntStream.range(0, ROWS).forEach(row -> change(random, row));
+    here.flush();
+    assertThat(here.next()).isEmpty();
+    assertThat(here.mayHandOver()).isFalse();
+
+    here.isDiskFull = false;
+    here.catchUp();
+    here.beginSplit();
+    finish(random);
+  }
+
+  @Test
   void merge_peerKeptRunning_sendsItNoRowsAgain() throws IOException {
     splitAndSend(2, 102);
     long sent = here.replica(0).metadata().outbox().last();

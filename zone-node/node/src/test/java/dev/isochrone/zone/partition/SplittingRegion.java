@@ -57,9 +57,10 @@ final class SplittingRegion {
   private final LinkedRegions regions;
   private final Origin other;
   private final SortedMap<Integer, PartitionReplica> replicas = new TreeMap<>();
-  private SplitRunner splits = new SplitRunner(this::find, () -> false, () -> 0);
+  private SplitRunner splits = newRunner();
   private final List<NodeId> nodes;
   private RegionEntry region;
+  boolean isDiskFull;
 
   SplittingRegion(LinkedRegions regions, Origin origin, Origin other) throws IOException {
     this.regions = regions;
@@ -124,8 +125,12 @@ final class SplittingRegion {
 
   /** Forgets what only the leader knows, as a new one would. */
   void changeLeader() {
-    splits = new SplitRunner(this::find, () -> false, () -> 0);
+    splits = newRunner();
     regions.logs.term++;
+  }
+
+  private SplitRunner newRunner() {
+    return new SplitRunner(this::find, () -> isDiskFull, () -> 0);
   }
 
   void flush() {

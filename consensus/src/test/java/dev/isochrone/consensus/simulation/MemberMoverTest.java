@@ -1,0 +1,60 @@
+package dev.isochrone.consensus.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.consensus.Group;
+import dev.isochrone.consensus.GroupConfig;
+import dev.isochrone.consensus.Member;
+import dev.isochrone.consensus.MemberId;
+import dev.isochrone.consensus.leadership.MemberMover;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The target of a move changes while the leader waits for a new member. */
+class MemberMoverTest {
+  private final SimulatedGroupHarness harness =
+      new SimulatedGroupHarness(1, 3, GroupConfig.DEFAULT, FaultProfile.FAIR);
+  private final MemberMover mover =
+      new MemberMover(member -> new CompletableFuture<>(), event -> {});
+  private Group<?> leader;
+
+  @BeforeEach
+  void beginMove() {
+    harness.simulation().runFor(10_000);
+    leader = harness.group(harness.simulatedGroup().leader().orElseThrow());
+    assertThat(mover.advance(leader, members("m0", "m1", "n2"))).isFalse();
+  }
+
+  @Test
+  void advance_newMemberIsStillWanted_keepsTheLeader() {
+    assertThat(mover.advance(leader, members("m0", "n1", "n2"))).isFalse();
+
+    assertThat(leader.isLeader()).isTrue();
+  }
+
+  @Test
+  void advance_newMemberIsNoLongerWanted_resigns() {
+    assertThat(mover.advance(leader, members("m0", "m1", "o2"))).isFalse();
+
+    assertThat(leader.isLeader()).isFalse();
+  }
+
+  @Test
+  void advance_aMemberIsSilent_resigns() {
+    harness.stop(
+        harness.members().stream().filter(id -> !id.equals(leader.self())).findAny().orElseThrow());
+    harness.simulation().runFor(10_000);
+    assertThat(leader.isLeader()).isTrue();
+
+    assertThat(mover.advance(leader, members("m0", "n1", "n2"))).isFalse();
+
+    assertThat(leader.isLeader()).isFalse();
+  }
+
+  private static List<Member> members(String... names) {
+    return Stream.of(names).map(name -> new Member(new MemberId(name), "127.0.0.1", 1)).toList();
+  }
+}
