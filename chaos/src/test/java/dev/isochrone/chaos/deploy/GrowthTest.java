@@ -56,6 +56,11 @@ class GrowthTest {
   private static final int ROW_BYTES = 64 << 10;
   private static final int ROWS_PER_SECOND = 160;
 
+  /**
+   * While nodes or rows change. At the full rate, 2 cores copy little faster than the rows grow.
+   */
+  private static final int ROWS_PER_BUSY_SECOND = 16;
+
   private final Tool terraform = Terraform.find();
   private final Tool isochrone =
       new Tool(
@@ -63,6 +68,7 @@ class GrowthTest {
           Map.of("ISOCHRONE_ENDPOINTS", FIRST_NODE, "ISOCHRONE_REGION", "eu-west"));
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final AtomicBoolean isWriting = new AtomicBoolean(true);
+  private final RateLimiter fillPace = RateLimiter.create(ROWS_PER_SECOND);
   private final AtomicLong longestNanos = new AtomicLong();
   private final long startNanos = System.nanoTime();
   private final Path figures = Sources.root().resolve("chaos/target/growth.txt");
@@ -78,11 +84,11 @@ class GrowthTest {
         memory = "768m"
         controller_settings = {
           balance = { after = "10s", partition-size = "%sMiB" }
-          scale   = { max-nodes = 3, out-after = "10s", in-after = "10s", node-size = "%sMiB" }
+          scale   = { max-nodes = 3, out-after = "10s", in-after = "10s", node-size = "240MiB" }
         }
         isochrone = "%s"
         """
-            .formatted(MIB * 2 / 5, Math.max(240, MIB / 8), isochrone.program()));
+            .formatted(MIB * 2 / 5, isochrone.program()));
     terraform.run(local, TIMEOUT, "init");
     terraform.run(local, TIMEOUT, "apply", "-auto-approve");
     for (String table : List.of("notes", "bulk")) {
@@ -127,9 +133,12 @@ class GrowthTest {
             () -> {
               NodeReport report = client.moves().nodes(EU_WEST);
               note(client, report);
-              if (report.advice().stream().mapToInt(NodeReport.Advice::advised).max().orElse(0) * 3
-                      != report.nodes().size()
-                  && !report.advice().isEmpty()) {
+              boolean isAdvised =
+                  report.advice().stream().mapToInt(NodeReport.Advice::advised).max().stream()
+                      .anyMatch(inZone -> 3 * inZone != report.nodes().size());
+              fillPace.setRate(
+                  isCalm(report) && !isAdvised ? ROWS_PER_SECOND : ROWS_PER_BUSY_SECOND);
+              if (isAdvised) {
                 Files.writeString(
                     local.resolve("scale.auto.tfvars.json"),
                     isochrone.run(local, TIMEOUT, "scale", "advice", "-o", "json"));
@@ -158,10 +167,13 @@ class GrowthTest {
 
   private static boolean hasNineEvenNodes(IsochroneClient client) throws RefusedException {
     List<Long> sizes = storedMib(client);
-    boolean isCalm =
-        client.moves().nodes(EU_WEST).upkeep().stream()
-            .noneMatch(note -> note.startsWith("the replicas of"));
-    return isCalm && sizes.size() == 9 && Collections.max(sizes) <= 1.2 * Collections.min(sizes);
+    return isCalm(client.moves().nodes(EU_WEST))
+        && sizes.size() == 9
+        && Collections.max(sizes) <= 1.2 * Collections.min(sizes);
+  }
+
+  private static boolean isCalm(NodeReport report) {
+    return report.upkeep().stream().noneMatch(note -> note.startsWith("the replicas of"));
   }
 
   private static List<Long> storedMib(IsochroneClient client) throws RefusedException {
@@ -197,15 +209,14 @@ class GrowthTest {
     return id;
   }
 
-  private static long fill(Table bulk) throws Exception {
+  private long fill(Table bulk) throws Exception {
     byte[] content = new byte[ROW_BYTES];
     new Random(1).nextBytes(content);
     Document row = Document.of(Map.of("content", new Value.Binary(Bytes.wrap(content))));
-    RateLimiter pace = RateLimiter.create(ROWS_PER_SECOND);
     Deque<Future<?>> outstanding = new ArrayDeque<>();
     long rows = (MIB << 20) / ROW_BYTES;
     for (long id = 0; id < rows; id++) {
-      pace.acquire();
+      fillPace.acquire();
       outstanding.add(bulk.putAsync(KeyForm.of(id), row, Condition.None.NONE));
       if (outstanding.size() > 8) {
         outstanding.remove().get();

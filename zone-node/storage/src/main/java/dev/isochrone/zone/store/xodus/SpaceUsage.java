@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
  * <p>The record is not synced: it matters only if the files survive, as after a process crash. It
  * may be a few files behind. The cleaner takes files that are missing from the record as unused,
  * and cleans them first. It still copies their live data.
+ *
+ * <p>Xodus 2.0.1 goes on counting about an eighth of the deleted bytes. So a store is counted again
+ * each time it has shrunk by half, which reads less than was deleted.
  */
 final class SpaceUsage {
   static final String FILE = "usage";
@@ -41,11 +44,23 @@ final class SpaceUsage {
   /** The free space that Xodus reports for a file that it has not counted. */
   private static final long UNKNOWN = Long.MAX_VALUE;
 
+  /** A smaller store is not counted again. */
+  static final long RECOUNTED_BYTES_MIN = 8L << 20;
+
   private final EnvironmentImpl environment;
   private final Path file;
 
   /** Whether Xodus knows the usage. Until then, the record of the previous run stays. */
   private volatile boolean isKnown;
+
+  /**
+   * Stands in while Xodus counts again, for which it forgets all that it knew. The maximum before
+   * that.
+   */
+  private volatile long bytesBeforeCount;
+
+  /** The greatest usage since the store last shrank by half. Only for the engine's writer. */
+  private long peakBytes;
 
   SpaceUsage(EnvironmentImpl environment) {
     this.environment = environment;
@@ -92,6 +107,12 @@ final class SpaceUsage {
    * after Xodus has queued its count. Does not block.
    */
   void onCountStarted() {
+    peakBytes = 0;
+    awaitCount(Long.MAX_VALUE);
+  }
+
+  private void awaitCount(long bytesMeanwhile) {
+    bytesBeforeCount = bytesMeanwhile;
     isKnown = false;
     if (!environment.getEnvironmentConfig().isGcEnabled()) {
       return; // Xodus never counts, and the job would keep the closed environment in memory.
@@ -110,15 +131,24 @@ final class SpaceUsage {
                 start);
   }
 
-  /** The bytes in use. A file that Xodus has not counted yet is taken as fully used. */
+  /**
+   * The bytes in use. A file that Xodus has not counted yet is taken as fully used. A count names
+   * only the files with live data.
+   */
   long bytes() {
     Log log = environment.getLog();
+    boolean isCounting = !isKnown;
+    boolean areUnknownEmpty = !isCounting && bytesBeforeCount != Long.MAX_VALUE;
     long used = 0;
     for (long address : log.getAllFileAddresses()) {
       long free = environment.getGC().getFileFreeBytes(address);
-      used += log.getFileSize(address) - (free == UNKNOWN ? 0 : free);
+      if (free != UNKNOWN) {
+        used += log.getFileSize(address) - free;
+      } else if (!areUnknownEmpty) {
+        used += log.getFileSize(address);
+      }
     }
-    return Math.max(0, used);
+    return Math.max(0, isCounting ? Math.min(used, bytesBeforeCount) : used);
   }
 
   /** Whether the cleaner has work. */
@@ -134,9 +164,18 @@ final class SpaceUsage {
         bytes(), log.getNumberOfFiles() * log.getFileLengthBound());
   }
 
-  /** Replaces the record, and lets the cleaner look for work. */
+  /** Replaces the record and lets the cleaner look for work, or begins a count. */
   void onWritten() {
-    if (isKnown) {
+    if (!isKnown) {
+      return;
+    }
+    long bytes = bytes();
+    boolean hasHalved = bytes < peakBytes / 2;
+    peakBytes = hasHalved ? bytes : Math.max(peakBytes, bytes);
+    if (hasHalved && bytes >= RECOUNTED_BYTES_MIN) {
+      environment.getGC().getUtilizationProfile().computeUtilizationFromScratch();
+      awaitCount(bytes);
+    } else {
       save();
       wakeCleaner();
     }

@@ -2,6 +2,8 @@ package dev.isochrone.zone.store.xodus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Longs;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvBatch;
@@ -10,7 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import jetbrains.exodus.env.EnvironmentConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +64,36 @@ class SpaceUsageTest {
     for (String invalid : List.of("", "x\n", valid.substring(0, valid.length() / 2))) {
       Files.writeString(record(), invalid);
       assertThat(isRecordUsed()).as(invalid).isFalse();
+    }
+  }
+
+  /** Without a new count, an eighth stays, and the advice never removes a node. */
+  @Test
+  void bytes_allRowsDeletedInBatches_fallsToAlmostNothing() {
+    Random random = new Random(1);
+    List<Bytes> keys =
+        Stream.generate(() -> Bytes.wrap(Longs.toByteArray(random.nextLong())))
+            .limit(1_000)
+            .toList();
+    Bytes value = Bytes.wrap(new byte[VALUE_BYTES]);
+    try (XodusEngine engine = open()) {
+      for (List<Bytes> some : Lists.partition(keys, 100)) {
+        engine.write(
+            KvBatch.of(
+                some.stream()
+                    .<KvChange>map(key -> new KvChange.Put(ColumnFamily.ROWS, key, value))
+                    .toList()));
+      }
+      for (List<Bytes> some : Lists.partition(keys.stream().sorted().toList(), 100)) {
+        engine.write(
+            KvBatch.of(
+                some.stream()
+                    .<KvChange>map(key -> new KvChange.Delete(ColumnFamily.ROWS, key))
+                    .toList()));
+        XodusCleaner.awaitJobs(engine);
+      }
+
+      assertThat(engine.storedBytes()).isLessThan(SpaceUsage.RECOUNTED_BYTES_MIN);
     }
   }
 
