@@ -27,6 +27,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class RetryState {
+  /**
+   * While a request looks for a leader, only every fourth pause doubles. An election ends any
+   * moment, and is not slowed by the questions.
+   */
+  private static final int SEARCHES_PER_DOUBLING = 4;
+
   private final RetryLimits limits;
   private final DoubleSupplier jitter;
   private final boolean repeatable;
@@ -179,7 +185,7 @@ public final class RetryState {
       return nextOrPause(refusal);
     }
     if (redirectsThisRound == limits.redirectsMax()) {
-      return pause(endpoint, refusal);
+      return pause(endpoint, refusal, pauses / SEARCHES_PER_DOUBLING);
     }
     redirectsThisRound++;
     return sendTo(refusal.endpoint().get());
@@ -193,9 +199,9 @@ public final class RetryState {
       // A move ends any moment, and the server says when to ask again.
       case HOME_MOVING ->
           refusal.retryAfter().isZero()
-              ? pause(endpoint, refusal)
+              ? pause(endpoint, refusal, pauses)
               : new RetryStep.SendAfterDelay(endpoint, refusal.retryAfter(), refusal);
-      default -> pause(endpoint, refusal);
+      default -> pause(endpoint, refusal, pauses);
     };
   }
 
@@ -205,7 +211,7 @@ public final class RetryState {
       return sendTo(untried.get());
     }
     position = (position + 1) % candidates.size();
-    return pause(candidates.get(position), refusal);
+    return pause(candidates.get(position), refusal, pauses / SEARCHES_PER_DOUBLING);
   }
 
   private Optional<Endpoint> nextUntried() {
@@ -219,11 +225,11 @@ public final class RetryState {
     return Optional.empty();
   }
 
-  private RetryStep pause(Endpoint server, Refusal refusal) {
+  private RetryStep pause(Endpoint server, Refusal refusal, int doublings) {
     if (pauses == limits.pausesMax()) {
       return fail(refusal);
     }
-    long backoffNanos = limits.pause(pauses).toNanos();
+    long backoffNanos = limits.pause(doublings).toNanos();
     Duration pause = Duration.ofNanos((long) (backoffNanos * (0.5 + jitter.getAsDouble() / 2)));
     pauses++;
     beginRound();

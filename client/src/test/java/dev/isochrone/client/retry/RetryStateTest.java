@@ -132,6 +132,16 @@ class RetryStateTest {
   }
 
   @Test
+  void noLeader_onlyEveryFourthPauseDoubles() {
+    Refusal electing = later(RefusalCode.NO_LEADER, 0);
+    RetryState alone = new RetryState(LIMITS, () -> 0, List.of(A), false);
+    for (int millis : new int[] {50, 50, 50, 50, 100}) {
+      assertThat(alone.onRefused(electing))
+          .isEqualTo(new RetryStep.SendAfterDelay(A, Duration.ofMillis(millis), electing));
+    }
+  }
+
+  @Test
   void jitter_shortensPauseByUpToHalf() {
     Refusal busy = later(RefusalCode.OVERLOADED, 0);
     RetryState withJitter = new RetryState(LIMITS, () -> 0.5, ALL, false);

@@ -92,9 +92,12 @@ public final class RatisNode implements AutoCloseable {
     MatchIndexGuard matchIndexGuard = new MatchIndexGuard();
     InstallGuard installGuard = new InstallGuard(machines);
     this.callExecutor = callExecutor(config.listen().id());
+    EarlyElections elections =
+        new EarlyElections(config.groups().electionTimeoutMin(), callExecutor);
     this.tls = config.tls().map(RaftTls::new);
     List<ServerInterceptor> guards =
         List.of(
+            elections,
             votes,
             cutLogs,
             new CommitIndexGuard(),
@@ -114,6 +117,7 @@ public final class RatisNode implements AutoCloseable {
     matchIndexGuard.setServer(server);
     installGuard.setServer(server);
     cutLogs.setServer(server);
+    elections.setServer(server);
     // While it is built, Ratis starts every group in its storage directory, even if the group's
     // state machine does not exist yet. Therefore it is built with an empty directory and gets the
     // real one afterwards.

@@ -1,0 +1,139 @@
+package dev.isochrone.consensus.ratis;
+
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a follower stand for election after the shortest timeout, if its leader's stream has ended.
+ * Ratis 3.3.0 looks at the silence only once in each random timeout, so it can take twice the
+ * longest one.
+ *
+ * <p>Only the time of that look changes. The follower must have heard no leader for the shortest
+ * timeout, and begins with a pre-vote. Thread-safe.
+ */
+final class EarlyElections implements ServerInterceptor {
+  private static final Logger LOG = LoggerFactory.getLogger(EarlyElections.class);
+
+  private static final Method ROLE = RatisInternals.method("RaftServerImpl", "getRole");
+  private static final Method FOLLOWER = RatisInternals.method("RoleInfo", "getFollowerState");
+  private static final Method IS_DUE =
+      RatisInternals.method("FollowerState", "roleChangeChecking", TimeDuration.class);
+  private static final Method STAND =
+      RatisInternals.method("RaftServerImpl", "changeToCandidate", boolean.class);
+
+  private final Duration timeout;
+  private final Executor threads;
+  private volatile @Nullable RaftServer server;
+
+  /**
+   * Does nothing until {@link #setServer}.
+   *
+   * @param timeout the shortest election timeout
+   * @param threads may wait for a group's lock
+   */
+  EarlyElections(Duration timeout, Executor threads) {
+    this.timeout = timeout;
+    this.threads = threads;
+  }
+
+  void setServer(RaftServer newServer) {
+    server = newServer;
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+      private @Nullable RaftRpcRequestProto leader;
+
+      @Override
+      public void onMessage(Q message) {
+        if (message instanceof AppendEntriesRequestProto append) {
+          leader = append.getServerRequest();
+        }
+        super.onMessage(message);
+      }
+
+      @Override
+      public void onHalfClose() {
+        super.onHalfClose();
+        onEnded(leader);
+      }
+
+      @Override
+      public void onCancel() {
+        super.onCancel();
+        onEnded(leader);
+      }
+    };
+  }
+
+  private void onEnded(@Nullable RaftRpcRequestProto leader) {
+    RaftServer current = server;
+    if (leader == null || current == null) {
+      return;
+    }
+    try {
+      RaftServer.Division member =
+          current.getDivision(RaftGroupId.valueOf(leader.getRaftGroupId().getId()));
+      Duration wait = waitOf(member, RaftPeerId.valueOf(leader.getRequestorId()));
+      Timestamp due = Timestamp.currentTime().addTimeMs(wait.toMillis());
+      CompletableFuture.delayedExecutor(wait.toMillis(), TimeUnit.MILLISECONDS, threads)
+          .execute(() -> standIfSilent(member, due));
+    } catch (IOException e) {
+      LOG.debug("no early election, because the member is leaving", e);
+    }
+  }
+
+  /**
+   * The followers stand in the order of their names, so that they don't split the vote. The first
+   * one waits a little for the timeouts of the others, who would refuse its pre-vote.
+   */
+  private Duration waitOf(RaftServer.Division member, RaftPeerId leader) {
+    long earlier =
+        member.getRaftConf().getCurrentPeers().stream()
+            .map(RaftPeer::getId)
+            .filter(
+                id -> !id.equals(leader) && id.toString().compareTo(member.getId().toString()) < 0)
+            .count();
+    return timeout.plus(timeout.dividedBy(10)).plus(timeout.dividedBy(2).multipliedBy(earlier));
+  }
+
+  private void standIfSilent(RaftServer.Division member, Timestamp due) {
+    if (due.elapsedTimeMs() > timeout.toMillis() / 2) {
+      return; // This process has paused, so the leader's requests may be unread.
+    }
+    TimeDuration silence = TimeDuration.valueOf(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    try {
+      synchronized (member) { // Ratis' lock of the member.
+        Optional<?> follower = (Optional<?>) FOLLOWER.invoke(ROLE.invoke(member));
+        if (follower.isPresent() && (Boolean) IS_DUE.invoke(follower.get(), silence)) {
+          STAND.invoke(member, false); // True would skip the pre-vote.
+        }
+      }
+    } catch (ReflectiveOperationException e) {
+      LOG.warn("{} waits for its usual election timeout", member.getMemberId(), e);
+    }
+  }
+}
