@@ -44,7 +44,11 @@ class BenchTest {
             dir,
             FreePorts.baseFor(BenchTable.regions().values().stream().mapToInt(List::size).sum()),
             BenchTable.regions(),
-            List.of(BenchTable.table(), BenchTable.accounts(), BenchTable.counters()),
+            List.of(
+                BenchTable.table(),
+                BenchTable.accounts(),
+                BenchTable.counters(),
+                BenchTable.sql(BenchTable.HOME)),
             RegionSettings.PLAIN,
             /* tls= */ false);
     JsonNode report;

@@ -14,6 +14,7 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.placement.ring.LayoutPlanner;
 import dev.isochrone.server.config.DurationText;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -65,7 +66,7 @@ public final class BenchCommand extends PrintingCommand {
   @Option(
       names = "--quick",
       description =
-          "Run a fixed benchmark of a minute on local processes, and show its rates as multiples of"
+          "Run a fixed benchmark of two minutes on local processes, and show its rates as multiples of"
               + " a baseline.")
   private boolean quick;
 
@@ -133,7 +134,7 @@ public final class BenchCommand extends PrintingCommand {
 
   @Option(
       names = "--workload",
-      paramLabel = "put|get|mix|conditional-put|patch|scan|transfer",
+      paramLabel = "put|get|mix|conditional-put|patch|scan|transfer|sql-select|sql-update",
       split = ",",
       defaultValue = "put",
       description = {
@@ -143,7 +144,10 @@ public final class BenchCommand extends PrintingCommand {
             + " consistency. A node runs at most 64 scans at a time; more of them wait.",
         "transfer moves money between two accounts in a transaction, in the table "
             + BenchTable.ACCOUNTS
-            + ", which it creates. Exit code 1: their total has changed."
+            + ", which it creates. Exit code 1: their total has changed.",
+        "sql-select and sql-update read and change one of 10,000 rows by its key, in the table "
+            + BenchTable.SQL
+            + ", which they create. Each request in flight has a connection."
       })
   private List<Workload> workloads = List.of();
 
@@ -316,6 +320,8 @@ public final class BenchCommand extends PrintingCommand {
     try (BenchCluster cluster =
         BenchCluster.start(dir, /* partitions= */ 1, TableAttributes.NONE, nodeJvm, encrypt)) {
       output.print(QuickBench.toOutput(QuickBench.run(cluster.client()), earlier));
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
     return ExitCode.DONE;
   }
@@ -331,22 +337,28 @@ public final class BenchCommand extends PrintingCommand {
       measureLag(plan, requestOptions, sized, lagTo.get());
       return ExitCode.DONE;
     }
-    try (IsochroneClient client = EndpointOptions.connect(sized)) {
-      if (!workloads.contains(Workload.TRANSFER)) {
-        output.print(measure(plan, requestOptions, client, /* transfers= */ Optional.empty()));
-        return ExitCode.DONE;
-      }
-      try (TransferWorkload transfers =
-          TransferWorkload.start(
-              client,
-              transferOptions.accounts(client),
-              transferOptions.transactions(),
-              plan.maxConcurrency())) {
-        CommandOutput report = measure(plan, requestOptions, client, Optional.of(transfers));
-        boolean isTotalKept = transfers.report(report);
-        output.print(report);
-        return isTotalKept ? ExitCode.DONE : ExitCode.NEGATIVE;
-      }
+    int outstandingMax = plan.maxConcurrency();
+    try (IsochroneClient client = EndpointOptions.connect(sized);
+        TransferWorkload transfers =
+            workloads.contains(Workload.TRANSFER)
+                ? TransferWorkload.start(
+                    client,
+                    transferOptions.accounts(client),
+                    transferOptions.transactions(),
+                    outstandingMax)
+                : null;
+        SqlWorkload sql =
+            workloads.stream().anyMatch(Workload::isSql)
+                ? SqlWorkload.start(client, sized, outstandingMax)
+                : null) {
+      var started =
+          new RequestFactory.Started(Optional.ofNullable(transfers), Optional.ofNullable(sql));
+      CommandOutput report = measure(plan, requestOptions, client, started);
+      boolean isTotalKept = transfers == null || transfers.report(report);
+      output.print(report);
+      return isTotalKept ? ExitCode.DONE : ExitCode.NEGATIVE;
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
   }
 
@@ -354,15 +366,17 @@ public final class BenchCommand extends PrintingCommand {
       BenchPlan plan,
       BenchRunner.RequestOptions requestOptions,
       IsochroneClient client,
-      Optional<TransferWorkload> transfers)
+      RequestFactory.Started started)
       throws Exception {
     if (workloads.contains(Workload.PATCH)) {
       Table unused = client.table(BenchTable.COUNTERS); // Refuses if it is missing.
     }
-    boolean usesTable = workloads.stream().anyMatch(workload -> workload != Workload.TRANSFER);
-    String name = usesTable ? table : BenchTable.ACCOUNTS;
+    boolean usesTable =
+        workloads.stream().anyMatch(workload -> workload != Workload.TRANSFER && !workload.isSql());
+    String name =
+        usesTable ? table : started.sql().isPresent() ? BenchTable.SQL : BenchTable.ACCOUNTS;
     // The last attempt of a transfer can begin just before the timeout, and has two requests.
-    Duration answerMax = timeout.multipliedBy(transfers.isPresent() ? 3 : 1);
+    Duration answerMax = timeout.multipliedBy(started.transfers().isPresent() ? 3 : 1);
     try (BenchRunner runner =
         BenchRunner.of(client, name, requestOptions, answerMax, plan.maxConcurrency())) {
       if (moveTo.isPresent()) {
@@ -373,7 +387,7 @@ public final class BenchCommand extends PrintingCommand {
       if (usesTable && !skipPreload) {
         runner.preload();
       }
-      List<WorkloadResult> results = runner.run(plan, transfers);
+      List<WorkloadResult> results = runner.run(plan, started);
       if (showEach) {
         results = results.stream().flatMap(result -> result.eachRun().stream()).toList();
       }

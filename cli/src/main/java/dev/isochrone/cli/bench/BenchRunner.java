@@ -113,17 +113,13 @@ final class BenchRunner implements AutoCloseable {
     }
   }
 
-  /**
-   * Measures every workload of the plan at every concurrency level.
-   *
-   * @param transfers needed if the plan has that workload
-   */
-  List<WorkloadResult> run(BenchPlan plan, Optional<TransferWorkload> transfers)
+  /** Measures every workload of the plan at every concurrency level. */
+  List<WorkloadResult> run(BenchPlan plan, RequestFactory.Started started)
       throws InterruptedException {
     List<WorkloadResult> results = new ArrayList<>();
     try (ProgressBar bar = Terminal.progressBar("measure", plan.seconds()).build()) {
       for (Workload workload : plan.workloads()) {
-        RequestFactory.Sending sending = requests.of(workload, transfers);
+        RequestFactory.Sending sending = requests.of(workload, started);
         run(
             bar,
             workload + " warm-up",

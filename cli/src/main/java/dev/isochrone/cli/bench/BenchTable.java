@@ -1,10 +1,14 @@
 package dev.isochrone.cli.bench;
 
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Table;
 import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessClusterConfig;
 import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.document.ValueType;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.HomeRule;
@@ -31,6 +35,7 @@ public final class BenchTable {
   static final String ACCOUNTS = "bench_accounts";
   static final String COUNTERS = "bench_counters";
   static final String COUNTER = "n";
+  static final String SQL = "bench_sql";
 
   private BenchTable() {}
 
@@ -74,6 +79,30 @@ public final class BenchTable {
         3, COUNTERS, ConflictPolicy.MERGE, List.of(Column.merging(COUNTER, MergeType.COUNTER)));
   }
 
+  /** Returns the transactional table {@code bench_sql(id)} with the column {@code n}. */
+  public static TableSpec sql(Region home) {
+    return new TableSpec(
+            5,
+            TableName.parse(SQL),
+            List.of(new KeyColumn("id", KeyType.INT64)),
+            /* partitionKeyColumns= */ 1,
+            List.of(new Column(COUNTER, ValueType.INT64)),
+            new TableSpec.Placement(
+                TableLocality.REGIONAL_BY_TABLE, new HomeRule.Pinned(home), Partitioning.HASH),
+            TableSpec.Versions.FIRST)
+        .with(TableAttributes.DEFAULT.transactional());
+  }
+
+  /** Creates a table unless the cluster has one of its name. */
+  static Table createIfMissing(IsochroneClient client, TableSpec table)
+      throws RefusedException, InterruptedException {
+    if (client.directory().table(table.name()).isEmpty()) {
+      TableSpec created = client.schema().createTable(table);
+      var unused = client.schema().awaitPropagation(copy -> copy.table(created.id()).isPresent());
+    }
+    return client.table(table.name().toString());
+  }
+
   private static TableSpec multiMaster(
       int id, String name, ConflictPolicy policy, List<Column> columns) {
     return new TableSpec(
@@ -99,7 +128,8 @@ public final class BenchTable {
             table().with(ofTable),
             accounts(),
             counters(),
-            multiMaster(4, "bench_lww", ConflictPolicy.LWW, List.of())),
+            multiMaster(4, "bench_lww", ConflictPolicy.LWW, List.of()),
+            sql(HOME)),
         RegionSettings.partitioned(HOME, partitions),
         /* tls= */ false);
   }

@@ -1,9 +1,11 @@
 package dev.isochrone.cli.bench;
 
+import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.TableColumns;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Transaction;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import java.time.Duration;
@@ -12,13 +14,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** {@code isochrone bench --quick}: a fixed benchmark of a minute, compared with a baseline. */
+/** {@code isochrone bench --quick}: a fixed benchmark of two minutes, compared with a baseline. */
 final class QuickBench {
+  /** Transactions and statements in flight; each has a thread. */
+  private static final int BLOCKING_OUTSTANDING = 16;
+
   static final List<BenchPlan> PLANS =
       List.of(
           plan(Workload.PUT, List.of(256, 64, 1), /* warmSeconds= */ 15),
           plan(Workload.GET, List.of(64), /* warmSeconds= */ 4),
-          plan(Workload.SCAN, List.of(2), /* warmSeconds= */ 2));
+          plan(Workload.SCAN, List.of(2), /* warmSeconds= */ 2),
+          plan(Workload.TRANSFER, List.of(BLOCKING_OUTSTANDING), /* warmSeconds= */ 15),
+          plan(Workload.SQL_SELECT, List.of(BLOCKING_OUTSTANDING), /* warmSeconds= */ 15),
+          plan(Workload.SQL_UPDATE, List.of(BLOCKING_OUTSTANDING), /* warmSeconds= */ 15));
   private static final BenchRunner.RequestOptions REQUESTS =
       new BenchRunner.RequestOptions(20_000, 100, Consistency.STRONG, 1_000);
   private static final int OUTSTANDING_MAX = 256;
@@ -37,15 +45,23 @@ final class QuickBench {
   }
 
   static List<WorkloadResult> run(ClientConfig cluster)
-      throws RefusedException, InterruptedException {
+      throws RefusedException, InterruptedException, InputException {
     List<WorkloadResult> results = new ArrayList<>();
-    try (IsochroneClient client =
-            IsochroneClient.connect(cluster.withTimeout(TIMEOUT).withMaxInFlight(OUTSTANDING_MAX));
+    ClientConfig config = cluster.withTimeout(TIMEOUT).withMaxInFlight(OUTSTANDING_MAX);
+    var accounts =
+        new TransferWorkload.Accounts(
+            10_000, /* hasHot= */ false, BenchTable.HOME, Optional.empty());
+    try (IsochroneClient client = IsochroneClient.connect(config);
         BenchRunner runner =
-            BenchRunner.of(client, BenchTable.NAME, REQUESTS, TIMEOUT, OUTSTANDING_MAX)) {
+            BenchRunner.of(client, BenchTable.NAME, REQUESTS, TIMEOUT, OUTSTANDING_MAX);
+        TransferWorkload transfers =
+            TransferWorkload.start(
+                client, accounts, Transaction.Options.DEFAULT, BLOCKING_OUTSTANDING);
+        SqlWorkload sql = SqlWorkload.start(client, config, BLOCKING_OUTSTANDING)) {
       runner.preload();
+      var started = new RequestFactory.Started(Optional.of(transfers), Optional.of(sql));
       for (BenchPlan plan : PLANS) {
-        results.addAll(runner.run(plan, /* transfers= */ Optional.empty()));
+        results.addAll(runner.run(plan, started));
       }
     }
     return results;

@@ -20,6 +20,9 @@ final class RequestFactory {
     CompletableFuture<?> send(int row);
   }
 
+  /** The workloads with their own tables and threads, as far as a benchmark has started them. */
+  record Started(Optional<TransferWorkload> transfers, Optional<SqlWorkload> sql) {}
+
   private static final Patch INCREMENT = Patch.EMPTY.add(BenchTable.COUNTER, 1);
 
   private final Table table;
@@ -50,7 +53,7 @@ final class RequestFactory {
     this.versions = new AtomicReferenceArray<>(rows.count());
   }
 
-  Sending of(Workload workload, Optional<TransferWorkload> transfers) {
+  Sending of(Workload workload, Started started) {
     return switch (workload) {
       case PUT -> this::put;
       case GET -> this::get;
@@ -58,7 +61,9 @@ final class RequestFactory {
       case CONDITIONAL_PUT -> this::putIfUnchanged;
       case PATCH -> row -> counters.orElseThrow().patchAsync(rows.key(row), INCREMENT);
       case SCAN -> row -> scans.scanAfter(rows.key(row).key());
-      case TRANSFER -> row -> transfers.orElseThrow().send();
+      case TRANSFER -> row -> started.transfers().orElseThrow().send();
+      case SQL_SELECT -> started.sql().orElseThrow()::select;
+      case SQL_UPDATE -> started.sql().orElseThrow()::update;
     };
   }
 

@@ -12,16 +12,12 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.KeyForm;
-import dev.isochrone.model.table.TableName;
-import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.Threads;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
@@ -45,7 +41,7 @@ final class TransferWorkload implements AutoCloseable {
   private final Accounts accounts;
   private final Transaction.Options options;
   private final RandomGenerator random;
-  private final ThreadPoolExecutor threads;
+  private final ExecutorService threads;
   private final Histogram commitMicros = new ConcurrentHistogram(DIGITS);
   private final Histogram roundTrips = new ConcurrentHistogram(DIGITS);
   private final LongAdder repeated = new LongAdder();
@@ -76,42 +72,31 @@ final class TransferWorkload implements AutoCloseable {
 
   private TransferWorkload(
       IsochroneClient client,
+      Table table,
       Accounts accounts,
       Transaction.Options options,
       RandomGenerator random,
-      int outstandingMax)
-      throws RefusedException {
+      int outstandingMax) {
     this.client = client;
-    this.table = client.table(BenchTable.ACCOUNTS);
+    this.table = table;
     this.accounts = accounts;
     this.options = options;
     this.random = random;
-    this.threads =
-        new ThreadPoolExecutor(
-            outstandingMax,
-            outstandingMax,
-            /* keepAliveTime= */ 0,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(outstandingMax),
-            task -> Threads.daemon("transfer", task));
+    this.threads = Threads.workers("transfer", outstandingMax, outstandingMax);
   }
 
   /** Creates the table if it is missing, and gives each account its first balance. */
   static TransferWorkload start(
       IsochroneClient client, Accounts accounts, Transaction.Options options, int outstandingMax)
       throws RefusedException, InterruptedException {
-    TableName name = BenchTable.accounts().name();
-    if (client.directory().table(name).isEmpty()) {
-      TableSpec created = client.schema().createTable(BenchTable.accounts());
-      var unused = client.schema().awaitPropagation(copy -> copy.table(created.id()).isPresent());
-    }
+    Table table = BenchTable.createIfMissing(client, BenchTable.accounts());
     TransferWorkload workload =
-        new TransferWorkload(client, accounts, options, BenchRunner.newRandom(), outstandingMax);
+        new TransferWorkload(
+            client, table, accounts, options, BenchRunner.newRandom(), outstandingMax);
     PutWindow.putAll(
         accounts.count(),
         BenchRunner.PRELOAD_OUTSTANDING,
-        number ->
-            workload.table.putAsync(accounts.key(number), row(FIRST_BALANCE), Condition.None.NONE));
+        number -> table.putAsync(accounts.key(number), row(FIRST_BALANCE), Condition.None.NONE));
     return workload;
   }
 

@@ -18,7 +18,15 @@ public enum Workload {
   /** Eventual scans of the rows after an existing row. */
   SCAN,
   /** Transactions that move money between two accounts. */
-  TRANSFER;
+  TRANSFER,
+  /** Prepared statements that select a row by its key. */
+  SQL_SELECT,
+  /** Prepared statements that add to a column of a row, each in its own transaction. */
+  SQL_UPDATE;
+
+  boolean isSql() {
+    return this == SQL_SELECT || this == SQL_UPDATE;
+  }
 
   /** Returns the name in options and output, such as {@code conditional-put}. */
   @Override

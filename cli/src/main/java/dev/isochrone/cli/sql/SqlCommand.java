@@ -7,10 +7,6 @@ import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.PrintingCommand;
 import dev.isochrone.client.ClientConfig;
-import dev.isochrone.client.SignIn;
-import dev.isochrone.wire.grpc.Address;
-import dev.isochrone.wire.tls.TlsConfig;
-import dev.isochrone.zone.config.NodeFile;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;
@@ -18,7 +14,6 @@ import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
@@ -28,7 +23,6 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 import org.postgresql.copy.CopyManager;
@@ -108,28 +102,7 @@ public final class SqlCommand extends PrintingCommand {
     properties.setProperty("ApplicationName", "isochrone sql");
     properties.setProperty("preferQueryMode", "simple");
     properties.setProperty("options", "-c statement_timeout=" + timeoutSeconds + "s");
-    properties.setProperty("gssEncMode", "disable");
-    properties.setProperty("sslmode", "disable");
-    properties.setProperty("user", config.tls().isPresent() ? "cert:" : "isochrone");
-    properties.setProperty("password", "-"); // The driver must not look for one in ~/.pgpass.
-    config
-        .tls()
-        .map(TlsConfig::ca)
-        .or(config::authority)
-        .ifPresent(authority -> PemSockets.configure(properties, authority, config.tls()));
-    if (config.signIn().orElse(null) instanceof SignIn.Token token) {
-      properties.setProperty("user", "isochrone");
-      properties.setProperty("password", token.current().get());
-    }
-    String hosts =
-        config.endpoints().stream()
-            .map(
-                node ->
-                    new Address(node.host(), port.orElse(node.port() + NodeFile.Sql.PORT_OFFSET))
-                        .toString())
-            .collect(Collectors.joining(","));
-    Connection connection =
-        DriverManager.getConnection("jdbc:postgresql://" + hosts + "/isochrone", properties);
+    Connection connection = SqlConnections.open(config, config.endpoints(), port, properties);
     try (Statement statement = connection.createStatement()) {
       statement.execute("SET TIME ZONE 'UTC'"); // The driver has sent the machine's.
     }
