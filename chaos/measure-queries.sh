@@ -51,7 +51,7 @@ generate() {
   local version
   version=$(sed -n 's|.*<tpch.version>\(.*\)<.*|\1|p' "$root/pom.xml")
   mvn -q -B -f "$root/pom.xml" -N dependency:copy -Dartifact="io.trino.tpch:tpch:$version" -DoutputDirectory="$PWD" >>log
-  java -cp "tpch-$version.jar:$(dirname "$isochrone")/target/launcher/lib/*" \
+  java -cp "tpch-$version.jar:$root/target/launcher/lib/*" \
     "$root/sql/pgwire/src/test/java/dev/isochrone/sql/conformance/Tpch.java" tpch "$size"
   "${owner[@]}" initdb -D postgres -U postgres -A trust -E UTF8 --locale=C >>log
   printf '%s\n' "listen_addresses = '127.0.0.1'" "unix_socket_directories = ''" 'shared_buffers = 1GB' 'work_mem = 32MB' \

@@ -63,9 +63,7 @@ rate() {
 
 find_leader
 for server in postgres isochrone; do
-  begun=$SECONDS
-  bench $server -i -q -s "$scale" >/dev/null
-  echo "load of scale $scale, $server: $((SECONDS - begun)) s"
+  echo "load of scale $scale, $server: $(bench $server -i -q -s "$scale" | awk '/^done in/ { print $3 }') s"
 done
 find_leader
 for script in select-only simple-update tpcb-like; do

@@ -1,0 +1,174 @@
+#!/usr/bin/env bash
+# Measures Isochrone beside etcd, NATS and PostgreSQL, and writes DIR/goals.md and DIR/goals.svg for docs/performance.md.
+# All parts take over an hour on 2 cores.
+#
+#   measure-peers.sh DIR [PART...]   parts: peers start partitions kill longest large pgbench tpch
+#
+# DIR must not exist; as root, the user nobody must be able to reach it.
+#
+#   ISOCHRONE   the command to measure; by default that of this checkout
+#   TRIAL=1     small sizes and short times, which only show that the script works
+set -euo pipefail
+dir=${1:?usage: measure-peers.sh DIR [PART...]}
+parts=("${@:2}")
+[ $# -gt 1 ] || parts=(peers start partitions kill longest large pgbench tpch)
+chaos=$(cd "$(dirname "$0")" && pwd)
+isochrone=${ISOCHRONE:-$chaos/../isochrone}
+export ISOCHRONE=$isochrone
+warm=100 seconds=6 long=600 rows=1000000 scale=16 tpch=0.1
+[ -z "${TRIAL:-}" ] || warm=3 seconds=1 long=5 rows=5000 scale=1 tpch=0.001
+mkdir -p "$(dirname "$dir")"
+mkdir "$dir"
+cd "$dir"
+
+started=()
+stop() {
+  [ ${#started[@]} = 0 ] || kill "${started[@]}" 2>/dev/null || true
+  started=()
+  wait
+}
+trap stop EXIT
+
+# figure WORK OURS UNIT OTHER_NAME OTHER '>='|'<=' GOAL: the goal is for OURS divided by OTHER.
+figure() {
+  (IFS=$'\t' && echo "$*") | tee -a figures.tsv
+}
+
+# bench OPTION...: prints operation, requests in flight, rate, p50 and the longest request of each result.
+bench() {
+  "$isochrone" bench --local-processes --history "$@" 2>>log | tee -a log |
+    awk 'NR > 1 { print $1, $2, $3, $7, $10 } NR > 1 && $12 != "-" { print "requests were refused: " $0 >"/dev/stderr"; exit 1 }'
+}
+
+# pick FILE OPERATION W rate|p50
+pick() {
+  awk -v row="$2 $3" -v column="$4" '$1 " " $2 == row { print column == "rate" ? $3 : $4 }' "$1"
+}
+
+start_etcd() {
+  local members=e1=http://127.0.0.1:12380,e2=http://127.0.0.1:22380,e3=http://127.0.0.1:32380
+  "$2/etcd" --name "e$1" --data-dir "data/e$1" --initial-cluster $members \
+    --listen-client-urls "http://127.0.0.1:${1}2379" --advertise-client-urls "http://127.0.0.1:${1}2379" \
+    --listen-peer-urls "http://127.0.0.1:${1}2380" --initial-advertise-peer-urls "http://127.0.0.1:${1}2380" >"etcd$1.log" 2>&1 &
+}
+
+start_nats() {
+  cat >"n$1.conf" <<END
+server_name: n$1
+listen: 127.0.0.1:${1}4222
+http: 127.0.0.1:${1}8222
+jetstream { store_dir: "data/n$1", sync_interval: always }
+cluster { name: bench, listen: 127.0.0.1:${1}6222, routes: [ nats://127.0.0.1:16222, nats://127.0.0.1:26222, nats://127.0.0.1:36222 ] }
+END
+  "$2/nats-server" -c "n$1.conf" >"nats$1.log" 2>&1 &
+}
+
+# peer etcd|nats SERVERS HEALTH_URL: writes the results to a file of the peer's name, unless an earlier part has.
+peer() {
+  [ ! -e "$1" ] || return 0
+  local bin class_path i
+  bin=$("$chaos/install-peers.sh" 2>>log)
+  mvn -q -B -f "$chaos/peers/pom.xml" dependency:build-classpath -Dmdep.outputFile="$PWD/clients" >>log
+  "$chaos/../isochrone" --version >>log # Builds this checkout, which has the loop.
+  class_path="classes:$(cat clients):$chaos/../target/launcher/*:$chaos/../target/launcher/lib/*"
+  javac -proc:none -d classes -cp "$class_path" "$chaos/peers/PeerBench.java" 2>>log
+  for i in 1 2 3; do
+    "start_$1" $i "$bin"
+    started+=($!)
+  done
+  curl --silent --fail --retry 60 --retry-delay 1 --retry-all-errors "$3" >>log
+  "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx1g -cp "$class_path" dev.isochrone.cli.bench.PeerBench "$1" "$2" $((warm / 4)) $seconds >"$1" 2>>log
+  stop
+  rm -r data
+}
+
+nats() {
+  peer nats nats://127.0.0.1:14222,nats://127.0.0.1:24222,nats://127.0.0.1:34222 http://127.0.0.1:18222/healthz
+}
+
+ours() {
+  [ -e ours ] || bench --workload put,get -w 256,64,1 --warm ${warm}s --seconds $seconds >ours
+}
+
+measure_peers() {
+  peer etcd http://127.0.0.1:12379,http://127.0.0.1:22379,http://127.0.0.1:32379 http://127.0.0.1:12379/health
+  nats
+  ours
+  figure "puts, w=64" "$(pick ours put 64 rate)" /s NATS "$(pick nats put 64 rate)" '>=' 2
+  figure "puts, w=256" "$(pick ours put 256 rate)" /s NATS "$(pick nats put 256 rate)" '>=' 3
+  local operation name p50
+  for operation in put get; do
+    read -r p50 name < <(printf '%s\n' "$(pick etcd $operation 1 p50) etcd" "$(pick nats $operation 1 p50) NATS" | sort -n)
+    figure "p50 of one $operation at a time" "$(pick ours $operation 1 p50)" " ms" "$name" "$p50" '<=' 1
+  done
+}
+
+measure_start() {
+  nats
+  bench --no-preload -w 256 --warm 8s --seconds 5 --repeat 1 >start # A further second lets the queues settle.
+  figure "puts from the 10th second" "$(pick start put 256 rate)" /s NATS "$(pick nats put 256 rate)" '>=' 1
+}
+
+measure_partitions() {
+  ours
+  bench --partitions 32 -w 256 --warm ${warm}s --seconds $seconds >partitions
+  figure "puts with 32 partitions" "$(pick partitions put 256 rate)" /s "one partition" "$(pick ours put 256 rate)" '>=' 0.9
+}
+
+# The worst of five clusters. A put is due every 10 ms, and counts from then.
+measure_kill() {
+  local round endpoint leader
+  for round in {1..5}; do
+    bench --dir "$PWD/kill$round" --no-preload --keys 1000 -w 16 --rate 100 --warm 5s --seconds 10 --repeat 1 >>pauses &
+    until grep -qs . "kill$round"/*/log && [ "$(grep -c '^warm-up 5 s' log)" = "$round" ]; do
+      kill -0 $!
+      sleep 0.2
+    done
+    sleep 7
+    endpoint=$(sed -n 's/.* serves clients at \([^,]*\),.*/\1/p' "kill$round/eu-west-a/log")
+    leader=$("$isochrone" status --endpoints "$endpoint" | awk '$4 == "leader" { print $1 }')
+    kill -9 "$(pgrep -f -- "$PWD/kill$round/$leader/node.yaml")"
+    wait $!
+    rm -r "kill$round"
+  done
+  figure "longest put when the leader is killed" "$(cut -d ' ' -f 5 pauses | sort -n | tail -n 1)" " ms" goal 1500 '<=' 1
+}
+
+measure_longest() {
+  ours
+  bench -w 256 --warm ${warm}s --rate $(($(pick ours put 256 rate) / 2)) --seconds $long --repeat 1 >longest
+  figure "longest put at half the rate" "$(cut -d ' ' -f 5 longest)" " ms" goal 100 '<=' 1
+}
+
+measure_large() {
+  bench --keys $rows -w 256 --warm ${warm}s --seconds $((5 * seconds)) --timeout 60s >small
+  bench --keys $((10 * rows)) -w 256 --warm ${warm}s --seconds $((5 * seconds)) --timeout 60s >large
+  figure "puts in $((10 * rows)) rows" "$(pick large put 256 rate)" /s "$rows rows" "$(pick small put 256 rate)" '>=' 0.8
+}
+
+measure_pgbench() {
+  "$chaos/measure-sql.sh" "$PWD/sql" $scale $((warm / 2)) $((2 * seconds)) >pgbench
+  local work goal theirs rate
+  for work in 'tpcb-like, '{16,64} 'simple-update, '{16,64} 'select-only, 64'; do
+    read -r theirs rate < <(sed -n "s|^$work clients: postgres \([0-9]*\)/s.*isochrone \([0-9]*\)/s.*|\1 \2|p" pgbench)
+    [[ $work == select* ]] && goal=1 || goal=1.5
+    figure "$work clients" "$rate" /s PostgreSQL "$theirs" '>=' $goal
+  done
+  figure "pgbench -i" "$(awk '/^load.*isochrone/ { print $6 }' pgbench)" " s" PostgreSQL "$(awk '/^load.*postgres/ { print $6 }' pgbench)" '<=' 3
+}
+
+measure_tpch() {
+  "$chaos/../isochrone" --version >>log # Builds this checkout, whose libraries generate the rows.
+  "$chaos/measure-queries.sh" "$PWD/queries" times $tpch >tpch 2>>log
+  figure TPC-H "$(awk '/^pass 3/ { print $7 }' tpch)" " ms" PostgreSQL "$(awk '/^pass 3/ { print $4 }' tpch)" '<=' 2
+}
+
+for part in "${parts[@]}"; do
+  [ "$(type -t "measure_$part")" = function ] || { echo "measure-peers.sh: there is no part $part; its first lines name the parts" >&2 && exit 2; }
+done
+for part in "${parts[@]}"; do
+  echo "== $part; progress is in $PWD/log" >&2
+  "measure_$part"
+done
+awk -f "$chaos/peers/goals.awk" figures.tsv
+cat goals.md
