@@ -70,7 +70,7 @@ peer() {
   bin=$("$chaos/install-peers.sh" 2>>log)
   mvn -q -B -f "$chaos/peers/pom.xml" dependency:build-classpath -Dmdep.outputFile="$PWD/clients" >>log
   "$chaos/../isochrone" --version >>log # Builds this checkout, which has the loop.
-  class_path="classes:$(cat clients):$chaos/../target/launcher/*:$chaos/../target/launcher/lib/*"
+  class_path=classes:$(cat clients)$(printf ':%s' "$chaos"/../target/launcher/{isochrone-,lib/isochrone-,lib/HdrHistogram-}*.jar)
   javac -proc:none -d classes -cp "$class_path" "$chaos/peers/PeerBench.java" 2>>log
   for i in 1 2 3; do
     "start_$1" $i "$bin"

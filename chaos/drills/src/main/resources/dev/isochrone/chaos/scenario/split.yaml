@@ -1,8 +1,8 @@
 drill: split
 about: >-
-  Six partitions of a region split, one after the other, while clients write, and a leader is killed at every step. No acknowledged write is lost, reads stay linearizable, and every lost conflict has its record.
+  Seven partitions of a region split, one after the other, while clients write, and a leader is killed at every step. No acknowledged write is lost, reads stay linearizable, and every lost conflict has its record.
 loads: [registers, inserts, documents]
 calibrate: 5s
 faults:
-  - for 6s, kill at every step of a split
-  - for 5500ms, split A, flapping 500ms
+  - for 7s, kill at every step of a split
+  - for 6500ms, split A, flapping 500ms

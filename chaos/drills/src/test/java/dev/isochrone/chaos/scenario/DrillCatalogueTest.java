@@ -9,8 +9,11 @@ import dev.isochrone.server.config.YamlFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class DrillCatalogueTest {
   @TempDir private Path dir;
@@ -26,6 +29,17 @@ class DrillCatalogueTest {
       assertThat(DrillWorkloads.names()).containsAll(drill.workloads());
       assertThat(drill.workloads()).containsAll(drill.limits().unansweredMax().keySet());
     }
+  }
+
+  /** With fewer, the drill is always inconclusive. */
+  @ParameterizedTest
+  @EnumSource(names = {"SPLIT", "MERGE"})
+  void all_protocolWithinOneRegion_runsOnceForEachOfItsSteps(Protocol protocol) {
+    Drill drill = DrillCatalogue.find(protocol.name().toLowerCase(Locale.ROOT)).orElseThrow();
+
+    assertThat(Schedule.of(drill.faults()).steps())
+        .filteredOn(step -> step.begins() && step.fault().flapping().isPresent())
+        .hasSameSizeAs(protocol.steps());
   }
 
   @Test

@@ -54,8 +54,8 @@ final class SpaceUsage {
   private volatile boolean isKnown;
 
   /**
-   * Stands in while Xodus counts again, for which it forgets all that it knew. The maximum before
-   * that.
+   * The usage before the latest repeated count; {@code Long.MAX_VALUE} if there was none. It stands
+   * in during that count, for which Xodus forgets all that it knew.
    */
   private volatile long bytesBeforeCount;
 
