@@ -15,8 +15,8 @@ parts=("${@:2}")
 chaos=$(cd "$(dirname "$0")" && pwd)
 isochrone=${ISOCHRONE:-$chaos/../isochrone}
 export ISOCHRONE=$isochrone
-warm=100 seconds=6 long=600 rows=1000000 scale=16 tpch=0.1
-[ -z "${TRIAL:-}" ] || warm=3 seconds=1 long=5 rows=5000 scale=1 tpch=0.001
+warm=100 seconds=6 long=600 rows=1000000 scale=16 tpch_scale=0.1
+[ -z "${TRIAL:-}" ] || warm=3 seconds=1 long=5 rows=5000 scale=1 tpch_scale=0.01
 mkdir -p "$(dirname "$dir")"
 mkdir "$dir"
 cd "$dir"
@@ -36,7 +36,7 @@ figure() {
 
 # bench OPTION...: prints operation, requests in flight, rate, p50 and the longest request of each result.
 bench() {
-  "$isochrone" bench --local-processes --history "$@" 2>>log | tee -a log |
+  "$isochrone" bench --local-processes --history "$@" 2>>log | tee -a results |
     awk 'NR > 1 { print $1, $2, $3, $7, $10 } NR > 1 && $12 != "-" { print "requests were refused: " $0 >"/dev/stderr"; exit 1 }'
 }
 
@@ -77,7 +77,7 @@ peer() {
     started+=($!)
   done
   curl --silent --fail --retry 60 --retry-delay 1 --retry-all-errors "$3" >>log
-  "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx1g -cp "$class_path" dev.isochrone.cli.bench.PeerBench "$1" "$2" $((warm / 4)) $seconds >"$1" 2>>log
+  "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx1g -cp "$class_path" dev.isochrone.cli.bench.PeerBench "$1" "$2" $((warm / 4)) $seconds 2>>log | tee "$1" >>results
   stop
   rm -r data
 }
@@ -159,7 +159,7 @@ measure_pgbench() {
 
 measure_tpch() {
   "$chaos/../isochrone" --version >>log # Builds this checkout, whose libraries generate the rows.
-  "$chaos/measure-queries.sh" "$PWD/queries" times $tpch >tpch 2>>log
+  "$chaos/measure-queries.sh" "$PWD/queries" times $tpch_scale >tpch 2>>log
   figure TPC-H "$(awk '/^pass 3/ { print $7 }' tpch)" " ms" PostgreSQL "$(awk '/^pass 3/ { print $4 }' tpch)" '<=' 2
 }
 
