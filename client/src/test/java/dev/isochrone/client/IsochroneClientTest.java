@@ -40,6 +40,10 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 class IsochroneClientTest {
+  // In a search for a leader, the 17th pause can be longer than 300 ms, and the 21st always is.
+  private static final int ROUNDS_MIN = 17;
+  private static final int ROUNDS_MAX = 21;
+
   private static final Document NAME = Document.of(Map.of("name", new Value.Text("Lyon")));
   private static final KeyForm LYON_KEY = new KeyForm.Text(LYON);
 
@@ -111,7 +115,7 @@ class IsochroneClientTest {
       cluster.shortenNextRequest(Duration.ofMillis(300));
       assertRefused(RefusalCode.NOT_LEADER, () -> cities.put(LYON, NAME));
     }
-    assertThat(cluster.requestCount("eu-1", "eu-2")).isBetween(8, 60);
+    assertThat(cluster.requestCount("eu-1", "eu-2")).isBetween(4 * ROUNDS_MIN, 4 * ROUNDS_MAX);
   }
 
   @Test
@@ -159,7 +163,8 @@ class IsochroneClientTest {
       assertRefused(RefusalCode.NO_LEADER, () -> cities.put(LYON, NAME));
     }
     // Rounds of three attempts, 200 ms apart as the servers request.
-    assertThat(cluster.requestCount("eu-1", "eu-2", "eu-3")).isBetween(6, 30);
+    assertThat(cluster.requestCount("eu-1", "eu-2", "eu-3"))
+        .isBetween(3 * ROUNDS_MIN, 3 * ROUNDS_MAX);
   }
 
   @Test
