@@ -272,6 +272,18 @@ class BackupTest {
   }
 
   @Test
+  void erase_ofMoreThanOneSliceReads_leavesNoRow() throws Exception {
+    done(cluster.run("table create scans --key owner,id:int64 --pinned eu-west"));
+    for (int id = 0; id < 5; id++) {
+      done(cluster.run("put scans ann/%s {\"page\":\"%s\"}".formatted(id, "x".repeat(600_000))));
+    }
+
+    assertThat(done(cluster.run("erase scans ann --yes"))).containsPattern("erased rows +5");
+
+    assertThat(cluster.rows("scans")).isEmpty();
+  }
+
+  @Test
   void erase_ofRowsInConflict_removesTheRecordsInAllRegions() {
     cluster.runAll(
         """

@@ -2,7 +2,6 @@ package dev.isochrone.zone.erasure;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.common.collect.Iterators;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
@@ -11,7 +10,6 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.StoredKey;
-import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -42,7 +40,7 @@ import dev.isochrone.zone.routing.DepartingHomes;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.scan.ScanSegment;
-import dev.isochrone.zone.store.memory.ConflictLog;
+import dev.isochrone.zone.store.memory.BoundedRows;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -130,8 +128,14 @@ public record RowEraser(
             .orElseThrow(() -> gateway.notLeader(partition.id()).asException());
     try (StoreSnapshot snapshot = leader.store().snapshot()) {
       requireAllRows(directory, table, partition, leader, snapshot.metadata());
-      NavigableMap<StoredKey, Optional<StoredRow>> stored =
-          readKeys(snapshot, leader.store().conflicts(), segment.keys());
+      BoundedRows rows = new BoundedRows(snapshot.rows(segment.keys()), READ_MAX);
+      NavigableMap<StoredKey, Optional<StoredRow>> stored = new TreeMap<>();
+      leader
+          .store()
+          .conflicts()
+          .keys(segment.keys(), READ_MAX)
+          .forEach(key -> stored.put(key, Optional.empty()));
+      rows.forEachRemaining(row -> stored.put(row.key(), Optional.of(row.row())));
       List<Trace> traces = new ArrayList<>();
       int examined = 0;
       for (StoredKey key : stored.keySet()) {
@@ -146,7 +150,10 @@ public record RowEraser(
                     leader));
           }
         }
-        if (++examined == READ_MAX || traces.size() == ERASURES_MAX) {
+        // Beyond the first two bounds, rows or conflict records have not been read.
+        if (++examined == READ_MAX
+            || rows.resumeAfter().equals(Optional.of(key))
+            || traces.size() == ERASURES_MAX) {
           return new Slice(leader, traces, Optional.of(new ResumeToken(table.id(), range, key)));
         }
       }
@@ -181,18 +188,6 @@ public record RowEraser(
               Duration.ofMillis(100))
           .asException();
     }
-  }
-
-  /**
-   * The first keys that have a row or a conflict record. None is missing among the first READ_MAX.
-   */
-  private static NavigableMap<StoredKey, Optional<StoredRow>> readKeys(
-      StoreSnapshot snapshot, ConflictLog conflicts, StoredKeyRange range) {
-    NavigableMap<StoredKey, Optional<StoredRow>> found = new TreeMap<>();
-    conflicts.keys(range, READ_MAX).forEach(key -> found.put(key, Optional.empty()));
-    Iterators.limit(snapshot.rows(range), READ_MAX)
-        .forEachRemaining(row -> found.put(row.key(), Optional.of(row.row())));
-    return found;
   }
 
   private Trace trace(LocatedRow row, Optional<StoredRow> stored, PartitionReplica leader)

@@ -22,13 +22,13 @@ import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.routing.ReplicaStaleness;
 import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.store.memory.BoundedRows;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -76,20 +76,16 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock) {
       Deadlines deadlines = new Deadlines(table, sealer);
       PartitionIdentity identity = snapshot.metadata().identity().orElseThrow();
       List<Mutation> deletions = new ArrayList<>();
-      Iterator<KeyedRow> rows = snapshot.rows(range);
-      StoredKeyRange rest = range;
-      for (int read = 0;
-          rows.hasNext() && read < READ_MAX && deletions.size() < DELETIONS_MAX;
-          read++) {
+      BoundedRows rows = new BoundedRows(snapshot.rows(range), READ_MAX);
+      while (rows.hasNext() && deletions.size() < DELETIONS_MAX) {
         KeyedRow row = rows.next();
-        rest = range.after(row.key());
         if (!RecordCodec.isTombstone(row.row().record())
             && identity.contains(row.key())
             && deadlines.hasExpired(row, now - delay.get().toMillis())) {
           deletion(directory, table, row, leader).ifPresent(deletions::add);
         }
       }
-      return new Slice(deletions, rows.hasNext() ? Optional.of(rest) : Optional.empty());
+      return new Slice(deletions, rows.resumeAfter().map(range::after));
     }
   }
 

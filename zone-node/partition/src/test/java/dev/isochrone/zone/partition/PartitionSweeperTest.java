@@ -170,6 +170,21 @@ class PartitionSweeperTest {
     assertThat(removed.sum()).isEqualTo(600 + 1 + 1); // Rows of both tables, and a conflict.
   }
 
+  @Test
+  void step_droppedRowsAreLarge_removesFewAtOnce() {
+    for (int id = 0; id < 40; id++) {
+      write(Entries.putBytes(id, 64 << 10));
+      replica.store().flush().join();
+    }
+    drop();
+
+    sweeper.step();
+
+    assertThat(replica.metadata().parts().rowCounts().values()).containsExactly(40L - 16);
+    sweep();
+    assertThat(storedKeys(ColumnFamily.ROWS)).isZero();
+  }
+
   /**
    * Its rows go before the horizon, so their stamps must not enter the contexts of other tables.
    */

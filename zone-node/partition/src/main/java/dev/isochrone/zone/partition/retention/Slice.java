@@ -6,13 +6,13 @@ import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.partition.Replica;
+import dev.isochrone.zone.store.memory.BoundedRows;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredConflict;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -68,28 +68,21 @@ record Slice(
 
   private static Slice readRows(Replica replica, Place from, StoredKeyRange range, Expiry expiry) {
     List<RowKey> expired = new ArrayList<>();
-    Place next = from;
     try (StoreSnapshot snapshot = replica.store().snapshot()) {
       Origin self = snapshot.metadata().identity().orElseThrow().self().origin();
-      Iterator<KeyedRow> rows = snapshot.rows(range);
-      for (int read = 0;
-          rows.hasNext() && read < READ_MAX && expired.size() < EXPIRED_MAX;
-          read++) {
+      BoundedRows rows = new BoundedRows(snapshot.rows(range), READ_MAX);
+      while (rows.hasNext() && expired.size() < EXPIRED_MAX) {
         KeyedRow row = rows.next();
-        next = from.after(row.key());
         if (expiry.hasExpired(from.rule(), row.row(), self)
             && !hasConflicts(replica, from.rule(), row)) {
           expired.add(new RowKey(row.key(), row.row().version()));
         }
       }
-      if (!rows.hasNext()) {
-        next = from.afterRows();
-      }
       return new Slice(
           from.rule(),
           new RetentionCommand.Remove(expired, List.of()),
           ReplicationPoint.of(snapshot.metadata()),
-          Optional.of(next));
+          Optional.of(rows.resumeAfter().map(from::after).orElseGet(from::afterRows)));
     }
   }
 
