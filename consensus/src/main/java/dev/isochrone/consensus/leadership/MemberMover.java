@@ -31,6 +31,7 @@ public final class MemberMover {
 
   private Set<MemberId> stepTarget = Set.of();
   private Optional<MemberId> joining = Optional.empty();
+  private Optional<MemberId> newest = Optional.empty();
 
   /**
    * Creates a mover for one group.
@@ -65,10 +66,11 @@ public final class MemberMover {
     MemberStep next =
         MemberStep.next(
             new MemberStep.View(
-                group.self(), members.get(), answering, leader.unresponsive().keySet()),
+                group.self(), members.get(), answering, leader.unresponsive().keySet(), newest),
             ids);
     stepTarget = ids;
     joining = next instanceof MemberStep.Add add ? Optional.of(add.member()) : Optional.empty();
+    newest = joining.isPresent() ? joining : newest;
     step = perform(next, group, members.get(), target);
     return next instanceof MemberStep.End;
   }

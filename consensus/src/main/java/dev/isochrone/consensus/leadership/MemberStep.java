@@ -29,13 +29,20 @@ sealed interface MemberStep {
    * @param all the members, the leader included; their last change is committed
    * @param answering those that answered recently, the leader included
    * @param silent those that did not
+   * @param newest the member that this leader added last. It may still apply what it has fetched
    */
-  record View(MemberId leader, Set<MemberId> all, Set<MemberId> answering, Set<MemberId> silent) {}
+  record View(
+      MemberId leader,
+      Set<MemberId> all,
+      Set<MemberId> answering,
+      Set<MemberId> silent,
+      Optional<MemberId> newest) {}
 
   /**
    * The next step towards the target. A member joins before another one leaves. But a silent one of
    * three or more leaves first: with four members, three would have to answer. No member leaves
-   * while one that stays is silent.
+   * while one that stays is silent. The newest member leads only if no other one can, because a
+   * leader serves only once it has applied its whole log.
    */
   static MemberStep next(View group, Set<MemberId> target) {
     Optional<MemberId> joining = first(target, group.all());
@@ -51,7 +58,10 @@ sealed interface MemberStep {
         group.answering().stream()
             .filter(member -> target.contains(member) && group.all().contains(member))
             .filter(member -> !member.equals(group.leader()))
-            .min(Comparator.naturalOrder());
+            .min(
+                Comparator.comparing(
+                        (MemberId member) -> group.newest().equals(Optional.of(member)))
+                    .thenComparing(Comparator.naturalOrder()));
     boolean isConnected =
         group.all().stream()
             .allMatch(m -> group.answering().contains(m) || group.silent().contains(m));

@@ -3,6 +3,7 @@ package dev.isochrone.consensus.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.consensus.MemberId;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +45,8 @@ class MemberStepTest {
 
     MemberStep step =
         MemberStep.next(
-            new MemberStep.View(leader, all, answering, members(silent)), members(target));
+            new MemberStep.View(leader, all, answering, members(silent), Optional.empty()),
+            members(target));
 
     assertThat(step).hasToString(expected);
   }
@@ -56,10 +58,30 @@ class MemberStepTest {
       String members, String answering, String target, String expected) {
     MemberStep step =
         MemberStep.next(
-            new MemberStep.View(new MemberId("a"), members(members), members(answering), Set.of()),
+            new MemberStep.View(
+                new MemberId("a"),
+                members(members),
+                members(answering),
+                Set.of(),
+                Optional.empty()),
             members(target));
 
     assertThat(step).hasToString(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"abcd, bcd, Transfer[to=c]", "ab, b, Transfer[to=b]"})
+  void next_memberHasJustJoined_leadsOnlyIfNoOtherCan(
+      String members, String target, String expected) {
+    var group =
+        new MemberStep.View(
+            new MemberId("a"),
+            members(members),
+            members(members),
+            Set.of(),
+            Optional.of(new MemberId("b")));
+
+    assertThat(MemberStep.next(group, members(target))).hasToString(expected);
   }
 
   private static Set<MemberId> members(String letters) {
