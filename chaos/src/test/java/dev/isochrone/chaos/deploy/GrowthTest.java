@@ -12,8 +12,10 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
+import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.wire.cluster.NodeReport;
@@ -24,6 +26,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
@@ -228,13 +231,27 @@ class GrowthTest {
     return rows;
   }
 
-  private static void requireRows(Table table, long rows) throws RefusedException {
-    long found = 0;
+  /**
+   * A scan may reach a follower that still lacks the last rows, so the leader has the last word.
+   */
+  private void requireRows(Table table, long rows) throws RefusedException, IOException {
+    BitSet unseen = new BitSet();
+    unseen.set(0, Math.toIntExact(rows));
     try (RowScan scan = table.scan(ScanRange.ALL)) {
-      while (scan.next().isPresent()) {
-        found++;
+      for (var row = scan.next(); row.isPresent(); row = scan.next()) {
+        unseen.flip((int) ((KeyPart.Int64) row.get().key().parts().get(0)).value());
       }
     }
-    assertThat(found).isPositive().isEqualTo(rows);
+    Files.writeString(
+        figures,
+        "a scan of %s rows missed %s%n".formatted(rows, unseen),
+        StandardOpenOption.APPEND);
+    assertThat(rows).isPositive();
+    for (long id : unseen.stream().toArray()) {
+      assertThat(id).as("a row that the scan missed").isBetween(rows - ROWS_PER_SECOND, rows - 1);
+      assertThat(table.get(KeyForm.of(id), Consistency.STRONG).document())
+          .as("row %s", id)
+          .isPresent();
+    }
   }
 }
