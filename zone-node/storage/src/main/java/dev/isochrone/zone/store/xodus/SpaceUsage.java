@@ -59,6 +59,9 @@ final class SpaceUsage {
    */
   private volatile long bytesBeforeCount;
 
+  /** The end of the log at the latest repeated count; 0 if there was none. */
+  private volatile long countedUpTo;
+
   /** The greatest usage since the store last shrank by half. Only for the engine's writer. */
   private long peakBytes;
 
@@ -141,7 +144,7 @@ final class SpaceUsage {
     boolean areUnknownEmpty = !isCounting && bytesBeforeCount != Long.MAX_VALUE;
     long used = 0;
     for (long address : log.getAllFileAddresses()) {
-      long free = environment.getGC().getFileFreeBytes(address);
+      long free = freeBytes(address);
       if (free != UNKNOWN) {
         used += log.getFileSize(address) - free;
       } else if (!areUnknownEmpty) {
@@ -149,6 +152,16 @@ final class SpaceUsage {
       }
     }
     return Math.max(0, isCounting ? Math.min(used, bytesBeforeCount) : used);
+  }
+
+  /** A count takes the part of the last file that is not written yet as free, and for good. */
+  private long freeBytes(long file) {
+    long free = environment.getGC().getFileFreeBytes(file);
+    long end = file + environment.getLog().getFileLengthBound();
+    long counted = countedUpTo;
+    return free != UNKNOWN && file < counted && counted < end
+        ? Math.max(0, free - (end - counted))
+        : free;
   }
 
   /** Whether the cleaner has work. */
@@ -173,6 +186,7 @@ final class SpaceUsage {
     boolean hasHalved = bytes < peakBytes / 2;
     peakBytes = hasHalved ? bytes : Math.max(peakBytes, bytes);
     if (hasHalved && bytes >= RECOUNTED_BYTES_MIN) {
+      countedUpTo = environment.getLog().getHighAddress();
       environment.getGC().getUtilizationProfile().computeUtilizationFromScratch();
       awaitCount(bytes);
     } else {
@@ -191,7 +205,7 @@ final class SpaceUsage {
     Log log = environment.getLog();
     StringBuilder text = new StringBuilder();
     for (long address : log.getAllFileAddresses()) {
-      long free = Math.min(environment.getGC().getFileFreeBytes(address), log.getFileLengthBound());
+      long free = Math.min(freeBytes(address), log.getFileLengthBound());
       text.append(address).append(' ').append(log.getFileLengthBound() - free).append('\n');
     }
     Path temporary = file.resolveSibling(FILE + ".new");

@@ -70,30 +70,44 @@ class SpaceUsageTest {
   /** Without a new count, an eighth stays, and the advice never removes a node. */
   @Test
   void bytes_allRowsDeletedInBatches_fallsToAlmostNothing() {
+    try (XodusEngine engine = open()) {
+      fillAndDelete(engine, /* kept= */ 0);
+
+      assertThat(engine.storedBytes()).isLessThan(SpaceUsage.RECOUNTED_BYTES_MIN);
+    }
+  }
+
+  /** A node with several small halves of splits looked a fifth emptier than it was. */
+  @Test
+  void bytes_afterANewCount_coversTheRowsThatStay() {
+    try (XodusEngine engine = open()) {
+      fillAndDelete(engine, /* kept= */ 300);
+
+      assertThat(engine.storedBytes()).isBetween(300L * VALUE_BYTES, 360L * VALUE_BYTES);
+    }
+  }
+
+  private static void fillAndDelete(XodusEngine engine, int kept) {
     Random random = new Random(1);
     List<Bytes> keys =
         Stream.generate(() -> Bytes.wrap(Longs.toByteArray(random.nextLong())))
             .limit(1_000)
             .toList();
     Bytes value = Bytes.wrap(new byte[VALUE_BYTES]);
-    try (XodusEngine engine = open()) {
-      for (List<Bytes> some : Lists.partition(keys, 100)) {
-        engine.write(
-            KvBatch.of(
-                some.stream()
-                    .<KvChange>map(key -> new KvChange.Put(ColumnFamily.ROWS, key, value))
-                    .toList()));
-      }
-      for (List<Bytes> some : Lists.partition(keys.stream().sorted().toList(), 100)) {
-        engine.write(
-            KvBatch.of(
-                some.stream()
-                    .<KvChange>map(key -> new KvChange.Delete(ColumnFamily.ROWS, key))
-                    .toList()));
-        XodusCleaner.awaitJobs(engine);
-      }
-
-      assertThat(engine.storedBytes()).isLessThan(SpaceUsage.RECOUNTED_BYTES_MIN);
+    for (List<Bytes> some : Lists.partition(keys, 100)) {
+      engine.write(
+          KvBatch.of(
+              some.stream()
+                  .<KvChange>map(key -> new KvChange.Put(ColumnFamily.ROWS, key, value))
+                  .toList()));
+    }
+    for (List<Bytes> some : Lists.partition(keys.stream().sorted().skip(kept).toList(), 100)) {
+      engine.write(
+          KvBatch.of(
+              some.stream()
+                  .<KvChange>map(key -> new KvChange.Delete(ColumnFamily.ROWS, key))
+                  .toList()));
+      XodusCleaner.awaitJobs(engine);
     }
   }
 
