@@ -37,10 +37,13 @@ for i in 1 2 3; do
   "${owner[@]}" pg_ctl -D postgres/$i -l postgres/$i.log -o "-p 1543$i" start >>log
 done
 
-# The servers of a local cluster have small heaps and no optimizing compiler. This gives them the options of the launcher.
+# The servers of a local cluster have small heaps and caches, and no optimizing compiler. This gives them a node's defaults.
 options='-XX:TieredStopAtLevel=4 -Xmx1g -XX:-UseSerialGC -XX:+UseG1GC -Xmn32m -XX:MaxTenuringThreshold=0 -XX:MaxHeapFreeRatio=100'
 options+=' -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=700 -XX:LoopOptsCount=8 -XX:+UseTransparentHugePages'
-_JAVA_OPTIONS=$options "$isochrone" local up --dir cluster --regions eu-west --zones 3 >>log 2>&1
+"$isochrone" local up --dir cluster --regions eu-west --zones 3 >>log 2>&1
+"$isochrone" local down --dir cluster >>log
+sed -i '/^  cache:/d; /^store:/,/^  row-cache:/d' cluster/eu-west-?/server.yaml
+_JAVA_OPTIONS=$options "$isochrone" local up --dir cluster >>log 2>&1
 # shellcheck source=/dev/null
 . cluster/env
 declare -A servers=([postgres]="host=127.0.0.1 port=15431 user=postgres dbname=postgres")
