@@ -118,8 +118,9 @@ public final class PartitionStore implements AutoCloseable {
     }
 
     @Override
-    public void onFlushing() {
+    public void onFlushing(RowTable rows) {
       historyLog.sync();
+      cache.beforeFlush(rows, engine);
     }
 
     @Override

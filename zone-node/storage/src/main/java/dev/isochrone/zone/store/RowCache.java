@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.wire.cluster.ReplicaStatus;
+import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.memory.RowTable;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
@@ -19,7 +20,8 @@ import java.util.function.Function;
  * Caches single rows of the engine, and the absence of rows, within a size limit. It sits between
  * memtables and engine, and has two parts. The rows of the latest flushes stay as they are, so that
  * a frequently written row is not read back after each flush. Behind them are the rows that readers
- * fetched from the engine. Thread-safe.
+ * fetched from the engine. A {@link KeyFilter} knows of most new rows that they are absent.
+ * Thread-safe.
  *
  * <p>If a reader did not find a row in the memtables, the cached row is never older than the
  * engine's. <em>Why:</em> a flush first commits the engine's transaction, then increments the
@@ -49,6 +51,9 @@ final class RowCache {
   /** Each flush that stays costs every miss another search. */
   private static final int FLUSHES_MAX = 3;
 
+  /** The filter gets this part of the limit, and is dropped if it has twice as much. */
+  private static final int FILTERS_PER_CACHE = 16;
+
   private volatile long bytesMax;
   private final Cache<StoredKey, Optional<StoredRow>> fetched;
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
@@ -60,6 +65,9 @@ final class RowCache {
 
   /** Newest first. Changed under this object's lock. */
   private volatile List<RowTable> flushes = List.of();
+
+  /** Changed under this object's lock. */
+  private volatile Optional<KeyFilter> filter = Optional.empty();
 
   /**
    * Creates an empty cache.
@@ -87,6 +95,9 @@ final class RowCache {
       StoredKey key, boolean keep, Function<StoredKey, Optional<StoredRow>> engine) {
     if (bytesMax == 0) {
       return engine.apply(key);
+    } else if (filter.filter(keys -> keys.excludes(key)).isPresent()) {
+      hits.increment();
+      return Optional.empty();
     }
     for (RowTable flush : flushes) {
       StoredRow written = flush.newest(key);
@@ -120,6 +131,22 @@ final class RowCache {
     }
   }
 
+  /** Notes the keys of rows that the engine is about to receive. */
+  void beforeFlush(RowTable rows, KvEngine engine) {
+    if (!rows.isEmpty()) {
+      rows.forEachKey(filterWithRoom(engine)::add);
+    }
+  }
+
+  private synchronized KeyFilter filterWithRoom(KvEngine engine) {
+    KeyFilter next =
+        filter
+            .filter(keys -> !keys.isFull())
+            .orElseGet(() -> new KeyFilter(engine, bytesMax / FILTERS_PER_CACHE));
+    filter = Optional.of(next);
+    return next;
+  }
+
   /** Caches the rows that the engine has just received. They must still be in the memtables. */
   void putFlushed(RowTable written) {
     if (written.isEmpty()) {
@@ -149,7 +176,10 @@ final class RowCache {
   void clear() {
     advanceGeneration();
     fetched.invalidateAll();
-    keepLatest(new ArrayList<>());
+    synchronized (this) {
+      filter = Optional.empty();
+      keepLatest(new ArrayList<>());
+    }
   }
 
   private synchronized void keepLatest(List<RowTable> latest) {
@@ -157,7 +187,12 @@ final class RowCache {
       latest.remove(latest.size() - 1);
     }
     flushes = List.copyOf(latest);
-    fetched.policy().eviction().orElseThrow().setMaximum(bytesMax - bytesOf(latest));
+    filter = filter.filter(keys -> keys.bytes() <= 2 * bytesMax / FILTERS_PER_CACHE);
+    fetched.policy().eviction().orElseThrow().setMaximum(Math.max(0, bytesMax - keptBytes()));
+  }
+
+  private long keptBytes() {
+    return bytesOf(flushes) + filter.map(KeyFilter::bytes).orElse(0L);
   }
 
   private void advanceGeneration() {
@@ -171,7 +206,7 @@ final class RowCache {
 
   ReplicaStatus.RowCache counts() {
     long fetchedBytes = fetched.policy().eviction().orElseThrow().weightedSize().orElse(0);
-    return new ReplicaStatus.RowCache(hits.sum(), misses.sum(), fetchedBytes + bytesOf(flushes));
+    return new ReplicaStatus.RowCache(hits.sum(), misses.sum(), fetchedBytes + keptBytes());
   }
 
   private static long bytesOf(List<RowTable> tables) {

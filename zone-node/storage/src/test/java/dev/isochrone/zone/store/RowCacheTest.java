@@ -2,6 +2,8 @@ package dev.isochrone.zone.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.wire.cluster.ReplicaStatus;
@@ -9,9 +11,15 @@ import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.store.session.SessionChanges;
+import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -85,8 +93,7 @@ class RowCacheTest {
     for (int n = 2; n < 10; n++) {
       StoredKey other = Samples.key(n);
       store.putRow(other, Samples.row(other, Samples.version(n), 20), Optional.empty());
-      long at = ++index;
-      store.endEntry(() -> Samples.metadata(at, 0, 0), () -> SessionChanges.NONE);
+      endEntry();
       flush();
       assertThat(store.newest(key)).contains(second);
     }
@@ -146,18 +153,72 @@ class RowCacheTest {
   }
 
   @Test
+  void newest_absentRowOfNewTable_needsNoEngine() {
+    put(1);
+    flush();
+    engine.beforeNextSnapshot(
+        () -> {
+          throw new AssertionError("the engine was read");
+        });
+
+    assertThat(store.newest(Samples.key(3))).isEmpty();
+  }
+
+  /** The filter begins with the flush, and never saw the row. */
+  @Test
+  void newest_rowOlderThanTheFilter_isFound() {
+    StoredRow row = inEngineOnly(1);
+    StoredKey other = Samples.key(3);
+    store.putRow(other, Samples.row(other, Samples.version(2), 20), Optional.empty());
+    endEntry();
+    flush();
+
+    assertThat(store.newest(key)).contains(row);
+  }
+
+  /** Small limits fill the filter or drop it, and the next one begins with later tables. */
+  @Test
+  void newest_whileLimitsChange_findsExactlyTheWrittenRows() {
+    Random random = new Random(1);
+    Map<StoredKey, StoredRow> model = new HashMap<>();
+    for (int n = 1; n < 3_000; n++) {
+      StoredKey any =
+          StoredKey.row(
+              1 + random.nextInt(1 + n / 100),
+              Slot.FIRST,
+              Bytes.wrap(new byte[] {(byte) random.nextInt(100)}));
+      Optional<StoredRow> found = store.newestToReplace(any);
+      assertThat(found).isEqualTo(Optional.ofNullable(model.get(any)));
+      model.put(any, Samples.row(any, Samples.version(n), 20));
+      store.putRow(any, Objects.requireNonNull(model.get(any)), found);
+      endEntry();
+      if (random.nextInt(10) == 0) {
+        flush();
+      } else if (random.nextInt(100) == 0) {
+        store.limitMemory(/* memtableBytes= */ 1 << 20, /* cacheBytes= */ 200L * random.nextInt(4));
+      }
+    }
+  }
+
+  @Test
+  void install_rowThatTheFilterNeverSaw_isFound() throws Exception {
+    put(1);
+    flush();
+    StoredKey arriving = Samples.key(3);
+    StoredRow row = Samples.row(arriving, Samples.version(2), 20);
+
+    install(other -> other.putRow(arriving, row, Optional.empty()));
+
+    assertThat(store.newest(arriving)).contains(row);
+  }
+
+  @Test
   void install_clearsCache() throws Exception {
     put(1);
     flush();
     store.newest(key);
-    try (PartitionStore other = open(CONFIG, new GatedEngine(new MemoryEngine()))) {
-      other.endEntry(() -> Samples.metadata(1_000, 0, 0), () -> SessionChanges.NONE);
-      other.flush().join();
-      try (var state = other.exports().open();
-          InputStream in = state.open()) {
-        store.install(in);
-      }
-    }
+
+    install(other -> {});
 
     assertThat(store.newest(key)).isEmpty();
   }
@@ -228,10 +289,25 @@ class RowCacheTest {
     StoredRow row = Samples.row(key, Samples.version(version), 20);
     Optional<StoredRow> replaced = store.newest(key);
     store.putRow(key, row, replaced);
-    index++;
-    long at = index;
-    store.endEntry(() -> Samples.metadata(at, 0, 0), () -> SessionChanges.NONE);
+    endEntry();
     return row;
+  }
+
+  private void endEntry() {
+    long at = ++index;
+    store.endEntry(() -> Samples.metadata(at, 0, 0), () -> SessionChanges.NONE);
+  }
+
+  private void install(Consumer<PartitionStore> content) throws IOException {
+    try (PartitionStore other = open(CONFIG, new GatedEngine(new MemoryEngine()))) {
+      content.accept(other);
+      other.endEntry(() -> Samples.metadata(1_000, 0, 0), () -> SessionChanges.NONE);
+      other.flush().join();
+      try (var state = other.exports().open();
+          InputStream in = state.open()) {
+        store.install(in);
+      }
+    }
   }
 
   private void flush() {

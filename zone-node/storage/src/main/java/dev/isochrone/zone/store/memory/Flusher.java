@@ -40,7 +40,7 @@ public final class Flusher {
   /** Notified of each flush, on the flusher's thread; an exception stops the store. */
   public interface FlushListener {
     /** A memtable is about to be written to the engine. */
-    void onFlushing();
+    void onFlushing(RowTable rows);
 
     /** The engine has these rows, and readers still find them in the memtables. */
     void onWritten(RowTable rows, KvBatch batch);
@@ -235,7 +235,7 @@ public final class Flusher {
       return false;
     }
     try {
-      listener.onFlushing();
+      listener.onFlushing(frozen.rows());
       Pace pace = new Pace(DELAY_MAX, this::isUrgent);
       KvBatch batch = FlushPlan.batch(flushedMetadata, frozen, pace::step);
       engine.write(batch, pace::step);
