@@ -9,9 +9,8 @@ import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.sql.error.SqlState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /**
@@ -48,8 +47,12 @@ public record Waiter(Ticker ticker, Runnable checkCancelled) {
   }
 
   public <T> T await(CompletableFuture<T> future) {
-    while (!isDoneSoon(future)) {
-      checkCancelled.run();
+    if (!future.isDone()) {
+      CountDownLatch done = new CountDownLatch(1);
+      var unused = future.whenComplete((result, failure) -> done.countDown());
+      while (!isOpenSoon(done)) {
+        checkCancelled.run();
+      }
     }
     return future.join();
   }
@@ -69,7 +72,7 @@ public record Waiter(Ticker ticker, Runnable checkCancelled) {
           || deadline.remaining().toMillis() < 5 * POLL_MILLIS) {
         return outcome;
       }
-      boolean unused = isDoneSoon(new CompletableFuture<>());
+      boolean unused = isOpenSoon(new CountDownLatch(1));
       checkCancelled.run();
     }
   }
@@ -81,14 +84,10 @@ public record Waiter(Ticker ticker, Runnable checkCancelled) {
             && (refusal.code() != RefusalCode.NOT_HOME || refusal.endpoint().isEmpty()));
   }
 
-  private static boolean isDoneSoon(CompletableFuture<?> future) {
+  /** The wait of a future would make an exception each time. */
+  private static boolean isOpenSoon(CountDownLatch latch) {
     try {
-      future.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
-      return true;
-    } catch (TimeoutException e) {
-      return false;
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("a request of SQL failed", e);
+      return latch.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw SqlState.ADMIN_SHUTDOWN.error("the node is stopping");
