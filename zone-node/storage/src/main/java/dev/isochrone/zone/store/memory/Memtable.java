@@ -139,7 +139,9 @@ public final class Memtable {
 
   /** The rows of a range as of an entry, ascending. Reads lazily. */
   Iterator<KeyedRow> rows(StoredKeyRange range, long entryNumber) {
-    return range.isEmpty() ? Collections.emptyIterator() : rows.range(range, entryNumber);
+    return range.isEmpty() || rows.isEmpty()
+        ? Collections.emptyIterator()
+        : rows.range(range, entryNumber);
   }
 
   NavigableMap<Bytes, StoredRecord> records(RecordKeyspace keyspace) {

@@ -124,9 +124,13 @@ public final class StoreSnapshot implements AutoCloseable {
     for (int i = view.frozen().size() - 1; i >= 0; i--) {
       newestFirst.add(view.frozen().get(i).rows(range, entryNumber));
     }
-    newestFirst.add(new EngineRowIterator(engine, range));
+    newestFirst.removeIf(rows -> !rows.hasNext());
+    Iterator<KeyedRow> stored = new EngineRowIterator(engine, range);
+    newestFirst.add(stored);
     Iterator<KeyedRow> merged =
-        Iterators.filter(new MergingRowIterator(newestFirst), row -> !row.row().isRemoved());
+        newestFirst.size() == 1
+            ? stored
+            : Iterators.filter(new MergingRowIterator(newestFirst), row -> !row.row().isRemoved());
     return new Iterator<>() {
       @Override
       public boolean hasNext() {
