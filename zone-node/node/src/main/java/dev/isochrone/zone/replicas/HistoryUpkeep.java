@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Expires the history of this node's replicas, bounds its size, and closes its gaps. It has its own
- * thread, because it waits for disks and other nodes.
+ * Syncs and expires the history of this node's replicas, bounds its size, and closes its gaps. It
+ * has its own thread, because it waits for disks and other nodes.
  */
 public final class HistoryUpkeep implements NodeFeature {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryUpkeep.class);
@@ -106,6 +106,7 @@ public final class HistoryUpkeep implements NodeFeature {
         HlcTimestamp now = HlcTimestamp.of(node.clockProber().clock().millis(), 0);
         expire(logs, directory.get(), now);
         limitDisk(logs);
+        logs.forEach(HistoryLog::syncBacklog);
       } while (fetch.run(replicas.histories()) && !thread.isShutdown());
     } catch (IOException | RuntimeException e) { // An exception would end the schedule.
       LOG.warn("the upkeep of history failed, and is tried again", e);

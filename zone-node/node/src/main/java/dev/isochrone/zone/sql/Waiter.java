@@ -84,7 +84,7 @@ public record Waiter(Ticker ticker, Runnable checkCancelled) {
             && (refusal.code() != RefusalCode.NOT_HOME || refusal.endpoint().isEmpty()));
   }
 
-  /** The wait of a future would make an exception each time. */
+  /** Uses a latch, because a future throws an exception at each timeout. */
   private static boolean isOpenSoon(CountDownLatch latch) {
     try {
       return latch.await(POLL_MILLIS, TimeUnit.MILLISECONDS);

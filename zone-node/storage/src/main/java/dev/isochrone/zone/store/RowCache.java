@@ -20,7 +20,7 @@ import java.util.function.Function;
  * Caches single rows of the engine, and the absence of rows, within a size limit. It sits between
  * memtables and engine, and has two parts. The rows of the latest flushes stay as they are, so that
  * a frequently written row is not read back after each flush. Behind them are the rows that readers
- * fetched from the engine. A {@link KeyFilter} knows of most new rows that they are absent.
+ * fetched from the engine. A {@link KeyFilter} answers for most rows that a new table lacks.
  * Thread-safe.
  *
  * <p>If a reader did not find a row in the memtables, the cached row is never older than the
@@ -51,7 +51,7 @@ final class RowCache {
   /** Each flush that stays costs every miss another search. */
   private static final int FLUSHES_MAX = 3;
 
-  /** The filter gets this part of the limit, and is dropped if it has twice as much. */
+  /** A filter gets this part of the limit. It is dropped when the limit has halved. */
   private static final int FILTERS_PER_CACHE = 16;
 
   private volatile long bytesMax;

@@ -43,6 +43,9 @@ public final class HistoryLog {
   /** A segment spans this part of its table's window, and so outlives the window by no more. */
   private static final int SEGMENTS_PER_WINDOW = 8;
 
+  /** A smaller backlog waits for the next flush; see {@link #syncBacklog}. */
+  private static final int BACKLOG_BYTES_MIN = 1 << 20;
+
   /**
    * What a reader searches.
    *
@@ -71,6 +74,8 @@ public final class HistoryLog {
   @GuardedBy("this") private final Map<Integer, Table> tables = new HashMap<>();
 
   @GuardedBy("this") private final Map<Long, Segment> unsynced = new LinkedHashMap<>();
+
+  @GuardedBy("this") private long unsyncedBytes;
 
   /** Segments whose files are yet to be deleted. */
   @GuardedBy("this") private final List<Segment> dropped = new ArrayList<>();
@@ -228,6 +233,7 @@ public final class HistoryLog {
       Segment longer = segments.append(segment, block);
       table.series = table.series.with(longer);
       unsynced.put(longer.number(), longer);
+      unsyncedBytes += longer.bytes() - segment.bytes();
       return longer;
     } catch (IOException | UncheckedIOException e) {
       dropped.add(segment);
@@ -258,8 +264,7 @@ public final class HistoryLog {
           return;
         }
         tables.values().forEach(this::writeBuffer);
-        written = List.copyOf(unsynced.values());
-        unsynced.clear();
+        written = takeUnsynced();
         manifest = keepsAnyHistory() ? Optional.of(manifest()) : Optional.empty();
       }
       written.forEach(this::sync);
@@ -272,6 +277,28 @@ public final class HistoryLog {
       }
       deleteDropped();
     }
+  }
+
+  /**
+   * Syncs the written blocks, if they are many. Otherwise they would reach the disk in one burst,
+   * and the syncs of the Raft log would wait for it. Call it about every second. Blocks on the
+   * disk.
+   */
+  public void syncBacklog() {
+    synchronized (diskLock) {
+      List<Segment> written;
+      synchronized (this) {
+        written = isClosed || unsyncedBytes < BACKLOG_BYTES_MIN ? List.of() : takeUnsynced();
+      }
+      written.forEach(this::sync);
+    }
+  }
+
+  private synchronized List<Segment> takeUnsynced() {
+    List<Segment> written = List.copyOf(unsynced.values());
+    unsynced.clear();
+    unsyncedBytes = 0;
+    return written;
   }
 
   /** If this fails the manifest may still list the segment, whose checksums show what it lacks. */

@@ -69,6 +69,24 @@ class HistoryFilesTest {
   }
 
   @Test
+  void syncBacklog_onlyAfterManyBlocks_syncsThem() {
+    MemoryHistoryFiles files = new MemoryHistoryFiles();
+    HistoryLog log = new HistoryLog(HistoryConfig.inMemory(files, table -> window), applied);
+    long millis = 1_000;
+    while (log.bytes() < 10_000) {
+      put(log, millis++);
+    }
+    log.syncBacklog();
+    assertThat(files.reopened().list().values()).containsOnly(0);
+
+    while (log.bytes() < 1 << 20) {
+      put(log, millis++);
+    }
+    log.syncBacklog();
+    assertThat(files.reopened().list()).isEqualTo(files.list());
+  }
+
+  @Test
   void page_encoded_isDecodedEqual() throws Exception {
     HistoryLog log = open();
     put(log, 1_000);
