@@ -32,7 +32,10 @@ public record Waiter(Ticker ticker, Runnable checkCancelled) {
     CompletableFuture<Outcome<T>> start(TimeLimit deadline);
   }
 
-  /** The same for work that must end with its outcome, such as a commit. */
+  /**
+   * A waiter that ignores cancellation, for work whose outcome the caller must learn, such as a
+   * commit.
+   */
   public Waiter uncancellable() {
     return new Waiter(ticker, () -> {});
   }
@@ -50,7 +53,7 @@ public record Waiter(Ticker ticker, Runnable checkCancelled) {
     if (!future.isDone()) {
       CountDownLatch done = new CountDownLatch(1);
       var unused = future.whenComplete((result, failure) -> done.countDown());
-      while (!isOpenSoon(done)) {
+      while (!awaitOnePoll(done)) {
         checkCancelled.run();
       }
     }
@@ -62,30 +65,33 @@ public record Waiter(Ticker ticker, Runnable checkCancelled) {
     return repeat(deadline(), Waiter::isTransient, attempt);
   }
 
-  /** Repeats a request while its refusal is worth it, and there is time. */
+  /** Repeats a request while its refusal is retryable, until shortly before the deadline. */
   public <T> Outcome<T> repeat(
-      TimeLimit deadline, Predicate<Refusal> isWorthIt, Attempt<T> attempt) {
+      TimeLimit deadline, Predicate<Refusal> isRetryable, Attempt<T> attempt) {
     while (true) {
       Outcome<T> outcome = await(attempt.start(deadline));
       if (!(outcome instanceof Outcome.Refused<T> refused)
-          || !isWorthIt.test(refused.refusal())
+          || !isRetryable.test(refused.refusal())
           || deadline.remaining().toMillis() < 5 * POLL_MILLIS) {
         return outcome;
       }
-      boolean unused = isOpenSoon(new CountDownLatch(1));
+      boolean unused = awaitOnePoll(new CountDownLatch(1));
       checkCancelled.run();
     }
   }
 
-  /** No other node will do for a caller that is outside a residency domain. */
+  /**
+   * Whether a repetition may succeed. It fails again for a caller outside a residency domain, which
+   * gets {@code NOT_HOME} with an endpoint.
+   */
   public static boolean isTransient(Refusal refusal) {
     return refusal.kind() == RefusalKind.LATER
         || (refusal.kind() == RefusalKind.ELSEWHERE
             && (refusal.code() != RefusalCode.NOT_HOME || refusal.endpoint().isEmpty()));
   }
 
-  /** Uses a latch, because a future throws an exception at each timeout. */
-  private static boolean isOpenSoon(CountDownLatch latch) {
+  /** Waits for one poll; true if the latch is open. A future would throw at each timeout. */
+  private static boolean awaitOnePoll(CountDownLatch latch) {
     try {
       return latch.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {

@@ -353,7 +353,7 @@ public final class PartitionStore implements AutoCloseable {
     return history;
   }
 
-  /** Takes the old versions of rows, and deletes them in time. */
+  /** The log that stores the old versions of rows until they expire. */
   public HistoryLog historyLog() {
     return historyLog;
   }

@@ -49,7 +49,10 @@ public final class Memtable {
   private final Map<RecordKeyspace, NavigableMap<Bytes, StoredRecord>> records =
       Maps.toMap(Keyspaces.OF_RECORDS, keyspace -> new ConcurrentSkipListMap<>());
 
-  /** The records that hide no older state. Only for the apply thread. */
+  /**
+   * The records that no older memtable and no engine has, so their removal leaves no trace. Only
+   * for the apply thread.
+   */
   private final Set<StoredRecord> added = Sets.newIdentityHashSet();
 
   private final CompletableFuture<LogPosition> flushed = new CompletableFuture<>();
