@@ -1,5 +1,6 @@
 package dev.isochrone.cli.server;
 
+import com.google.common.base.Throwables;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.output.OutputException;
 import dev.isochrone.model.refusal.RefusedException;
@@ -80,6 +81,9 @@ final class ServerLifetime {
       return ExitCode.of(refused.refusal().kind()).number();
     }
     err.println("isochrone: the " + server + " stopped: " + failure.get());
+    if (failure.get().getCause() != null) {
+      err.println("  Cause: " + Throwables.getRootCause(failure.get()));
+    }
     err.println("  Start it again; report this error if it happens again.");
     return ExitCode.DEFECT.number();
   }
