@@ -74,7 +74,7 @@ train() {
 # The JVM compares the times of the jars with those in its cache, so they get the times that the tarball and the image give them.
 touch --date="$time" "$release"/lib/*
 if "$release/runtime/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump >/dev/null 2>&1; then
-  echo "Training the ahead-of-time caches, for about four minutes"
+  echo "Training the ahead-of-time caches, for about five minutes"
   train commands command.aot
   train servers server.aot
   mv "$work"/*.aot "$release"

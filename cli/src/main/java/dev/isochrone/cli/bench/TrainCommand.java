@@ -39,13 +39,15 @@ public final class TrainCommand extends Subcommand {
 
   /**
    * The JVM later favours the methods that it had fully compiled here. So puts run until the
-   * compiler is done, and also one by one, which makes the code for a log entry hot.
+   * compiler is done, and also one by one, which makes the code for a log entry hot. Their table
+   * keeps history, as new tables do.
    */
   private static final List<String> LOADS =
       List.of(
           "bench --workload put -w 256,32,1 --warm 50s --seconds 20 --repeat 1",
           "bench --workload get,scan --scan-rows 1000 -w 16 --warm 0s --seconds 8 --repeat 1"
-              + " --no-preload");
+              + " --no-preload",
+          "bench --workload transfer,sql-select,sql-update -w 16 --warm 0s --seconds 20 --repeat 1");
 
   enum Subject {
     SERVERS,
@@ -85,7 +87,7 @@ public final class TrainCommand extends Subcommand {
   private void trainServers() throws IOException {
     run("demo --exit --short --population 400000 --port 0");
     InProcessClusterConfig config =
-        BenchTable.cluster(dir, /* partitions= */ 1, TableAttributes.NONE);
+        BenchTable.cluster(dir, /* partitions= */ 1, TableAttributes.DEFAULT);
     CompletableFuture<Throwable> failure = new CompletableFuture<>();
     InProcessCluster cluster =
         InProcessCluster.start(config, (node, cause) -> failure.complete(cause));
