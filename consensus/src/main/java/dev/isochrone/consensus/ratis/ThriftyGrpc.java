@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It also shows the answers to this node's requests for votes to {@link CutLogGuard}.
  */
 public final class ThriftyGrpc implements RpcType {
-  private static final Duration PAUSE = Duration.ofMillis(10);
+  private static final Duration PAUSE = Duration.ofMillis(20);
 
   @Override
   public String name() {
