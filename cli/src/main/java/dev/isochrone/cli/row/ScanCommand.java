@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
       "  isochrone scan cities FR --from 2996944 --to 3000000",
       "  isochrone scan cities --region ap-south -o json",
       "  isochrone scan cities --count",
-      "  isochrone scan users --index users_email_key ada@example.org",
+      "  isochrone scan customers --index customers_email_key ada@example.org",
       "  isochrone scan cities --as-of -10m",
       "  isochrone scan cities --region ap-south --max-staleness 5s"
     })

@@ -56,6 +56,7 @@ class HelpExamplesTest {
           run("isochrone table drop " + HelpExamples.words(example)[2] + " --yes");
         }
       }
+      run("isochrone sql 'CREATE TABLE customers (id int PRIMARY KEY, email text UNIQUE)'");
       for (String command : COMMANDS.split(", ", -1)) {
         examples(command).forEach(this::run);
       }

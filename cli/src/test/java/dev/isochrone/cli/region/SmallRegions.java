@@ -174,6 +174,7 @@ final class SmallRegions implements AutoCloseable {
         engine: {allow-ram-disk: true}
         join: {controllers: [%s], zone: a}
         listen: {client: %s, internal: %s, raft: %s}
+        sql: {listen: %s}
         """
             .formatted(
                 name,
@@ -182,7 +183,8 @@ final class SmallRegions implements AutoCloseable {
                 address(region, 10),
                 address(region, ports),
                 address(region, ports + 1),
-                address(region, ports + 2));
+                address(region, ports + 2),
+                address(region, ports + NodeFile.Sql.PORT_OFFSET));
     text +=
         tapped.contains(key) ? "advertise: {internal: " + address(region, TAP_PORT) + "}\n" : "";
     NodeFile.Settings settings =
