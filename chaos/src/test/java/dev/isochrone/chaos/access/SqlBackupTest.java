@@ -87,6 +87,24 @@ class SqlBackupTest {
     }
   }
 
+  @Test
+  void restore_nodeDoesNotConfirmTheConstraints_namesThatNode() throws Exception {
+    var unused = WrappingKeys.createFile(dir.resolve("backup.key"));
+    String place = dir.resolve("backup") + " --key file:" + dir.resolve("backup.key");
+    try (SecuredCluster cluster = start("only");
+        Sql sql = connect(cluster)) {
+      sql.run("CREATE TABLE notes (id int PRIMARY KEY CHECK (id > 0))");
+      cluster.administer("backup run --once --to " + place);
+      String restore = "restore --from " + place + " --table notes --as ";
+      assertThat(cluster.administer(restore + "first")).doesNotContain("may not know");
+
+      cluster.servers().stop(cluster.node(SecuredCluster.US).id());
+
+      assertThat(cluster.runAs(LOCAL, restore + "second --timeout 20").output())
+          .contains("the nodes [us-east-a] may not know the constraints");
+    }
+  }
+
   private SecuredCluster start(String name) throws Exception {
     SecuredCluster cluster = new SecuredCluster(dir.resolve(name), security -> security);
     cluster.administer(

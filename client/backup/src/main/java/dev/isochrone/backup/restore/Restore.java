@@ -10,6 +10,7 @@ import dev.isochrone.backup.restore.RestoreOrder.Waiver;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Transit;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.backup.BackupTables;
 import dev.isochrone.model.backup.RestoreMark;
 import dev.isochrone.model.bytes.FormatException;
@@ -22,6 +23,7 @@ import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.Ttl;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.wire.backup.Catalog;
@@ -34,6 +36,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Restores tables to one moment. It reads and checks every file before it writes anything. A mark
@@ -359,15 +363,36 @@ public final class Restore {
   }
 
   /** Indexes come first, because their table takes no writes without them. */
-  private void define(List<Job> jobs) throws RefusedException {
+  private void define(List<Job> jobs) throws RefusedException, InterruptedException {
+    List<TableName> defined = new ArrayList<>();
     for (Job job :
         jobs.stream()
             .sorted(Comparator.comparing(job -> !job.part.attributes().links().isInternal()))
             .toList()) {
       if (job.part.attributes().hasDefinition() && !markOf(job).isDone()) {
         client.backups().define(job.part.name(), job.part.attributes());
+        defined.add(job.part.name());
       }
     }
+    if (!defined.isEmpty()) {
+      awaitDefinitions(defined);
+    }
+  }
+
+  /** A node enforces only the constraints that it knows. */
+  private void awaitDefinitions(List<TableName> tables) throws InterruptedException {
+    Predicate<Directory> hasAll =
+        directory -> tables.stream().allMatch(table -> isDefined(directory, table));
+    Set<NodeId> behind = client.schema().awaitPropagation(hasAll);
+    if (!behind.isEmpty()) {
+      notes.add(
+          "the nodes %s may not know the constraints yet; don't write through them while 'isochrone status' names them"
+              .formatted(behind));
+    }
+  }
+
+  private static boolean isDefined(Directory directory, TableName name) {
+    return directory.table(name).filter(table -> table.attributes().hasDefinition()).isPresent();
   }
 
   private RestoreMark markOf(Job job) {
