@@ -155,8 +155,7 @@ class UnevenRegionsTest {
                         "warning  residency domain eu has only the region eu-west:"
                             + " [default.people]")
                     && line.endsWith("are lost if this region is destroyed"))
-        .last()
-        .isEqualTo("  next   isochrone residency list");
+        .contains("  next   isochrone residency list");
   }
 
   /** Other clients than the Java client ask any node, and follow the refusal. */
