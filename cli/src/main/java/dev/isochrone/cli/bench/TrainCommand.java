@@ -38,9 +38,9 @@ public final class TrainCommand extends Subcommand {
           "status");
 
   /**
-   * The JVM later favours the methods that it had fully compiled here. So puts run until the
-   * compiler is done, and also one by one, which makes the code for a log entry hot. Their table
-   * keeps history, as new tables do.
+   * A JVM that uses the cache favours the methods that were fully compiled here. So the puts warm
+   * up long enough for the compiler. They also run one at a time, so that the code for each log
+   * entry is compiled too. The table keeps history, as new tables do.
    */
   private static final List<String> LOADS =
       List.of(

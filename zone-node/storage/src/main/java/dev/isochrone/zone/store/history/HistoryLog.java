@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class HistoryLog {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryLog.class);
 
-  /** A segment spans this part of its table's window, and so outlives the window by no more. */
+  /** A window is divided into this many segments, so a version outlives it by at most one. */
   private static final int SEGMENTS_PER_WINDOW = 8;
 
   /** A smaller backlog waits for the next flush; see {@link #syncBacklog}. */
@@ -59,7 +59,10 @@ public final class HistoryLog {
     final List<OldVersion> buffer = new ArrayList<>();
     int bufferBytes;
 
-    /** Takes the next block. Null after a start, whose last segment may have a torn end. */
+    /**
+     * The segment to append to. Null after a start or a failed write, because the last segment may
+     * then end in a partly written block.
+     */
     @Nullable Segment active;
   }
 
@@ -180,7 +183,10 @@ public final class HistoryLog {
     }
   }
 
-  /** The gap that a copy shall close. Empty also if no table has a window. */
+  /**
+   * The missing history that is yet to be copied from another replica. Empty if none is missing, or
+   * if no table keeps history.
+   */
   public synchronized Optional<Gap> gap() {
     return gap.filter(any -> keepsAnyHistory());
   }
@@ -459,7 +465,7 @@ public final class HistoryLog {
     return table(tableId).series.floor().max(gap.map(Gap::upTo).orElse(HlcTimestamp.MIN));
   }
 
-  /** Whether only a gap keeps the table from being read as of this time. */
+  /** Whether a gap is open, and the table's history would cover this time without that gap. */
   synchronized boolean isInGap(int tableId, HlcTimestamp at) {
     return gap.isPresent() && keepsHistory(tableId) && !table(tableId).series.floor().isAfter(at);
   }

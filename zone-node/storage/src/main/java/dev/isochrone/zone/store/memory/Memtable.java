@@ -38,7 +38,7 @@ public final class Memtable {
    */
   static final int OVERHEAD_BYTES = 320;
 
-  /** The same for a record. */
+  /** Estimated size of a {@link StoredRecord}'s objects, in addition to its key and body. */
   private static final int RECORD_OVERHEAD_BYTES = 296;
 
   private final long outboxBase;
