@@ -38,8 +38,8 @@ final class ClientDirectoryCache implements AutoCloseable {
   /** While a region does not answer, the client asks this often whether its rows moved. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
-  /** While it is redirected, the client asks this often whether partitions have changed. */
-  private static final Duration REDIRECT_INTERVAL = Duration.ofSeconds(1);
+  /** While it misses its servers, the client asks this often whether partitions have changed. */
+  private static final Duration LAYOUT_INTERVAL = Duration.ofSeconds(1);
 
   private final Channels channels;
   private final List<Address> endpoints;
@@ -54,7 +54,7 @@ final class ClientDirectoryCache implements AutoCloseable {
 
   @GuardedBy("this") private int checks;
 
-  @GuardedBy("this") private @Nullable TimeLimit nextRedirectCheck;
+  @GuardedBy("this") private @Nullable TimeLimit nextLayoutCheck;
 
   /**
    * Starts with this first version of the directory.
@@ -162,8 +162,8 @@ final class ClientDirectoryCache implements AutoCloseable {
   }
 
   /**
-   * Asks another region for the directory, in the background, if the refusal may mean that the
-   * server's region departs or was failed over. A lost region can't say so itself.
+   * Asks for the directory, in the background, if the refusal may mean that it has changed. A
+   * region that was lost or failed over can't say so itself, and neither can a node that has left.
    */
   void onRefused(Endpoint server, Refusal refusal, Ticker ticker) {
     boolean mayDepart =
@@ -178,28 +178,26 @@ final class ClientDirectoryCache implements AutoCloseable {
           default -> false;
         };
     if (mayDepart) {
-      nodeToAsk(server, ticker).ifPresent(node -> ask(node, ticker));
+      nodeToAsk(server, ticker).ifPresent(node -> ask(List.of(Address.of(node)), ticker));
     }
-    if (refusal.code() == RefusalCode.NOT_LEADER && isRedirectCheckDue(ticker)) {
-      ask(server, ticker); // The partition may have been split, or have moved.
+    if (refusal.code() == RefusalCode.NOT_LEADER && isLayoutCheckDue(ticker)) {
+      ask(List.of(Address.of(server)), ticker); // The partition may have been split, or have moved.
+    } else if (refusal.code() == RefusalCode.HOME_UNREACHABLE && isLayoutCheckDue(ticker)) {
+      ask(servers(), ticker);
     }
   }
 
-  private void ask(Endpoint node, Ticker ticker) {
+  private void ask(List<Address> servers, Ticker ticker) {
     var unused =
-        describe(
-                channels,
-                List.of(Address.of(node)),
-                directory().version(),
-                TimeLimit.in(FETCH_MAX, ticker))
+        describe(channels, servers, directory().version(), TimeLimit.in(FETCH_MAX, ticker))
             .thenAccept(this::onDescribed);
   }
 
-  private synchronized boolean isRedirectCheckDue(Ticker ticker) {
-    if (nextRedirectCheck != null && !nextRedirectCheck.isExpired()) {
+  private synchronized boolean isLayoutCheckDue(Ticker ticker) {
+    if (nextLayoutCheck != null && !nextLayoutCheck.isExpired()) {
       return false;
     }
-    nextRedirectCheck = TimeLimit.in(REDIRECT_INTERVAL, ticker);
+    nextLayoutCheck = TimeLimit.in(LAYOUT_INTERVAL, ticker);
     return true;
   }
 

@@ -38,6 +38,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Executes requests and holds what they share: connections, directory, write session and timer.
@@ -241,7 +242,11 @@ final class Dispatcher implements AutoCloseable {
 
   private CompletableFuture<OpenedSession> openSession() {
     List<Address> servers =
-        directories.routingTable().allNodes(nextRotation()).stream().map(Address::of).toList();
+        Stream.concat(
+                directories.routingTable().allNodes(nextRotation()).stream().map(Address::of),
+                config.endpoints().stream())
+            .distinct()
+            .toList();
     return new FailoverCall<>(
             channels,
             DataGrpc.getOpenSessionMethod(),

@@ -174,8 +174,9 @@ final class GatewayConnection {
   }
 
   private TransactionAnswer sendToAnyNode(List<Statement> statements, TimeLimit deadline) {
+    RoutingTable known = routes();
     List<Endpoint> candidates =
-        Stream.concat(preferred.stream(), routes().allNodes(dispatcher.nextRotation()).stream())
+        Stream.concat(preferred.stream(), known.allNodes(dispatcher.nextRotation()).stream())
             .distinct()
             .filter(this::mayCoordinate)
             .toList();
@@ -199,6 +200,9 @@ final class GatewayConnection {
         return answer;
       }
       rollBack(deadline);
+      if (routes() != known) { // All candidates may have been replaced.
+        return sendToAnyNode(statements, deadline);
+      }
       node = next.get();
     }
   }

@@ -212,8 +212,10 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
       giveUp(lastRefusal);
       return;
     }
-    if (retryState != null && plan.isHomeGone(dispatcher.directories().directory())) {
-      restart(dispatcher.directories().routingTable(), lastRefusal);
+    RoutingTable routes = dispatcher.directories().routingTable();
+    if (retryState != null
+        && (plan.isHomeGone(routes.directory()) || plan.hasOtherReplicas(routes))) {
+      restart(routes, lastRefusal);
       return;
     }
     Outcome<Operation.Builder> operation = request.operation(header(plan), plan.route());
@@ -372,7 +374,7 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
       Refusal refusal = AttemptRefusals.ofFailure(request, plan.target(), failure, sendState);
       if (sendState == SendState.NOT_SENT
           && deadline.remainingNanos() < OperationClient.SEND_TIME_MIN_NANOS) {
-        updateLeader(refusal);
+        updateRoutes(refusal);
         giveUp(AttemptRefusals.namesCause(lastRefusal) ? lastRefusal : refusal);
       } else {
         onRefused(refusal);
@@ -397,17 +399,17 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
     if (!isRedirect(refusal) || lastRefusal.equals(NOT_ASKED)) {
       lastRefusal = refusal;
     }
-    updateLeader(refusal);
-    dispatcher.directories().onRefused(endpoint, refusal, deadline.ticker());
+    updateRoutes(refusal);
     RetryStep next = retryState().onRefused(refusal);
     perform(dispatcher.isClosed() ? new RetryStep.Fail(retryState().finalRefusal(refusal)) : next);
   }
 
-  private void updateLeader(Refusal refusal) {
+  private void updateRoutes(Refusal refusal) {
     // Any replica may serve the near reads, so its refusal says nothing about the leader.
     if (!plan.isNear()) {
       plan.leaderReplicas().onRefused(endpoint, refusal);
     }
+    dispatcher.directories().onRefused(endpoint, refusal, deadline.ticker());
   }
 
   private RetryState retryState() {

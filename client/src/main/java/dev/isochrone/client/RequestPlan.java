@@ -6,6 +6,7 @@ import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.placement.Directory;
 import java.util.List;
 
@@ -70,6 +71,16 @@ record RequestPlan(
   /** Whether both plans give the row the same home and epoch. */
   boolean hasSameHome(RequestPlan other) {
     return route.rowPlace().home().equals(other.route.rowPlace().home());
+  }
+
+  /** Whether the row's partition is now on other nodes than this plan knows. */
+  boolean hasOtherReplicas(RoutingTable newest) {
+    return newest != route.routingTable()
+        && Route.find(newest, route.table().name(), new KeyForm.Typed(route.key()))
+            .toOptional()
+            .map(Route::homeReplicas)
+            .filter(route.homeReplicas()::isMovedTo)
+            .isPresent();
   }
 
   /** Whether the row needs another plan, because its home was removed or failed over since. */

@@ -7,7 +7,6 @@ import dev.isochrone.client.routing.PartitionReplicas;
 import dev.isochrone.client.routing.ScanRoute;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
-import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Slot;
@@ -30,9 +29,7 @@ import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.GrpcRefusals;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +61,10 @@ public final class RowScan implements AutoCloseable {
   private @Nullable ScanStream stream;
   private @Nullable Endpoint server;
   private @Nullable ScanRoute route;
+
+  /** The version of the directory when the present retries began. */
+  private long directoryVersion;
+
   private @Nullable RetryState retryState;
   private @Nullable ScanPage<ScannedRow> page;
   private int nextRow;
@@ -277,11 +278,8 @@ public final class RowScan implements AutoCloseable {
     if (server != null) {
       dispatcher.directories().onRefused(server, refusal, deadline.ticker());
     }
-    Set<Region> regions = dispatcher.directories().directory().regions().keySet();
-    ScanRoute tried = Objects.requireNonNull(route);
-    if (leaderReplicas().filter(home -> !regions.contains(home.id().region())).isPresent()
-        || route().routedBy().homeEpoch() != tried.routedBy().homeEpoch()) {
-      retryState = null; // The next stream goes to the rows' new home.
+    if (dispatcher.directories().directory().version() > directoryVersion) {
+      retryState = null; // The rows may have another home, or other replicas.
     } else {
       perform(retryState().onRefused(refusal), deadline);
     }
@@ -327,6 +325,7 @@ public final class RowScan implements AutoCloseable {
 
   private RetryState retryState() throws RefusedException {
     if (retryState == null) {
+      directoryVersion = dispatcher.directories().directory().version();
       route = route();
       retryState = dispatcher.newRetryState(candidates(route), /* repeatable= */ false);
     }

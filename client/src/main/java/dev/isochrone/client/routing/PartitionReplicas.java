@@ -39,6 +39,11 @@ public final class PartitionReplicas {
     return replicas;
   }
 
+  /** Whether that is the same partition on other nodes. */
+  public boolean isMovedTo(PartitionReplicas newer) {
+    return id.equals(newer.id) && !replicas.equals(newer.replicas);
+  }
+
   /** The replicas with the likely leader first; never empty. */
   public List<Endpoint> leaderFirst() {
     return leaderFirst;
