@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs all workloads on two regions with one node each. No server fails, but replication is paused
  * for a while, so that there are conflicts.
  */
-@Tag("full") // DrillsTest runs most of these workloads with -Pci.
+@Tag("full")
 @Tag("processes")
 class WorkloadsOnClusterTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -137,7 +137,7 @@ class WorkloadsOnClusterTest {
       }
     }
     assertThat(verdicts)
-        .hasSize(51)
+        .hasSize(52)
         .allSatisfy((checkName, verdict) -> assertThat(verdict).isInstanceOf(Verdict.Passed.class));
     assertThat(
             List.of(
