@@ -130,6 +130,9 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
     Awaitility.await() // A node that has just started does not know the format level yet.
         .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(command("status")).contains("the upgrade is not final"));
+    Awaitility.await() // The controller reconnects to a restarted server only once a second.
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> command("upgrade", "finalize", "--dry-run"));
     assertThat(command("upgrade", "finalize")).contains("finalized");
     Awaitility.await()
         .atMost(TIMEOUT)

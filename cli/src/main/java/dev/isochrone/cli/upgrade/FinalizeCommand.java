@@ -50,7 +50,10 @@ final class FinalizeCommand extends ClientCommand {
       result
           .table("unready", UNREADY, unready)
           .line("")
-          .text("next", "upgrade these servers; if one is lost for good, add --without SERVER");
+          .text(
+              "next",
+              "upgrade these servers, or try again if they have just started; if one is lost for"
+                  + " good, add --without SERVER");
     } else {
       result
           .json("unready", List.of())
