@@ -175,8 +175,10 @@ final class GatewayConnection {
 
   private TransactionAnswer sendToAnyNode(List<Statement> statements, TimeLimit deadline) {
     RoutingTable known = routes();
+    List<Endpoint> nodes = known.allNodes(dispatcher.nextRotation());
+    // A node that the directory lacks may be outside the residency domains.
     List<Endpoint> candidates =
-        Stream.concat(preferred.stream(), known.allNodes(dispatcher.nextRotation()).stream())
+        Stream.concat(preferred.stream().filter(nodes::contains), nodes.stream())
             .distinct()
             .filter(this::mayCoordinate)
             .toList();

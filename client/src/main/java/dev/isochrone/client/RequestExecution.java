@@ -214,7 +214,7 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
     }
     RoutingTable routes = dispatcher.directories().routingTable();
     if (retryState != null
-        && (plan.isHomeGone(routes.directory()) || plan.hasOtherReplicas(routes))) {
+        && (plan.isHomeGone(routes.directory()) || plan.hasOtherReplicas(request, routes))) {
       restart(routes, lastRefusal);
       return;
     }

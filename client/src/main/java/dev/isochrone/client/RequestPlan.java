@@ -6,7 +6,6 @@ import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.placement.Directory;
 import java.util.List;
 
@@ -74,9 +73,9 @@ record RequestPlan(
   }
 
   /** Whether the row's partition is now on other nodes than this plan knows. */
-  boolean hasOtherReplicas(RoutingTable newest) {
+  boolean hasOtherReplicas(RowRequest<?> request, RoutingTable newest) {
     return newest != route.routingTable()
-        && Route.find(newest, route.table().name(), new KeyForm.Typed(route.key()))
+        && Route.find(newest, request.table(), request.key())
             .toOptional()
             .map(Route::homeReplicas)
             .filter(route.homeReplicas()::isMovedTo)
