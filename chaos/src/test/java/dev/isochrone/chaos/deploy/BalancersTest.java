@@ -176,7 +176,7 @@ class BalancersTest {
   private record Balancer(String product, Address entry, Address front, Path dir) {
     Path configure() throws IOException {
       String printed = run(entry, "balancer " + product + " --listen " + front);
-      // Root without capabilities can't become nobody. For other users, nginx ignores that line.
+      // nginx needs "user root" if root runs it without the right to change users, as in CI.
       String frame =
           "load_module %s;\nuser root;\ndaemon off;\npid %s/nginx.pid;\nevents {}\n"
               .formatted(Sources.root().resolve("chaos/.tools/ngx_stream_module.so"), dir);

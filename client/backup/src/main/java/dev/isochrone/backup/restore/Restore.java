@@ -263,7 +263,7 @@ public final class Restore {
     }
   }
 
-  /** Tables that have shared their subjects do so again. */
+  /** Creates the missing tables. Those that share subjects in the backup share them here, too. */
   private void createTables(List<Job> jobs)
       throws RefusedException, InterruptedException, BackupException {
     Map<TableName, TableSpec> tables = new HashMap<>(cluster.directory().tables());
@@ -337,7 +337,7 @@ public final class Restore {
     return hasRewound;
   }
 
-  /** A copy under another name is for looking at the past, so its rows don't expire. */
+  /** Restores definitions and TTLs. A copy under another name shows the past, so it gets no TTL. */
   private List<Restored> finish(List<Job> jobs, Catalog then)
       throws RefusedException, InterruptedException {
     define(jobs);

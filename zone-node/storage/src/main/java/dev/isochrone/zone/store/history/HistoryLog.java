@@ -216,7 +216,7 @@ public final class HistoryLog {
   /**
    * Writes entries of one table as a block.
    *
-   * @param last the result of the caller's previous call; the block continues it if there is room
+   * @param last the segment that the previous call returned; it takes the block if it has room
    */
   synchronized @Nullable Segment write(@Nullable Segment last, List<OldVersion> entries) {
     if (entries.isEmpty() || isClosed) {
@@ -278,7 +278,7 @@ public final class HistoryLog {
         if (manifest.isPresent()) {
           config.files().replace(Manifest.FILE_NAME, manifest.get().encode());
         }
-      } catch (IOException e) { // A start then finds that history is behind the store.
+      } catch (IOException e) { // A restart may now find history behind the store.
         onFailure("could not write its manifest", e);
       }
       deleteDropped();
@@ -367,7 +367,7 @@ public final class HistoryLog {
     expire(table -> now);
   }
 
-  /** The same with the time at which each table's window ends. */
+  /** Like {@link #expire(HlcTimestamp)}, with the end of each table's window by its id. */
   public void expire(IntFunction<HlcTimestamp> windowEnds) {
     synchronized (this) {
       gap.filter(any -> !keepsAnyHistory()).ifPresent(this::abandonGap);
