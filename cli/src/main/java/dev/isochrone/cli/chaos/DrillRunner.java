@@ -55,13 +55,15 @@ final class DrillRunner {
       description = "Output directory for reports and histories (default: ${DEFAULT-VALUE}).")
   private Path out = Path.of("");
 
-  /** The leaderships observed in all drills so far. */
+  /** The leaderships observed in all drills on the current cluster. */
   private final List<PartitionLog.Leadership> leaderships = new ArrayList<>();
+
+  private final StopSignal stopSignal = new StopSignal();
 
   /** Starts a cluster and runs drills on it. */
   interface DrillTask {
     /** Returns the exit code. */
-    int run(DrillCluster drillCluster, StopSignal stopSignal)
+    int run(DrillCluster drillCluster)
         throws IOException, InterruptedException, RefusedException, InputException;
   }
 
@@ -82,12 +84,21 @@ final class DrillRunner {
     return run(creation, task);
   }
 
-  private static int run(Callable<DrillCluster> source, DrillTask task) throws Exception {
-    StopSignal stopSignal = new StopSignal();
+  /** Ctrl-C sets this signal. */
+  StopSignal stopSignal() {
+    return stopSignal;
+  }
+
+  boolean isStopped() {
+    return stopSignal.isRequested();
+  }
+
+  private int run(Callable<DrillCluster> source, DrillTask task) throws Exception {
+    leaderships.clear();
     InterruptHandler interruptHandler =
         InterruptHandler.open(stopSignal::request, RESTORE_SECONDS_MAX);
     try (DrillCluster drillCluster = source.call()) {
-      return task.run(drillCluster, stopSignal);
+      return task.run(drillCluster);
     } finally {
       interruptHandler.close();
     }
@@ -114,12 +125,7 @@ final class DrillRunner {
 
   /** Runs a drill and writes its history, record and report. */
   RunRecord run(
-      Drill drill,
-      long seed,
-      DrillCluster drillCluster,
-      StopSignal stopSignal,
-      DrillProgressView view,
-      PrintWriter json)
+      Drill drill, long seed, DrillCluster drillCluster, DrillProgressView view, PrintWriter json)
       throws IOException, InterruptedException, RefusedException {
     view.print(drill.name() + ", seed " + seed);
     DrillRun.Params params =

@@ -80,7 +80,7 @@ final class OperatorOptions {
     NodeCommandLine first = servers.map(own::withClassPath).orElse(own);
     return runner.runOnNew(
         () -> DrillCluster.create(OperatorSoak.regions(), OperatorSoak.PARTITIONS, first),
-        (cluster, stopSignal) -> {
+        cluster -> {
           cluster.start(view);
           OperatorSoak.Params params =
               new OperatorSoak.Params(
@@ -89,13 +89,13 @@ final class OperatorOptions {
                   upgrades ? Optional.of(own) : Optional.empty(),
                   Ticker.system(),
                   view,
-                  stopSignal,
+                  runner.stopSignal(),
                   DrillRunner.build());
           OperatorSoak soak = new OperatorSoak(params, planner);
           TimeLimit deadline = TimeLimit.in(length, Ticker.system());
           int passed = 0;
           List<CheckResult> checks = new ArrayList<>();
-          while (!deadline.isExpired() && !stopSignal.isRequested()) {
+          while (!deadline.isExpired() && !runner.isStopped()) {
             OperatorSoak.Played played = soak.playRound();
             Path dir = runner.write(played.result(), view, json);
             Files.write(dir.resolve("steps.txt"), steps(played));
@@ -103,7 +103,7 @@ final class OperatorOptions {
             RunRecord.Result result = played.result().record().result();
             if (result == RunRecord.Result.PASSED) {
               passed++;
-            } else if (result == RunRecord.Result.FAILED || !stopSignal.isRequested()) {
+            } else if (result == RunRecord.Result.FAILED || !runner.isStopped()) {
               reportFailure(played, cluster.deployment(), dir, view);
               return DrillRunner.exitCode(result);
             }

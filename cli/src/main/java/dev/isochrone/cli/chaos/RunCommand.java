@@ -7,7 +7,11 @@ import dev.isochrone.chaos.scenario.DrillCatalogue;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Subcommand;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.refusal.RefusedException;
+import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,42 +56,54 @@ final class RunCommand extends Subcommand {
 
   @Override
   public Integer call() throws Exception {
-    List<Drill> requested = drills();
+    Deque<Drill> waiting = new ArrayDeque<>(drills());
     DrillProgressView view = new DrillProgressView(err(), Ticker.system());
-    return runner.run(
-        (drillCluster, stopSignal) -> {
-          List<Drill> drills = all ? runnable(requested, drillCluster, view) : requested;
-          for (Drill drill : drills) {
-            drillCluster.checkCanRun(drill);
-          }
-          if (drillCluster.isOwn()) {
-            SmallOutboxes.prepare(drillCluster.deployment(), drills.get(0));
-          }
-          drillCluster.start(view);
-          int worst = 0;
-          for (Drill drill : drills) {
-            if (!stopSignal.isRequested()) {
-              drillCluster.checkCanRun(drill); // An earlier drill may have removed a region.
-              drillCluster.prepareFor(drill, view);
-              RunRecord run = runner.run(drill, seed, drillCluster, stopSignal, view, out());
-              worst = worse(worst, DrillRunner.exitCode(run.result()));
-            }
-          }
-          return drillCluster.isOwn() && !stopSignal.isRequested()
-              ? worse(worst, DrillRunner.exitCode(runner.checkDisks(drillCluster, view)))
-              : worst;
-        });
+    int worst = 0;
+    while (!waiting.isEmpty() && !runner.isStopped()) {
+      worst = worse(worst, runner.run(cluster -> runOn(cluster, waiting, view)));
+    }
+    return worst;
+  }
+
+  /**
+   * Takes drills from the queue and runs them. A cluster that was created for the drills ends with
+   * the first one that changes it, so that the order does not decide what a drill finds.
+   */
+  private int runOn(DrillCluster cluster, Deque<Drill> waiting, DrillProgressView view)
+      throws IOException, InterruptedException, RefusedException, InputException {
+    if (all) {
+      leaveOutImpossible(waiting, cluster, view);
+    }
+    for (Drill drill : waiting) {
+      cluster.checkCanRun(drill);
+    }
+    if (cluster.isOwn()) {
+      SmallOutboxes.prepare(cluster.deployment(), waiting.getFirst());
+    }
+    cluster.start(view);
+    int worst = 0;
+    boolean isUsedUp = false;
+    while (!waiting.isEmpty() && !isUsedUp && !runner.isStopped()) {
+      Drill drill = waiting.removeFirst();
+      cluster.prepareFor(drill, view);
+      RunRecord run = runner.run(drill, seed, cluster, view, out());
+      worst = worse(worst, DrillRunner.exitCode(run.result()));
+      isUsedUp = cluster.isOwn() && drill.changesCluster();
+    }
+    return cluster.isOwn() && !runner.isStopped()
+        ? worse(worst, DrillRunner.exitCode(runner.checkDisks(cluster, view)))
+        : worst;
   }
 
   /**
    * Leaves out the drills that set clocks or remove regions, and says so, if this cluster can't run
    * them.
    */
-  private static List<Drill> runnable(
-      List<Drill> drills, DrillCluster drillCluster, DrillProgressView view) {
+  private static void leaveOutImpossible(
+      Deque<Drill> drills, DrillCluster cluster, DrillProgressView view) {
     drills.forEach(
-        drill -> drillCluster.obstacle(drill).ifPresent(why -> view.print("left out: " + why)));
-    return drills.stream().filter(drill -> drillCluster.obstacle(drill).isEmpty()).toList();
+        drill -> cluster.obstacle(drill).ifPresent(why -> view.print("left out: " + why)));
+    drills.removeIf(drill -> cluster.obstacle(drill).isPresent());
   }
 
   /** A failed drill outweighs an inconclusive one. */

@@ -62,19 +62,19 @@ public final class SoakCommand extends Subcommand {
       return operator.run(program, runner, seed, Duration.ofMinutes(minutes), view, out());
     }
     return runner.run(
-        (drillCluster, stopSignal) -> {
+        drillCluster -> {
           drillCluster.start(view);
           TimeLimit deadline = TimeLimit.in(Duration.ofMinutes(minutes), Ticker.system());
           long nextSeed = seed;
-          while (!deadline.isExpired() && !stopSignal.isRequested()) {
+          while (!deadline.isExpired() && !runner.isStopped()) {
             Drill drill =
                 RandomDrill.generate(
                     nextSeed,
                     drillCluster.regionCount(),
                     drillCluster.deployment().network().isPresent());
             drill.faults().forEach(fault -> view.print("  " + fault));
-            RunRecord run = runner.run(drill, nextSeed, drillCluster, stopSignal, view, out());
-            if (run.result() != RunRecord.Result.PASSED && !stopSignal.isRequested()) {
+            RunRecord run = runner.run(drill, nextSeed, drillCluster, view, out());
+            if (run.result() != RunRecord.Result.PASSED && !runner.isStopped()) {
               return DrillRunner.exitCode(run.result());
             }
             nextSeed++;

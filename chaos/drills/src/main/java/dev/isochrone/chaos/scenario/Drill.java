@@ -88,6 +88,18 @@ public record Drill(
     return faults.stream().anyMatch(timedFault -> timedFault.fault() instanceof Fault.SetClock);
   }
 
+  /**
+   * Returns whether later drills would find another cluster than this one did: with other servers
+   * or partitions, or with the slower clocks that can be set.
+   */
+  public boolean changesCluster() {
+    return needsClocks()
+        || faults.stream()
+            .map(TimedFault::fault)
+            .anyMatch(
+                fault -> fault instanceof Fault.ChangeCluster || fault instanceof Fault.Split);
+  }
+
   /** Returns the duration of one round. */
   public Duration roundDuration() {
     return faults.stream().map(TimedFault::end).max(Duration::compareTo).orElse(Duration.ZERO);

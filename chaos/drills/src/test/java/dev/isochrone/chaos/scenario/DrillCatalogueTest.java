@@ -13,6 +13,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class DrillCatalogueTest {
@@ -40,6 +41,21 @@ class DrillCatalogueTest {
     assertThat(Schedule.of(drill.faults()).steps())
         .filteredOn(step -> step.begins() && step.fault().flapping().isPresent())
         .hasSameSizeAs(protocol.steps());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "wrong-clock, true",
+    "add-zone, true",
+    "bank, true",
+    "region-lost, true",
+    "leader-kill, false",
+    "failover, false",
+    "merge, false"
+  })
+  void changesCluster_drillOfCatalogue_trueIfClocksServersOrPartitionsStayChanged(
+      String name, boolean changes) {
+    assertThat(DrillCatalogue.find(name).orElseThrow().changesCluster()).isEqualTo(changes);
   }
 
   @Test
