@@ -5,6 +5,7 @@ import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.MemberStatus;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -78,23 +79,10 @@ public final class MemberMover {
   private CompletableFuture<?> perform(
       MemberStep next, Group<?> group, Set<MemberId> members, List<Member> target) {
     if (next instanceof MemberStep.Add add) {
-      return checkReady
-          .apply(add.member())
-          .thenCompose(
-              problem ->
-                  problem.isPresent()
-                      ? CompletableFuture.completedFuture(
-                          Optional.of(add.member() + " is not ready: " + problem.get()))
-                      : group.changeMembers(with(group.members(), add.member(), target)))
+      return changeIfReady(add.member(), group, with(group.members(), add.member(), target))
           .thenAccept(problem -> onChanged(add.member() + " has joined", problem));
     } else if (next instanceof MemberStep.Remove remove) {
-      List<Member> rest =
-          group.members().stream()
-              .filter(member -> members.contains(member.id()))
-              .filter(member -> !member.id().equals(remove.member()))
-              .toList();
-      return group
-          .changeMembers(rest)
+      return remove(remove.member(), group, members, target)
           .thenAccept(problem -> onChanged(remove.member() + " has left", problem));
     } else if (next instanceof MemberStep.Transfer transfer) {
       log.accept("gets the leader " + transfer.to());
@@ -103,6 +91,39 @@ public final class MemberMover {
       log.accept("waits: " + wait.reason());
     }
     return CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * The group shrinks below its planned size only while a new member is ready to join. Otherwise a
+   * member that merely restarts would be lost for as long as the new one is down.
+   */
+  private CompletableFuture<Optional<String>> remove(
+      MemberId leaving, Group<?> group, Set<MemberId> members, List<Member> target) {
+    List<Member> rest =
+        group.members().stream()
+            .filter(member -> members.contains(member.id()) && !member.id().equals(leaving))
+            .toList();
+    Optional<MemberId> replacement =
+        target.stream()
+            .map(Member::id)
+            .filter(member -> !members.contains(member))
+            .min(Comparator.naturalOrder());
+    return rest.size() < target.size() && replacement.isPresent()
+        ? changeIfReady(replacement.get(), group, rest)
+        : group.changeMembers(rest);
+  }
+
+  /** Changes the members if a new one has opened the group. Completes with the reason if not. */
+  private CompletableFuture<Optional<String>> changeIfReady(
+      MemberId newMember, Group<?> group, List<Member> next) {
+    return checkReady
+        .apply(newMember)
+        .thenCompose(
+            problem ->
+                problem.isPresent()
+                    ? CompletableFuture.completedFuture(
+                        Optional.of(newMember + " is not ready: " + problem.get()))
+                    : group.changeMembers(next));
   }
 
   private static List<Member> with(List<Member> members, MemberId added, List<Member> target) {

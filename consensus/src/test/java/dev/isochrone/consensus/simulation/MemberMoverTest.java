@@ -1,5 +1,6 @@
 package dev.isochrone.consensus.simulation;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.consensus.Group;
@@ -8,12 +9,15 @@ import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.leadership.MemberMover;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The target of a move changes while the leader waits for a new member. */
+/** A move whose new member is not ready, so that the leader waits. */
 class MemberMoverTest {
   private final SimulatedGroupHarness harness =
       new SimulatedGroupHarness(1, 3, GroupConfig.DEFAULT, FaultProfile.FAIR);
@@ -52,6 +56,23 @@ class MemberMoverTest {
     assertThat(mover.advance(leader, members("m0", "n1", "n2"))).isFalse();
 
     assertThat(leader.isLeader()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void advance_leavingMemberIsSilent_removesItOnlyIfTheNewOneIsReady(boolean isReady) {
+    Optional<String> problem = isReady ? Optional.empty() : Optional.of("it is down");
+    MemberMover next = new MemberMover(member -> completedFuture(problem), event -> {});
+    List<MemberId> followers =
+        harness.members().stream().filter(id -> !id.equals(leader.self())).toList();
+    harness.stop(followers.get(0));
+    harness.simulation().runFor(10_000);
+
+    assertThat(next.advance(leader, members(leader.self().name(), followers.get(1).name(), "n2")))
+        .isFalse();
+    harness.simulation().runFor(10_000);
+
+    assertThat(leader.members()).hasSize(isReady ? 2 : 3);
   }
 
   private static List<Member> members(String... names) {
