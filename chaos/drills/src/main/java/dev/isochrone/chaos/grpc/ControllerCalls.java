@@ -4,7 +4,6 @@ import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.FetchRequest;
 import dev.isochrone.api.internal.v1.RemoveNodeRequest;
 import dev.isochrone.api.internal.v1.ReplaceNodeRequest;
-import dev.isochrone.api.internal.v1.StartMoveRequest;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.model.NodeId;
@@ -20,6 +19,7 @@ import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.wire.tls.TlsFileException;
 import java.util.List;
+import java.util.Optional;
 
 /** Calls the controllers of one region, without retries. Thread-safe; calls block. */
 public final class ControllerCalls implements AutoCloseable {
@@ -60,27 +60,18 @@ public final class ControllerCalls implements AutoCloseable {
         .directory();
   }
 
-  /** Lets a log move to these nodes, which takes some time after the call. */
-  public void startMove(int log, List<NodeId> to) throws RefusedException {
-    StartMoveRequest request =
-        StartMoveRequest.newBuilder()
-            .setClusterId(directory().cluster().id().hex())
-            .setLog(log)
-            .addAllTo(to.stream().map(NodeId::name).toList())
-            .build();
-    var unused =
-        controllers.callLeader(DirectoriesGrpc.getStartMoveMethod(), request).join().orThrow();
-  }
-
   /**
    * Lets other nodes store what this one stores. Returns whether something still has to move;
    * repeat the call until then.
+   *
+   * @param by the node that takes over; empty to let the controllers choose
    */
-  public boolean drain(NodeId node) throws RefusedException {
+  public boolean replace(NodeId node, Optional<NodeId> by) throws RefusedException {
     ReplaceNodeRequest request =
         ReplaceNodeRequest.newBuilder()
             .setClusterId(directory().cluster().id().hex())
             .setNode(node.name())
+            .setByNode(by.map(NodeId::name).orElse(""))
             .build();
     return controllers
             .callLeader(DirectoriesGrpc.getReplaceNodeMethod(), request)

@@ -12,7 +12,6 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.NodeEntry;
-import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.cluster.RemovalOrder;
 import java.io.IOException;
@@ -166,7 +165,7 @@ final class ClusterChanges {
               params.deadline(START_MAX),
               () -> {
                 if (change == Change.DRAIN) {
-                  boolean unused = controllers.drain(affected.id());
+                  boolean unused = controllers.replace(affected.id(), Optional.empty());
                   return Optional.empty();
                 }
                 return controllers.region().moves().isEmpty()
@@ -179,26 +178,16 @@ final class ClusterChanges {
   /** Lets the new node take over the logs of a lost one. */
   private void replace(Affected affected) throws IOException, InterruptedException {
     try (ControllerCalls controllers = controllers(affected.server().region())) {
-      for (PartitionEntry partition : controllers.region().layout().partitions()) {
-        if (partition.log() == partition.id() && partition.replicas().contains(affected.id())) {
-          List<NodeId> target = new ArrayList<>(partition.replicas());
-          target.remove(affected.id());
-          target.add(affected.added().orElseThrow());
-          Optional<String> problem =
-              await(
-                  params.deadline(START_MAX),
-                  () -> {
-                    controllers.startMove(partition.log(), target);
-                    return Optional.empty();
-                  });
-          if (problem.isPresent()) {
-            throw new IOException(
-                "log " + partition.log() + " does not move to " + target + ": " + problem.get());
-          }
-        }
+      Optional<String> problem =
+          await(
+              params.deadline(START_MAX),
+              () -> {
+                boolean unused = controllers.replace(affected.id(), affected.added());
+                return Optional.empty();
+              });
+      if (problem.isPresent()) {
+        throw new IOException(affected.id() + " could not be replaced: " + problem.get());
       }
-    } catch (RefusedException e) {
-      throw new IOException(affected.id() + " could not be replaced: " + e.getMessage(), e);
     }
   }
 
@@ -213,7 +202,7 @@ final class ClusterChanges {
                   switch (change) {
                     case REPLACE -> remaining(controllers, affected);
                     case DRAIN ->
-                        controllers.drain(affected.id())
+                        controllers.replace(affected.id(), Optional.empty())
                             ? Optional.of(affected.id() + " still stores partitions")
                             : Optional.empty();
                     case ADD -> missingShare(controllers, affected.added().orElseThrow());
