@@ -56,6 +56,22 @@ class TransactTest {
   }
 
   @Test
+  void transact_homeNodesLeaveBeforeFirstRequest_asksNeitherOfThem() throws Exception {
+    int newPort = cluster.node("eu-3").endpoint().port();
+    List.of("us-1", "us-2").forEach(id -> cluster.move(id, newPort));
+
+    client.transact(
+        tx -> {
+          tx.put(cities, BOSTON, Document.EMPTY);
+          cluster.publish(2, 1);
+          assertThat(client.refreshDirectory().version()).isEqualTo(2);
+        });
+
+    assertThat(leader.requests).isEmpty();
+    assertThat(follower.requests).isEmpty();
+  }
+
+  @Test
   void transact_conflict_repeatsWithLocks() throws Exception {
     leader.script.addAll(List.of(ACCEPT, CONFLICT));
 
