@@ -6,3 +6,6 @@ calibrate: 5s
 faults:
   - for 7s, kill at every step of a split
   - for 6500ms, split A, flapping 500ms
+# The last killed node opens eleven partitions, whose logs and links keep a small machine busy.
+within:
+  healed: 2m
