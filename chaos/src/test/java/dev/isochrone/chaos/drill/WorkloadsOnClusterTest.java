@@ -31,12 +31,12 @@ import dev.isochrone.wire.cluster.ReplicaStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 import org.awaitility.Awaitility;
@@ -109,19 +109,29 @@ class WorkloadsOnClusterTest {
       workload.prepare();
     }
     workloads.values().forEach(DrillWorkload::start);
-    sleep(Duration.ofSeconds(2));
+    awaitIterations(1, workloads.values());
     setLinksPaused(client, /* paused= */ true);
-    sleep(Duration.ofSeconds(2));
+    awaitIterations(40, List.of(workload("documents"), workload("siblings")));
     setLinksPaused(client, /* paused= */ false);
     workloads.values().forEach(workload -> workload.setIntensity(2));
-    sleep(Duration.ofSeconds(1));
+    // Loads are half a minute apart.
+    awaitIterations(
+        5, workloads.values().stream().filter(other -> !other.name().equals("loads")).toList());
     for (DrillWorkload workload : workloads.values()) {
       workload.stop();
     }
   }
 
-  private static void sleep(Duration time) throws InterruptedException {
-    boolean unused = new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS);
+  /** Waits until the slowest worker of each workload has finished this many more iterations. */
+  private static void awaitIterations(int more, Collection<DrillWorkload> workloads) {
+    Map<DrillWorkload, Long> goals = new LinkedHashMap<>();
+    workloads.forEach(workload -> goals.put(workload, workload.fewestIterations() + more));
+    goals.forEach(
+        (workload, goal) ->
+            Awaitility.await(workload.name())
+                .atMost(TIMEOUT)
+                .pollInSameThread()
+                .until(() -> workload.fewestIterations() >= goal));
   }
 
   private static void setLinksPaused(IsochroneClient client, boolean paused) throws Exception {

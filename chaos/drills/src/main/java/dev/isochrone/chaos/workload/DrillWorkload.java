@@ -92,6 +92,11 @@ public final class DrillWorkload implements AutoCloseable {
     pool.start();
   }
 
+  /** Returns how many iterations every worker has finished, not counting refused ones. */
+  public long fewestIterations() {
+    return pool.fewestIterations();
+  }
+
   /**
    * Lets the workers send this many times the normal number of requests.
    *

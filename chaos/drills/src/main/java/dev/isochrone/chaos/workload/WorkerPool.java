@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ final class WorkerPool implements AutoCloseable {
   private final ExecutorService threads;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final List<Future<?>> running = new ArrayList<>();
+  private final List<AtomicLong> iterations = new ArrayList<>();
   private volatile int intensity = 1;
 
   /** One iteration of a worker's loop. */
@@ -55,7 +57,16 @@ final class WorkerPool implements AutoCloseable {
   }
 
   void start() {
-    workers.forEach(worker -> running.add(threads.submit(() -> work(worker))));
+    for (Worker worker : workers) {
+      AtomicLong done = new AtomicLong();
+      iterations.add(done);
+      running.add(threads.submit(() -> work(worker, done)));
+    }
+  }
+
+  /** Returns how many iterations every worker has finished, not counting refused ones. */
+  long fewestIterations() {
+    return iterations.stream().mapToLong(AtomicLong::get).min().orElse(0);
   }
 
   /** Runs this many times the normal number of iterations, as far as answers arrive in time. */
@@ -98,11 +109,12 @@ final class WorkerPool implements AutoCloseable {
    * Missed iterations are not repeated, because they would flood the cluster as soon as it is
    * available again.
    */
-  private @Nullable Void work(Worker worker) throws InterruptedException {
+  private @Nullable Void work(Worker worker, AtomicLong done) throws InterruptedException {
     long due = ticker.nanos();
     do {
       try {
         worker.iteration().run();
+        done.incrementAndGet();
       } catch (RefusedException e) {
         // No operation was sent, so there is nothing to record. Continue with the next iteration.
       }
