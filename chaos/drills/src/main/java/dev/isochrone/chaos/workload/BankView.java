@@ -25,6 +25,7 @@ final class BankView {
       "SELECT region, count(*), sum(balance) FROM bank %s GROUP BY region";
   static final String CREATE =
       "CREATE MATERIALIZED VIEW totals WITH (refresh = 'continuous') AS " + QUERY.formatted("");
+  static final String DROP = "DROP MATERIALIZED VIEW IF EXISTS totals";
 
   private static final Duration CATCH_UP_MAX = Duration.ofSeconds(90);
   private static final Duration INTERVAL = Duration.ofMillis(500);

@@ -168,12 +168,14 @@ public final class DrillWorkload implements AutoCloseable {
     }
     closed = true;
     pool.close();
-    if (!context.keepsTable()) {
-      try {
+    try {
+      if (!context.keepsTable()) {
         drop();
-      } catch (RefusedException e) {
-        // The next run drops it.
+      } else if (!definition.closingStatements().isEmpty()) {
+        define(definition.closingStatements());
       }
+    } catch (RefusedException e) {
+      // The next run drops the tables.
     }
     context.close();
   }

@@ -46,6 +46,11 @@ final class SqlBankWorkload extends BankWorkload {
   }
 
   @Override
+  public List<String> closingStatements() {
+    return List.of(BankView.DROP);
+  }
+
+  @Override
   public List<WorkerPool.Worker> workers() {
     return Stream.concat(super.workers().stream(), context.regions().stream().map(view::worker))
         .toList();

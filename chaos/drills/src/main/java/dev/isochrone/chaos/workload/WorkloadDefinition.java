@@ -19,6 +19,14 @@ interface WorkloadDefinition {
     return List.of();
   }
 
+  /**
+   * Returns the SQL that ends what would go on writing to tables that are kept. Regions would
+   * differ by the last of these writes when their servers stop.
+   */
+  default List<String> closingStatements() {
+    return List.of();
+  }
+
   /** Returns whether the table's rule gives the rows of this key of the history to the region. */
   default boolean hasHome(String key, Region region) {
     return false;
