@@ -66,8 +66,8 @@ final class RunCommand extends Subcommand {
   }
 
   /**
-   * Takes drills from the queue and runs them. A cluster that was created for the drills ends with
-   * the first one that changes it, so that the order does not decide what a drill finds.
+   * Takes drills from the queue and runs them. A cluster that was created for the drills ends after
+   * the first drill that changes it, so that their order does not decide the results.
    */
   private int runOn(DrillCluster cluster, Deque<Drill> waiting, DrillProgressView view)
       throws IOException, InterruptedException, RefusedException, InputException {

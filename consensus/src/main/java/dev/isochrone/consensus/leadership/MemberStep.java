@@ -40,9 +40,10 @@ sealed interface MemberStep {
 
   /**
    * The next step towards the target. A member joins before another one leaves. But a silent one of
-   * three or more leaves first: with four members, three would have to answer. No member leaves
-   * while one that stays is silent. The newest member leads only if no other one can, because a
-   * leader serves only once it has applied its whole log.
+   * three or more leaves first: with four members, three would have to answer. {@link MemberMover}
+   * delays that step until the new member is ready. No member leaves while one that stays is
+   * silent. The newest member leads only if no other one can, because a leader serves only once it
+   * has applied its whole log.
    */
   static MemberStep next(View group, Set<MemberId> target) {
     Optional<MemberId> joining = first(target, group.all());

@@ -89,8 +89,8 @@ public record Drill(
   }
 
   /**
-   * Returns whether later drills would find another cluster than this one did: with other servers
-   * or partitions, or with the slower clocks that can be set.
+   * Returns whether the drill leaves the cluster with other servers or partitions, or with
+   * adjustable clocks, which make nodes slower.
    */
   public boolean changesCluster() {
     return needsClocks()

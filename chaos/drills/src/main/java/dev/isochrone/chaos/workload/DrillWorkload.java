@@ -92,7 +92,7 @@ public final class DrillWorkload implements AutoCloseable {
     pool.start();
   }
 
-  /** Returns how many iterations every worker has finished, not counting refused ones. */
+  /** Returns how many iterations the slowest worker has finished, without refused ones. */
   public long fewestIterations() {
     return pool.fewestIterations();
   }
@@ -160,7 +160,10 @@ public final class DrillWorkload implements AutoCloseable {
     return results;
   }
 
-  /** Drops the tables if the cluster responds, and closes the clients. */
+  /**
+   * Drops the tables, or stops the background writers of those that are kept, if the cluster
+   * responds. Then closes the clients.
+   */
   @Override
   public void close() {
     if (closed) {
@@ -175,7 +178,7 @@ public final class DrillWorkload implements AutoCloseable {
         define(definition.closingStatements());
       }
     } catch (RefusedException e) {
-      // The next run drops the tables.
+      // The next drill with this workload drops the tables first.
     }
     context.close();
   }

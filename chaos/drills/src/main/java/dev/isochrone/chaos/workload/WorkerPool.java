@@ -64,7 +64,7 @@ final class WorkerPool implements AutoCloseable {
     }
   }
 
-  /** Returns how many iterations every worker has finished, not counting refused ones. */
+  /** Returns how many iterations the slowest worker has finished, without refused ones. */
   long fewestIterations() {
     return iterations.stream().mapToLong(AtomicLong::get).min().orElse(0);
   }

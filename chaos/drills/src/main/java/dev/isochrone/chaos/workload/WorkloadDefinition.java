@@ -20,8 +20,8 @@ interface WorkloadDefinition {
   }
 
   /**
-   * Returns the SQL that ends what would go on writing to tables that are kept. Regions would
-   * differ by the last of these writes when their servers stop.
+   * Returns the SQL that stops background writers, such as continuous views, if the tables are
+   * kept. Otherwise the regions could differ by the last such write when their servers stop.
    */
   default List<String> closingStatements() {
     return List.of();
