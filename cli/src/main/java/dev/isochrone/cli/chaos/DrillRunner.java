@@ -75,7 +75,7 @@ final class DrillRunner {
         () -> cluster.isPresent() ? DrillCluster.open(cluster.get()) : DrillCluster.create(), task);
   }
 
-  /** The same for a task that no existing cluster would survive. */
+  /** Runs a task that removes regions for good, on a new cluster. Refuses {@code --cluster}. */
   int runOnNew(Callable<DrillCluster> creation, DrillTask task) throws Exception {
     if (cluster.isPresent()) {
       throw new InputException(
@@ -119,7 +119,8 @@ final class DrillRunner {
       results.forEach(view::onCheckResult);
       return RunRecord.Result.of(results);
     } finally {
-      boolean unused = scratch.toFile().delete(); // Not after a failure, which must be reported.
+      // This never throws, so it can't hide an earlier failure.
+      boolean unused = scratch.toFile().delete();
     }
   }
 
@@ -163,6 +164,7 @@ final class DrillRunner {
     };
   }
 
+  /** Returns the version of this build, for reports. */
   static String build() {
     String version = DrillRunner.class.getPackage().getImplementationVersion();
     return version == null ? "classes" : version;

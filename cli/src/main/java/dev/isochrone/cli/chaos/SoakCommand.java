@@ -74,10 +74,11 @@ public final class SoakCommand extends Subcommand {
                     drillCluster.deployment().network().isPresent());
             drill.faults().forEach(fault -> view.print("  " + fault));
             RunRecord run = runner.run(drill, nextSeed, drillCluster, view, out());
-            if (run.result() != RunRecord.Result.PASSED && !runner.isStopped()) {
+            if (run.result() == RunRecord.Result.PASSED) {
+              nextSeed++;
+            } else if (run.result() == RunRecord.Result.FAILED || !runner.isStopped()) {
               return DrillRunner.exitCode(run.result());
             }
-            nextSeed++;
           }
           view.print((nextSeed - seed) + " drills passed, seeds " + seed + " to " + (nextSeed - 1));
           return 0;

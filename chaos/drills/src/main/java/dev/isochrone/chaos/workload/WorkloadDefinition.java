@@ -9,7 +9,9 @@ import java.util.List;
 
 /** Table, workers and checks of a workload. */
 interface WorkloadDefinition {
-  /** Returns the table to create. If {@link #statements} create it, only its kind must be right. */
+  /**
+   * Returns the table to create. If {@link #statements} create it instead, only its kind is used.
+   */
   TableSpec table();
 
   /**
@@ -27,7 +29,7 @@ interface WorkloadDefinition {
     return List.of();
   }
 
-  /** Returns whether the table's rule gives the rows of this key of the history to the region. */
+  /** Returns whether the table's rule makes the region the home of this history key's rows. */
   default boolean hasHome(String key, Region region) {
     return false;
   }
