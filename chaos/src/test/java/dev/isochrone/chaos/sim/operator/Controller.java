@@ -168,7 +168,7 @@ final class Controller extends Server implements DepartureCalls {
             failovers,
             new HomeMover(plane, clock),
             new RelocationDriver(plane, this::findRelocated, clock),
-            RaftLog.mover());
+            RaftLog.mover(anyMember -> true));
     every(TICK_MILLIS, this::tick);
   }
 

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated Raft group with the disks of its members, for any state machine. */
@@ -62,10 +63,13 @@ final class RaftLog implements SimulatedGroup.MemberFactory<GenericProposal<?>> 
     return ids.stream().map(id -> new Member(new MemberId(id.name()), "simulated", 1)).toList();
   }
 
-  /** The product's way to change members. A new one need not be ready. */
-  static MemberMover mover() {
+  /** The product's way to change members. */
+  static MemberMover mover(Predicate<MemberId> isReady) {
     return new MemberMover(
-        member -> CompletableFuture.completedFuture(Optional.empty()), event -> {});
+        member ->
+            CompletableFuture.completedFuture(
+                isReady.test(member) ? Optional.empty() : Optional.of("its log is not open")),
+        event -> {});
   }
 
   @Override

@@ -39,6 +39,7 @@ class RandomOperatorTest {
               "steps Begin",
               "steps Take",
               "moved replicas",
+              "waits for new members",
               "empty disks of nodes",
               "regions with older disks",
               "activate key",

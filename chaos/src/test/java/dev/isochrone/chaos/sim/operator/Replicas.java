@@ -331,9 +331,22 @@ final class Replicas implements LocalReplicas {
             () -> false,
             replica -> {
               Links links = new Links(node, replica, source, () -> preambles.peers(followed));
-              open.put(partition, new Open(replica, links, log, RaftLog.mover()));
+              MemberMover mover = RaftLog.mover(member -> isReady(member, partition));
+              open.put(partition, new Open(replica, links, log, mover));
               return links;
             });
+  }
+
+  /** Whether a new member would answer now that it has opened the log. */
+  private boolean isReady(MemberId member, int log) {
+    boolean isReady =
+        node.site().openNodes().stream()
+            .filter(other -> other.member().equals(member) && node.reaches(other))
+            .anyMatch(other -> other.replicas().find(log).isPresent());
+    if (!isReady) {
+      node.scheduler.count("waits for new members");
+    }
+    return isReady;
   }
 
   private void delete(PartitionEntry first) {
