@@ -77,9 +77,11 @@ record GroupFiles(Path directory, GroupId id) {
     }
     new LogShelf(former.log()).linkInto(log());
     Path members = former.log().resolve(MEMBERS);
-    if (Files.exists(members)
-        && LogEntryProto.parseFrom(Files.readAllBytes(members)).getIndex() <= end.index()) {
-      Files.copy(members, log().resolve(MEMBERS));
+    if (Files.exists(members)) {
+      LogEntryProto named = LogEntryProto.parseFrom(Files.readAllBytes(members));
+      if (named.getIndex() <= end.index() && named.getTerm() != MembersGuard.MOVED) {
+        Files.copy(members, log().resolve(MEMBERS));
+      }
     }
     LogFiles.beginTerm(log(), end.term());
     sync(root());

@@ -1,6 +1,5 @@
 package dev.isochrone.consensus.ratis;
 
-import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -9,10 +8,8 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
-import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -49,11 +46,10 @@ import org.jspecify.annotations.Nullable;
 final class MatchIndexGuard implements ServerInterceptor {
   private static final long NOTHING = -1;
 
-  private volatile @Nullable RaftServer server;
+  private final Divisions divisions;
 
-  /** Sets the server whose logs are used. Messages are not changed before this call. */
-  void setServer(RaftServer newServer) {
-    server = newServer;
+  MatchIndexGuard(Divisions divisions) {
+    this.divisions = divisions;
   }
 
   @Override
@@ -101,7 +97,7 @@ final class MatchIndexGuard implements ServerInterceptor {
       AppendEntriesReplyProto reply,
       Map<Long, AppendEntriesRequestProto> heartbeats) {
     AppendEntriesRequestProto heartbeat = heartbeats.remove(reply.getServerReply().getCallId());
-    RaftServer.Division division = find(reply.getServerReply().getRaftGroupId());
+    RaftServer.Division division = divisions.find(reply.getServerReply().getRaftGroupId());
     if (reply.getResult() != AppendResult.SUCCESS || division == null) {
       return answer;
     }
@@ -124,7 +120,7 @@ final class MatchIndexGuard implements ServerInterceptor {
   private @Nullable InstallSnapshotReplyProto alreadyInstalledReply(
       InstallSnapshotRequestProto install) {
     RaftRpcRequestProto from = install.getServerRequest();
-    RaftServer.Division division = find(from.getRaftGroupId());
+    RaftServer.Division division = divisions.find(from.getRaftGroupId());
     if (!install.hasNotification()
         || division == null
         || division.getInfo().getCurrentTerm() != install.getLeaderTerm()) {
@@ -173,16 +169,5 @@ final class MatchIndexGuard implements ServerInterceptor {
         later.getNotificationBuilder().getFirstAvailableTermIndexBuilder();
     first.setIndex(first.getIndex() + 1);
     return later.build().toByteString();
-  }
-
-  private RaftServer.@Nullable Division find(RaftGroupIdProto group) {
-    RaftServer currentServer = server;
-    try {
-      return currentServer == null
-          ? null
-          : currentServer.getDivision(RaftGroupId.valueOf(group.getId()));
-    } catch (IOException e) {
-      return null;
-    }
   }
 }

@@ -89,7 +89,7 @@ public final class RatisNode implements AutoCloseable {
     Files.createDirectories(groupsDirectory);
     RaftProperties properties = RatisSettings.of(config);
     this.gate = new GroupGate(config.groups().electionTimeoutMin());
-    MatchIndexGuard matchIndexGuard = new MatchIndexGuard();
+    Divisions divisions = new Divisions();
     InstallGuard installGuard = new InstallGuard(machines);
     this.callExecutor = callExecutor(config.listen().id());
     EarlyElections elections =
@@ -97,11 +97,13 @@ public final class RatisNode implements AutoCloseable {
     this.tls = config.tls().map(RaftTls::new);
     List<ServerInterceptor> guards =
         List.of(
+            new MembersGuard(divisions),
+            new TruncationGuard(divisions),
             elections,
             votes,
             cutLogs,
             new CommitIndexGuard(),
-            matchIndexGuard,
+            new MatchIndexGuard(divisions),
             installGuard,
             new DivergenceGuard(machines, groupsDirectory),
             gate,
@@ -114,7 +116,7 @@ public final class RatisNode implements AutoCloseable {
             .setParameters(parameters(callExecutor, connections, cutLogs, guards, tls))
             .setStateMachineRegistry(machines::get)
             .build();
-    matchIndexGuard.setServer(server);
+    divisions.setServer(server);
     installGuard.setServer(server);
     cutLogs.setServer(server);
     elections.setServer(server);

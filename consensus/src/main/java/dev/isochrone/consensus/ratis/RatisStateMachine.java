@@ -324,6 +324,11 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
             });
   }
 
+  /** Whether Ratis rejects entries because of a state that is on its way. Thread-safe. */
+  boolean isInstalling() {
+    return serializedState.isInstalling() || unfinishedInstall != null;
+  }
+
   /** See {@link InstallGuard}. Null if Ratis waits for nothing. */
   @Nullable TermIndex unfinishedInstall() {
     return unfinishedInstall;

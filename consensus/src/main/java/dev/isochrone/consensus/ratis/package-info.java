@@ -1,6 +1,6 @@
 /**
- * An implementation of groups on Apache Ratis 3.3.0 that uses only its public interfaces. No other
- * package of the repository imports Ratis, and no Ratis type is visible outside.
+ * An implementation of groups on Apache Ratis 3.3.0. No other package of the repository imports
+ * Ratis, and no Ratis type is visible outside.
  *
  * <p>The adapter translates, and decides only what Ratis leaves open: whether a proposal was
  * definitely refused, when leadership begins for the state machine, and that a member stops if it

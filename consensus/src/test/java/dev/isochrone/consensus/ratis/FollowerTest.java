@@ -7,9 +7,11 @@ import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.consensus.GroupContext;
 import dev.isochrone.consensus.GroupId;
+import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.RecordingStateMachine;
+import dev.isochrone.consensus.StateTransfer;
 import dev.isochrone.testing.TestPorts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -27,6 +29,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -46,6 +49,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.Timestamp;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -69,6 +73,9 @@ class FollowerTest {
 
   /** Number of group starts, enough for some requests to arrive during a start. */
   private static final int STARTS = 40;
+
+  /** A hook of Ratis, in the thread that writes a log. */
+  private static final String LOG_WORKER_STARTS = "SegmentedRaftLogWorker.runWorker";
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration HEARTBEAT = Duration.ofMillis(100);
@@ -221,6 +228,171 @@ class FollowerTest {
   }
 
   /**
+   * A former leader returns with entries that nobody else has, after the members have changed.
+   * Ratis forgot the change when it replaced these entries, and undid it as the next leader.
+   */
+  @Test
+  void append_replacesEntriesAndChangesMembers_hasTheNewMembers(@TempDir Path directory)
+      throws Exception {
+    GroupId id = new GroupId(UUID.randomUUID());
+    List<Member> two = members.subList(0, 2);
+    try (RatisNode follower = start(directory);
+        Leader leader = new Leader(id, members.get(1), members.get(0))) {
+      Group<?> group =
+          follower.join(id, members, new RecordingStateMachine(), singleMemberContext());
+      leader.append(FORMER_TERM, entries(FORMER_TERM, 2), NOTHING);
+      assertThat(leader.reply().getMatchIndex()).isEqualTo(1);
+
+      leader.append(withChange(entries(TERM, 3), two), NOTHING);
+      leader.awaitProcessed(1);
+
+      assertThat(group.members()).containsExactlyInAnyOrderElementsOf(two);
+    }
+  }
+
+  /** Ratis forgot all changes from the first entry of a request on, although the log kept them. */
+  @Test
+  void append_repeatsEntriesBeforeAChange_keepsTheNewMembers(@TempDir Path directory)
+      throws Exception {
+    GroupId id = new GroupId(UUID.randomUUID());
+    List<Member> two = members.subList(0, 2);
+    try (RatisNode follower = start(directory);
+        Leader leader = new Leader(id, members.get(1), members.get(0))) {
+      Group<?> group =
+          follower.join(id, members, new RecordingStateMachine(), singleMemberContext());
+      leader.append(withChange(entries(TERM, 3), two), NOTHING);
+
+      leader.append(entries(TERM, 2), NOTHING);
+      leader.awaitProcessed(2);
+
+      assertThat(group.members()).containsExactlyInAnyOrderElementsOf(two);
+    }
+  }
+
+  @Test
+  void append_replacesAChange_hasTheFormerMembers(@TempDir Path directory) throws Exception {
+    GroupId id = new GroupId(UUID.randomUUID());
+    try (RatisNode follower = start(directory);
+        Leader leader = new Leader(id, members.get(1), members.get(0))) {
+      Group<?> group =
+          follower.join(id, members, new RecordingStateMachine(), singleMemberContext());
+      leader.append(
+          FORMER_TERM, withChange(entries(FORMER_TERM, 1), members.subList(0, 2)), NOTHING);
+
+      leader.append(entries(TERM, 3), NOTHING);
+      leader.awaitProcessed(2);
+
+      assertThat(group.members()).containsExactlyInAnyOrderElementsOf(members);
+    }
+  }
+
+  /** Ratis refused the request, but took its members. */
+  @Test
+  void installRequest_ofDeposedLeader_keepsTheMembers(@TempDir Path directory) throws Exception {
+    GroupId id = new GroupId(UUID.randomUUID());
+    List<Member> two = members.subList(0, 2);
+    try (RatisNode follower = start(directory);
+        Leader leader = new Leader(id, members.get(1), members.get(0));
+        Leader deposed = new Leader(id, members.get(2), members.get(0))) {
+      Group<?> group =
+          follower.join(id, members, new RecordingStateMachine(), singleMemberContext());
+      leader.append(withChange(entries(TERM, 3), two), NOTHING);
+      leader.awaitProcessed(1);
+
+      InstallSnapshotReplyProto reply =
+          deposed.requestInstall(FORMER_TERM, 1, Optional.of(change(0, members)));
+
+      assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.NOT_LEADER);
+      assertThat(group.members()).containsExactlyInAnyOrderElementsOf(two);
+    }
+  }
+
+  /**
+   * The members have changed within the state, and a new leader names them again after it. With the
+   * first entry after the state, Ratis went back to the members from before the state.
+   */
+  @Test
+  void append_afterAnInstall_keepsTheMembersOfTheState(@TempDir Path directory) throws Exception {
+    GroupId id = new GroupId(UUID.randomUUID());
+    List<Member> two = members.subList(0, 2);
+    RecordingStateMachine leaders = new RecordingStateMachine();
+    leaders.onLogEnd(new LogPosition(TERM, 10));
+    RecordingStateMachine own = new RecordingStateMachine();
+    GroupContext context = contextWith(member -> leaders.export());
+    try (RatisNode follower = start(directory);
+        Leader leader = new Leader(id, members.get(1), members.get(0))) {
+      Group<?> group = follower.join(id, members, own, context);
+      Optional<LogEntryProto> announced = Optional.of(change(15, two));
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () -> leader.requestInstall(TERM, 5, announced).getSnapshotIndex(),
+              index -> index == 10);
+
+      leader.appendAfter(TERM, 10, entries(TERM, 12).subList(11, 12));
+      leader.awaitProcessed(1);
+
+      assertThat(group.members()).containsExactlyInAnyOrderElementsOf(two);
+
+      // Another leader's entry takes the announced index. Ratis could not start with both.
+      leader.appendAfter(TERM, 11, withChange(entries(TERM, 15), members).subList(12, 16));
+      leader.awaitProcessed(1);
+      group.close();
+
+      assertThat(follower.join(id, members, own.afterCrash(), context).members())
+          .containsExactlyInAnyOrderElementsOf(members);
+    }
+  }
+
+  /**
+   * The flush index still counted the replaced entries, so the new ones were reported as stored.
+   */
+  @Test
+  void heartbeat_whileEntriesAreReplaced_waitsForTheDisk(@TempDir Path directory) throws Exception {
+    GroupId id = new GroupId(UUID.randomUUID());
+    CompletableFuture<Boolean> diskWorks = new CompletableFuture<>();
+    try (RatisNode follower = start(directory);
+        Leader leader = new Leader(id, members.get(1), members.get(0));
+        Leader reconnected = new Leader(id, members.get(1), members.get(0))) {
+      Group<?> first =
+          follower.join(id, members, new RecordingStateMachine(), singleMemberContext());
+      leader.append(FORMER_TERM, entries(FORMER_TERM, 5), NOTHING);
+      assertThat(leader.reply().getMatchIndex()).isEqualTo(4);
+      first.close();
+      CodeInjectionForTesting.put(
+          LOG_WORKER_STARTS,
+          (self, none, queue) ->
+              members.get(0).id().name().equals(String.valueOf(self)) && diskWorks.join());
+      try {
+        var group =
+            (RatisGroup<?>)
+                follower.join(id, members, new RecordingStateMachine(), singleMemberContext());
+        leader.appendAfter(FORMER_TERM, 0, entries(TERM, 3).subList(1, 3));
+        await().atMost(PATIENCE).until(() -> group.division().getRaftLog().getNextIndex() == 3);
+
+        reconnected.heartbeatAfter(2, NOTHING);
+        await().atMost(PATIENCE).until(() -> reconnected.hasReply() || isAnyCallAtTheGate());
+
+        assertThat(reconnected.hasReply()).isFalse();
+      } finally {
+        diskWorks.complete(true);
+        CodeInjectionForTesting.remove(LOG_WORKER_STARTS);
+      }
+      assertThat(reconnected.reply().getMatchIndex()).isEqualTo(2);
+    }
+  }
+
+  private boolean isAnyCallAtTheGate() {
+    String threads = "raft-call-" + members.get(0).id();
+    return Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false))
+        .anyMatch(
+            thread ->
+                thread.getThreadName().startsWith(threads)
+                    && thread.getLockOwnerId() >= 0
+                    && String.valueOf(thread.getLockName()).contains("ReentrantLock"));
+  }
+
+  /**
    * A candidate passes the pre-vote, then the leader's delayed heartbeat arrives and extends its
    * lease. Ratis voted at once, so the candidate could commit a write while the old leader still
    * answered leased reads without it.
@@ -325,11 +497,16 @@ class FollowerTest {
   }
 
   private static GroupContext singleMemberContext() {
-    return new GroupContext(
-        (member, answer) -> {},
+    return contextWith(
         member -> {
           throw new IOException("there are no other members");
-        },
+        });
+  }
+
+  private static GroupContext contextWith(StateTransfer transfer) {
+    return new GroupContext(
+        (member, answer) -> {},
+        transfer,
         (group, cause) -> {
           throw new AssertionError(cause);
         });
@@ -345,6 +522,21 @@ class FollowerTest {
                     .setMetadataEntry(MetadataProto.newBuilder())
                     .build())
         .toList();
+  }
+
+  /** The entries, and after them one that names these members. */
+  private static List<LogEntryProto> withChange(List<LogEntryProto> entries, List<Member> next) {
+    LogEntryProto change =
+        change(entries.size(), next).toBuilder().setTerm(entries.get(0).getTerm()).build();
+    return Stream.concat(entries.stream(), Stream.of(change)).toList();
+  }
+
+  private static LogEntryProto change(long index, List<Member> next) {
+    LogEntryProto.Builder change = LogEntryProto.newBuilder().setIndex(index);
+    for (Member member : next) {
+      change.getConfigurationEntryBuilder().addPeers(RatisNode.peer(member).getRaftPeerProto());
+    }
+    return change.build();
   }
 
   /** Sends append requests to one follower, starting at index 0. */
@@ -420,6 +612,14 @@ class FollowerTest {
           request().setLeaderTerm(term).addAllEntries(entries).setLeaderCommit(committed).build());
     }
 
+    void appendAfter(long term, long index, List<LogEntryProto> entries) {
+      stream.onNext(
+          request()
+              .setPreviousLog(TermIndexProto.newBuilder().setTerm(term).setIndex(index))
+              .addAllEntries(entries)
+              .build());
+    }
+
     /** Sends a heartbeat without a previous entry. */
     void heartbeat(long committed) {
       stream.onNext(request().setLeaderCommit(committed).build());
@@ -438,6 +638,11 @@ class FollowerTest {
      * returns the answer.
      */
     InstallSnapshotReplyProto requestInstall(long firstAvailable) {
+      return requestInstall(TERM, firstAvailable, Optional.empty());
+    }
+
+    InstallSnapshotReplyProto requestInstall(
+        long term, long firstAvailable, Optional<LogEntryProto> members) {
       CompletableFuture<InstallSnapshotReplyProto> reply = new CompletableFuture<>();
       StreamObserver<InstallSnapshotRequestProto> bid =
           RaftServerProtocolServiceGrpc.newStub(channel)
@@ -456,10 +661,12 @@ class FollowerTest {
                     @Override
                     public void onCompleted() {}
                   });
+      InstallSnapshotRequestProto.Builder install = InstallSnapshotRequestProto.newBuilder();
+      members.ifPresent(install::setLastRaftConfigurationLogEntryProto);
       bid.onNext(
-          InstallSnapshotRequestProto.newBuilder()
+          install
               .setServerRequest(request().getServerRequest())
-              .setLeaderTerm(TERM)
+              .setLeaderTerm(term)
               .setNotification(
                   InstallSnapshotRequestProto.NotificationProto.newBuilder()
                       .setFirstAvailableTermIndex(
@@ -479,6 +686,21 @@ class FollowerTest {
                   .setCandidateTerm(term)
                   .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(TERM).setIndex(1))
                   .build());
+    }
+
+    /**
+     * Waits until the follower has accepted so many unanswered requests, and is done with them: it
+     * takes a further heartbeat only then.
+     */
+    void awaitProcessed(int requests) throws InterruptedException {
+      heartbeat(NOTHING);
+      for (int i = 0; i <= requests; i++) {
+        assertThat(reply().getResult()).isEqualTo(AppendResult.SUCCESS);
+      }
+    }
+
+    boolean hasReply() {
+      return !replies.isEmpty();
     }
 
     AppendEntriesReplyProto reply() throws InterruptedException {

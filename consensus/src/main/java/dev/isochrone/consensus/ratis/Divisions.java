@@ -1,0 +1,34 @@
+package dev.isochrone.consensus.ratis;
+
+import java.io.IOException;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/** Finds this node's member of a group for guards, which exist before the server. Thread-safe. */
+final class Divisions {
+  private volatile @Nullable RaftServer server;
+
+  void setServer(RaftServer newServer) {
+    server = newServer;
+  }
+
+  /** Null if this node is not in the group, or has no server yet. */
+  RaftServer.@Nullable Division find(RaftGroupIdProto group) {
+    RaftServer current = server;
+    try {
+      return current == null ? null : current.getDivision(RaftGroupId.valueOf(group.getId()));
+    } catch (IOException e) {
+      return null;
+    }
+  }
+
+  /** Stops a member that a guard can't keep safe, unless it is stopping already. */
+  static void fail(RaftServer.Division member, IOException cause) {
+    if (member.getInfo().isAlive()
+        && member.getStateMachine() instanceof RatisStateMachine<?> own) {
+      own.fail(cause);
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package dev.isochrone.consensus.ratis;
+
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.LogEntryHeader;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+
+/**
+ * Keeps a follower from going back to former members: docs/adr/0107. If it were elected, it would
+ * undo committed changes. Ratis 3.3.0 forgets:
+ *
+ * <ul>
+ *   <li>the changes in a request that also replaces entries of a former leader;
+ *   <li>the changes that follow the entries of a repeated request;
+ *   <li>the members that came with a state, if the leader named them at a later index;
+ *   <li>all later changes, if a deposed leader asks it to install a state.
+ * </ul>
+ *
+ * <p>Must run inside {@link GroupGate}, and needs a Ratis that appends on the request's thread
+ * ({@link RatisSettings}). Thread-safe.
+ */
+final class MembersGuard implements ServerInterceptor {
+  /** The term in Ratis' file of members that are really those of a later index. */
+  static final long MOVED = -1;
+
+  private static final Method STATE = RatisInternals.method("RaftServerImpl", "getState");
+  private static final Method SET_MEMBERS =
+      RatisInternals.method("ServerState", "setRaftConf", LogEntryProto.class);
+  private static final Method FORGET_MEMBERS_FROM =
+      RatisInternals.method("ServerState", "truncate", long.class);
+  private static final Method WRITE_MEMBERS =
+      RatisInternals.method("ServerState", "writeRaftConfiguration", LogEntryProto.class);
+
+  private final Divisions divisions;
+
+  MembersGuard(Divisions divisions) {
+    this.divisions = divisions;
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+      @Override
+      public void onMessage(Q message) {
+        if (message instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0) {
+          guard(append, () -> super.onMessage(message));
+        } else if (message instanceof InstallSnapshotRequestProto install && isDeposed(install)) {
+          InstallSnapshotRequestProto withoutMembers =
+              install.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
+          super.onMessage(
+              call.getMethodDescriptor().parseRequest(withoutMembers.toByteString().newInput()));
+        } else {
+          super.onMessage(message);
+        }
+      }
+    };
+  }
+
+  private boolean isDeposed(InstallSnapshotRequestProto install) {
+    RaftServer.Division member = divisions.find(install.getServerRequest().getRaftGroupId());
+    return member != null && install.getLeaderTerm() < member.getInfo().getCurrentTerm();
+  }
+
+  private void guard(AppendEntriesRequestProto append, Runnable ratis) {
+    RaftServer.Division member = divisions.find(append.getServerRequest().getRaftGroupId());
+    if (member == null || !member.getInfo().isAlive()) {
+      ratis.run();
+      return;
+    }
+    try {
+      long first = append.getEntries(0).getIndex();
+      if (first <= lastKnownChange(member)) {
+        keepAnnouncedMembers(member);
+      }
+      long lastChange = lastKnownChange(member);
+      for (LogEntryProto entry : append.getEntriesList()) {
+        if (entry.hasConfigurationEntry()) {
+          lastChange = Math.max(lastChange, entry.getIndex());
+        }
+      }
+      ratis.run();
+      if (lastKnownChange(member) < lastChange) {
+        readChanges(member, first); // Not from the request, which Ratis may have refused.
+      }
+    } catch (IOException | ReflectiveOperationException e) {
+      Divisions.fail(member, new IOException("the members could not be read from the log", e));
+      throw new IllegalStateException(e); // Ends the stream, whose request may be unanswered.
+    }
+  }
+
+  /**
+   * A request to install a state announces the leader's members, at an index that this log may
+   * lack. Moves them to the last committed entry, which no request removes.
+   */
+  private static void keepAnnouncedMembers(RaftServer.Division member)
+      throws IOException, ReflectiveOperationException {
+    synchronized (member) { // Ratis' lock of the member.
+      RaftLog log = member.getRaftLog();
+      RaftConfiguration members = member.getRaftConf();
+      long committed = log.getLastCommittedIndex();
+      if (committed == RaftLog.INVALID_LOG_INDEX
+          || members.getLogEntryIndex() <= committed
+          || isChange(log, members.getLogEntryIndex())
+          || isChange(log, committed)
+          || (member.getStateMachine() instanceof RatisStateMachine<?> own && own.isInstalling())) {
+        return;
+      }
+      Object state = STATE.invoke(member);
+      LogEntryProto moved = LogProtoUtils.toLogEntryProto(members, MOVED, committed);
+      FORGET_MEMBERS_FROM.invoke(state, committed);
+      SET_MEMBERS.invoke(state, moved);
+      WRITE_MEMBERS.invoke(state, moved);
+      readChanges(member, committed);
+    }
+  }
+
+  /** Tells Ratis the changes in the log, from this index on, that follow those it knows. */
+  private static void readChanges(RaftServer.Division member, long from)
+      throws IOException, ReflectiveOperationException {
+    synchronized (member) {
+      RaftLog log = member.getRaftLog();
+      for (long index :
+          changes(log, Math.max(from, lastKnownChange(member) + 1), log.getNextIndex())) {
+        LogEntryProto entry = log.get(index);
+        if (entry != null) {
+          SET_MEMBERS.invoke(STATE.invoke(member), entry);
+        }
+      }
+    }
+  }
+
+  private static boolean isChange(RaftLog log, long index) {
+    return !changes(log, index, index + 1).isEmpty();
+  }
+
+  /** The indexes of the entries that name members, up to but without the end. Reads no file. */
+  private static List<Long> changes(RaftLog log, long from, long end) {
+    long start = Math.max(from, log.getStartIndex());
+    return log.getLastEntryTermIndex() == null || start >= end
+        ? List.of()
+        : Arrays.stream(log.getEntries(start, end))
+            .filter(header -> header.getLogEntryBodyCase() == LogEntryBodyCase.CONFIGURATIONENTRY)
+            .map(LogEntryHeader::getIndex)
+            .toList();
+  }
+
+  private static long lastKnownChange(RaftServer.Division member) {
+    return member.getRaftConf().getLogEntryIndex();
+  }
+}

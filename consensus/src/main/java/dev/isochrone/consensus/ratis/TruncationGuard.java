@@ -1,0 +1,135 @@
+package dev.isochrone.consensus.ratis;
+
+import java.io.IOException;
+import java.time.Duration;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.util.Timestamp;
+
+/**
+ * Holds back all other requests to a group until a request that replaces entries is answered.
+ *
+ * <p>Ratis 3.3.0 replaces entries in memory at once, but lowers its flush index only when the disk
+ * follows. In between, {@link MatchIndexGuard} would report the new entries as stored. Must run
+ * inside {@link GroupGate}. Thread-safe.
+ */
+final class TruncationGuard implements ServerInterceptor {
+  /** After this time the member fails. Its requests stay held back until it is closed. */
+  private static final Duration WAIT_MAX = Duration.ofMinutes(1);
+
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
+  private final Divisions divisions;
+
+  TruncationGuard(Divisions divisions) {
+    this.divisions = divisions;
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    CountingCall<Q, A> counting = new CountingCall<>(call);
+    return new SimpleForwardingServerCallListener<>(next.startCall(counting, headers)) {
+      @Override
+      public void onMessage(Q message) {
+        if (!(message instanceof AppendEntriesRequestProto append)
+            || append.getEntriesCount() == 0) {
+          super.onMessage(message);
+          return;
+        }
+        RaftServer.Division member = divisions.find(append.getServerRequest().getRaftGroupId());
+        boolean isReplacing = member != null && isReplacing(append, member);
+        counting.onRequest();
+        super.onMessage(message);
+        if (member != null && isReplacing) {
+          awaitAnswers(counting, member);
+        }
+      }
+    };
+  }
+
+  private static boolean isReplacing(AppendEntriesRequestProto append, RaftServer.Division member) {
+    if (!member.getInfo().isAlive()) {
+      return false;
+    }
+    RaftLog log = member.getRaftLog();
+    long end = log.getNextIndex();
+    for (LogEntryProto entry : append.getEntriesList()) {
+      TermIndex own = entry.getIndex() < end ? log.getTermIndex(entry.getIndex()) : null;
+      if (own != null && own.getTerm() != entry.getTerm()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static void awaitAnswers(CountingCall<?, ?> call, RaftServer.Division member) {
+    Timestamp began = Timestamp.currentTime();
+    try {
+      while (!call.awaitAnswers(CHECK_INTERVAL) && member.getInfo().isAlive()) {
+        if (began.elapsedTimeMs() > WAIT_MAX.toMillis()) {
+          Divisions.fail(member, new IOException("the disk took no log entries for a minute"));
+        }
+      }
+    } catch (InterruptedException isClosing) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Counts the requests with entries that a stream has not answered. */
+  private static final class CountingCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    private int unanswered;
+    private boolean isClosed;
+
+    CountingCall(ServerCall<Q, A> call) {
+      super(call);
+    }
+
+    synchronized void onRequest() {
+      unanswered++;
+    }
+
+    /** Waits at most that long, and returns whether no answer is to come. */
+    synchronized boolean awaitAnswers(Duration timeout) throws InterruptedException {
+      if (!isDone()) {
+        wait(timeout.toMillis());
+      }
+      return isDone();
+    }
+
+    private boolean isDone() {
+      return unanswered == 0 || isClosed;
+    }
+
+    @Override
+    public void sendMessage(A answer) {
+      if (answer instanceof AppendEntriesReplyProto reply && !reply.getIsHearbeat()) {
+        synchronized (this) {
+          unanswered--;
+          notifyAll();
+        }
+      }
+      super.sendMessage(answer);
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      synchronized (this) {
+        isClosed = true;
+        notifyAll();
+      }
+      super.close(status, trailers);
+    }
+  }
+}
