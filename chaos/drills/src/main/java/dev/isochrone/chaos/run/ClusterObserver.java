@@ -4,6 +4,7 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  */
 public final class ClusterObserver implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final int CONNECT_ATTEMPTS_MAX = 15;
 
   private final LocalDeployment deployment;
   private final List<IsochroneClient> clients = new ArrayList<>();
@@ -50,8 +52,7 @@ public final class ClusterObserver implements AutoCloseable {
   }
 
   private View connect() throws RefusedException {
-    IsochroneClient client =
-        IsochroneClient.connect(deployment.clientConfig().withTimeout(TIMEOUT));
+    IsochroneClient client = openClient();
     clients.add(client); // Other threads may still use the former one.
     return new View(
         client,
@@ -62,6 +63,19 @@ public final class ClusterObserver implements AutoCloseable {
                         .map(NodeEntry::id)
                         .orElse(new NodeId(server.name())))
             .collect(Collectors.toSet()));
+  }
+
+  /** One late answer of a busy server must not end a run of drills. */
+  private IsochroneClient openClient() throws RefusedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return IsochroneClient.connect(deployment.clientConfig().withTimeout(TIMEOUT));
+      } catch (RefusedException e) {
+        if (attempt == CONNECT_ATTEMPTS_MAX || e.refusal().code() != RefusalCode.HOME_UNREACHABLE) {
+          throw e;
+        }
+      }
+    }
   }
 
   /** Returns the node at a server's address. Each new disk gives it a longer or later name. */
