@@ -67,7 +67,7 @@ class LogRepairTest {
     found(3);
     harness.stop(b);
     write(LARGE);
-    harness.stopAll();
+    stopLeaderLast();
     tearLastEntry(a);
 
     repair(a);
@@ -84,7 +84,7 @@ class LogRepairTest {
     found(3);
     harness.stop(b);
     write("only two have this");
-    harness.stopAll();
+    stopLeaderLast();
     for (MemberId member : harness.members()) {
       Path open = lastSegment(member).path();
       byte[] bytes = Arrays.copyOf(Files.readAllBytes(open), (int) Files.size(open) + 1_024);
@@ -159,7 +159,7 @@ class LogRepairTest {
     found(3);
     write(LARGE);
     harness.awaitApplied(acknowledged);
-    harness.stopAll();
+    stopLeaderLast();
     harness.start(leader);
     for (MemberId member : List.of(a, b)) {
       flipBit(lastSegment(member));
@@ -182,7 +182,7 @@ class LogRepairTest {
     List<String> kept = new ArrayList<>(acknowledged);
     write(LARGE);
     harness.stateMachine(leader).persist();
-    harness.stopAll();
+    stopLeaderLast();
     flipBit(lastSegment(a));
     repair(a);
     harness.start(b);
@@ -265,6 +265,12 @@ class LogRepairTest {
     assertThat(harness.result(harness.group(harness.leader()).propose(new TestProposal(text))))
         .isInstanceOf(Applied.class);
     acknowledged.add(text);
+  }
+
+  /** Otherwise the others could still elect one, whose first entry would end their logs. */
+  private void stopLeaderLast() {
+    harness.followers(leader).forEach(harness::stop);
+    harness.stop(leader);
   }
 
   private void fillSegments() {
