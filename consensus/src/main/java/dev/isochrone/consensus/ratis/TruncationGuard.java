@@ -100,9 +100,10 @@ final class TruncationGuard implements ServerInterceptor {
       unanswered++;
     }
 
-    /** Waits at most that long, and returns whether no answer is to come. */
+    /** Waits about that long at most, and returns whether no answer is to come. */
     synchronized boolean awaitAnswers(Duration timeout) throws InterruptedException {
-      if (!isDone()) {
+      Timestamp began = Timestamp.currentTime();
+      while (!isDone() && began.elapsedTimeMs() < timeout.toMillis()) {
         wait(timeout.toMillis());
       }
       return isDone();
