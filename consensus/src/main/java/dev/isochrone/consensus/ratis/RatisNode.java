@@ -59,7 +59,10 @@ public final class RatisNode implements AutoCloseable {
   /** More than all groups of a node can block at the same time. */
   private static final int CALL_THREADS_MAX = 1_024;
 
-  /** A start reads this many segments before the durable state, for members that are behind. */
+  /**
+   * A start loads this many full segments of entries that the durable state already has, because
+   * members that are behind may need them.
+   */
   static final int KEPT_SEGMENTS = 32;
 
   private final RatisConfig config;
@@ -179,7 +182,7 @@ public final class RatisNode implements AutoCloseable {
     return new RatisNode(config, scheduler, connections);
   }
 
-  /** The same for a node that is not running. */
+  /** Returns the directory of the groups' files, inside the directory of a node. */
   static Path groupsIn(Path directory) {
     return directory.resolve("groups");
   }
@@ -267,8 +270,8 @@ public final class RatisNode implements AutoCloseable {
 
   /**
    * Cuts a log that {@link #join} has refused because it is damaged, or begins after the state. The
-   * member then gets the rest from a leader; until it has, it helps to elect no candidate that may
-   * lack what was cut. Releases up to 0.2.0 would, so the caller must lock them out first.
+   * member then gets the missing entries from a leader. Until then, it votes for no candidate that
+   * may lack them. Releases up to 0.2.0 ignore this rule, so the caller must lock them out first.
    *
    * @throws LogLostException if the votes are lost, or the state is and there is no other member
    */
@@ -327,8 +330,8 @@ public final class RatisNode implements AutoCloseable {
    * Divides memory among the logs. Without this call, each has the limits of the configuration.
    *
    * @param logs how many groups this node is going to have
-   * @param segmentsBytesMax the size of one segment of each log together, for groups that are
-   *     joined from now on. Ratis caches up to three segments of a log
+   * @param segmentsBytesMax limits the sum of the logs' segment sizes, for groups that are joined
+   *     from now on. Ratis caches up to three segments of a log
    * @param keptEntriesMax lowers {@link dev.isochrone.consensus.GroupConfig#keptEntriesMax} for the
    *     present groups
    */

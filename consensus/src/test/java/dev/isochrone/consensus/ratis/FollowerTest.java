@@ -228,8 +228,8 @@ class FollowerTest {
   }
 
   /**
-   * A former leader returns with entries that nobody else has, after the members have changed.
-   * Ratis forgot the change when it replaced these entries, and undid it as the next leader.
+   * One request replaces the follower's uncommitted entries and also changes the members. Without
+   * {@link MembersGuard}, Ratis forgets that change.
    */
   @Test
   void append_replacesEntriesAndChangesMembers_hasTheNewMembers(@TempDir Path directory)

@@ -23,7 +23,7 @@ interface WorkloadDefinition {
 
   /**
    * Returns the SQL that stops background writers, such as continuous views, if the tables are
-   * kept. Otherwise the regions could differ by the last such write when their servers stop.
+   * kept. Without it, the last such write may reach only some regions before the servers stop.
    */
   default List<String> closingStatements() {
     return List.of();
