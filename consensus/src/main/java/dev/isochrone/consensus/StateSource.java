@@ -3,10 +3,16 @@ package dev.isochrone.consensus;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 
 /** A complete state at one log position. It can be read once. */
 public interface StateSource extends Closeable {
   LogPosition position();
+
+  /** The position of each state machine's part; several in a shared log. */
+  default List<LogPosition> positions() {
+    return List.of(position());
+  }
 
   /**
    * Called before an install. From then on a fetched state survives a crash of this member.

@@ -5,6 +5,7 @@ import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.region.access.grpc.AccessServices;
 import dev.isochrone.region.config.RegionControllerConfig;
@@ -225,7 +226,10 @@ public final class RegionController implements AutoCloseable {
             controlPlane,
             nodes,
             waits,
-            new ControllerPeerService(registry, List.of(regionDirectory, globalDirectory.group())),
+            new ControllerPeerService(
+                registry,
+                List.of(regionDirectory, globalDirectory.group()),
+                group -> Bytes.wrap(host.groups.ratis().storedMembers(group))),
             remover,
             host.channels,
             () -> host.tls.map(Credentials::expires),

@@ -62,6 +62,36 @@ class RecoveryTest {
     }
   }
 
+  /**
+   * Each election names the members anew, as a change of them would. No later entry repeats that.
+   */
+  @Test
+  @Tag("full")
+  void damagedCheckpoint_logBehind_getsTheMembersOfTheState() throws IOException {
+    try (Controllers controllers = threeControllers().startAll()) {
+      createRegion(controllers);
+      awaitCheckpoints("eu-c0", "eu-c1", "eu-c2");
+      List.of("eu-c0", "eu-c1", "eu-c2").forEach(controllers::stop);
+      controllers.startAll();
+      register(controllers, 1);
+      awaitClosedLog("eu-c1");
+      List.of("eu-c1", "eu-c0", "eu-c2").forEach(controllers::stop);
+      controllers.startAll("eu-c0", "eu-c2");
+      register(controllers, 1);
+      Path own = firstLog("eu-c1").resolveSibling("raft-meta.conf");
+      Path others = dir.resolve("eu-c0").resolve(dir.resolve("eu-c1").relativize(own));
+      damage("eu-c1", "region", "region.copy");
+      purge("eu-c1");
+
+      controllers.start("eu-c1");
+
+      await().atMost(DEADLINE).untilAsserted(() -> assertThat(own).hasSameBinaryContentAs(others));
+      controllers.stop("eu-c2");
+      register(controllers, 1);
+      assertThat(controllers.failures).isEmpty();
+    }
+  }
+
   @Test
   void damagedCheckpoints_withoutOthers_areNamed() throws IOException {
     try (Controllers controllers =

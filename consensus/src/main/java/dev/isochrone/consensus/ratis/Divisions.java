@@ -24,11 +24,14 @@ final class Divisions {
     }
   }
 
+  static RatisStateMachine<?> machine(RaftServer.Division member) {
+    return (RatisStateMachine<?>) member.getStateMachine();
+  }
+
   /** Stops a member that a guard can't keep safe, unless it is stopping already. */
   static void fail(RaftServer.Division member, IOException cause) {
-    if (member.getInfo().isAlive()
-        && member.getStateMachine() instanceof RatisStateMachine<?> own) {
-      own.fail(cause);
+    if (member.getInfo().isAlive()) {
+      machine(member).fail(cause);
     }
   }
 }

@@ -9,6 +9,7 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.ReplicatedStateMachine;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -123,6 +124,29 @@ record GroupFiles(Path directory, GroupId id) {
     }
     deleteOutdatedLog(state.checkpointedUpTo());
     return shelf;
+  }
+
+  /** See {@link RatisNode#storedMembers}. */
+  byte[] storedMembers() throws IOException {
+    Path members = log().resolve(MEMBERS);
+    return Files.exists(members) ? Files.readAllBytes(members) : new byte[0];
+  }
+
+  /** See {@link RatisNode#tryAdopt}. */
+  boolean tryAdopt(LogPosition state, byte[] members) throws IOException {
+    for (LogSegmentReader segment : LogSegmentReader.list(log())) {
+      if (segment.read().entries().stream()
+          .anyMatch(own -> own.getIndex() == state.index() && own.getTerm() != state.term())) {
+        return false;
+      }
+    }
+    // A log that reaches the state stays, and could name other members at a later index.
+    if (members.length > 0
+        && (OfflineLog.end(log()).index() < state.index()
+            || LogEntryProto.parseFrom(members).getIndex() <= state.index())) {
+      LogFiles.replace(log().resolve(MEMBERS), ByteBuffer.wrap(members));
+    }
+    return true;
   }
 
   /** Cuts the log that {@link #prepare} has refused. */

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  *       member has, and the leader continues from there.
  *   <li>A leader asks each new member to install a state, even if its log has all entries. Then
  *       this interceptor reports that nothing is missing, and the member receives the entries.
+ *   <li>During an install, a leader stops asking for it if the member reports a long log. This
+ *       interceptor then reports only committed entries, because {@link AnnouncedMembers} needs the
+ *       further requests.
  * </ul>
  *
  * <p>Thread-safe.
@@ -98,7 +101,12 @@ final class MatchIndexGuard implements ServerInterceptor {
       Map<Long, AppendEntriesRequestProto> heartbeats) {
     AppendEntriesRequestProto heartbeat = heartbeats.remove(reply.getServerReply().getCallId());
     RaftServer.Division division = divisions.find(reply.getServerReply().getRaftGroupId());
-    if (reply.getResult() != AppendResult.SUCCESS || division == null) {
+    if (reply.getResult() == AppendResult.INCONSISTENCY
+        && division != null
+        && Divisions.machine(division).isInstalling()) {
+      long next = Math.min(reply.getNextIndex(), reply.getFollowerCommit() + 1);
+      return VoteCalls.asMessage(call, reply.toBuilder().setNextIndex(next).build());
+    } else if (reply.getResult() != AppendResult.SUCCESS || division == null) {
       return answer;
     }
     long match = heartbeat == null ? reply.getMatchIndex() : provenMatchIndex(heartbeat, division);
@@ -123,6 +131,7 @@ final class MatchIndexGuard implements ServerInterceptor {
     RaftServer.Division division = divisions.find(from.getRaftGroupId());
     if (!install.hasNotification()
         || division == null
+        || Divisions.machine(division).isInstalling()
         || division.getInfo().getCurrentTerm() != install.getLeaderTerm()) {
       return null;
     }
@@ -154,20 +163,25 @@ final class MatchIndexGuard implements ServerInterceptor {
   }
 
   /**
-   * The request with the leader's first entry moved back by one.
+   * The request with the leader's first index raised by one.
    *
    * <p>Suppose a member has all entries before the leader's first one, but not that entry itself.
    * Ratis then answers that nothing is missing. But the leader can't append an entry whose
    * predecessor is purged, so it would repeat its request forever.
+   *
+   * <p>The index is never below that of a running install. Ratis would refuse the request
+   * otherwise, and not take its members.
    */
-  private static ByteString withLaterFirstEntry(InstallSnapshotRequestProto install) {
+  private ByteString withLaterFirstEntry(InstallSnapshotRequestProto install) {
     if (!install.hasNotification()) {
       return install.toByteString();
     }
     InstallSnapshotRequestProto.Builder later = install.toBuilder();
     TermIndexProto.Builder first =
         later.getNotificationBuilder().getFirstAvailableTermIndexBuilder();
-    first.setIndex(first.getIndex() + 1);
+    RaftServer.Division division = divisions.find(install.getServerRequest().getRaftGroupId());
+    TermIndex running = division == null ? null : Divisions.machine(division).runningInstall();
+    first.setIndex(Math.max(first.getIndex() + 1, running == null ? NOTHING : running.getIndex()));
     return later.build().toByteString();
   }
 }

@@ -4,15 +4,18 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogEntryHeader;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -27,7 +30,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  *   <li>the changes in a request that also replaces entries of a former leader;
  *   <li>the changes that follow the entries of a repeated request;
  *   <li>the members that came with a state, if the leader named them at a later index;
- *   <li>all later changes, if a deposed leader asks it to install a state.
+ *   <li>all later changes, if a request to install a state is delayed, or from a deposed leader.
  * </ul>
  *
  * <p>Must run inside {@link GroupGate}, and needs a Ratis that appends on the request's thread
@@ -57,13 +60,14 @@ final class MembersGuard implements ServerInterceptor {
     return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
       @Override
       public void onMessage(Q message) {
-        if (message instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0) {
+        if (message instanceof AppendEntriesRequestProto append) {
           guard(append, () -> super.onMessage(message));
-        } else if (message instanceof InstallSnapshotRequestProto install && isDeposed(install)) {
-          InstallSnapshotRequestProto withoutMembers =
-              install.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
-          super.onMessage(
-              call.getMethodDescriptor().parseRequest(withoutMembers.toByteString().newInput()));
+        } else if (message instanceof InstallSnapshotRequestProto install) {
+          guard(
+              install,
+              request ->
+                  super.onMessage(
+                      call.getMethodDescriptor().parseRequest(request.toByteString().newInput())));
         } else {
           super.onMessage(message);
         }
@@ -71,9 +75,40 @@ final class MembersGuard implements ServerInterceptor {
     };
   }
 
-  private boolean isDeposed(InstallSnapshotRequestProto install) {
+  private void guard(
+      InstallSnapshotRequestProto install, Consumer<InstallSnapshotRequestProto> ratis) {
     RaftServer.Division member = divisions.find(install.getServerRequest().getRaftGroupId());
-    return member != null && install.getLeaderTerm() < member.getInfo().getCurrentTerm();
+    if (member == null || !install.hasLastRaftConfigurationLogEntryProto()) {
+      ratis.accept(install);
+      return;
+    }
+    AnnouncedMembers announced = Divisions.machine(member).announcedMembers();
+    if (install.getLeaderTerm() < member.getInfo().getCurrentTerm()
+        || announced.isOvertaken(install)) {
+      ratis.accept(install.toBuilder().clearLastRaftConfigurationLogEntryProto().build());
+      return;
+    }
+    ratis.accept(install);
+    if (hasApplied(member, announced.heardCommitIndex())
+        && hasStored(member, install.getLastRaftConfigurationLogEntryProto())) {
+      announced.onStored(install);
+    }
+  }
+
+  /**
+   * Whether no committed entry waits to be applied. An older change would overwrite the announced
+   * members on disk. Commits what was heard, because Ratis may have refused that request.
+   */
+  private static boolean hasApplied(RaftServer.Division member, long heard) {
+    RaftLog log = member.getRaftLog();
+    log.updateCommitIndex(heard, member.getInfo().getCurrentTerm(), /* isLeader= */ false);
+    return member.getInfo().getLastAppliedIndex() >= Math.max(heard, log.getLastCommittedIndex());
+  }
+
+  /** Reads Ratis' file of members, because Ratis ignores a failure to write it. */
+  private static boolean hasStored(RaftServer.Division member, LogEntryProto members) {
+    return LogProtoUtils.toRaftConfiguration(members)
+        .equals(((RaftStorageImpl) member.getRaftStorage()).readRaftConfiguration());
   }
 
   private void guard(AppendEntriesRequestProto append, Runnable ratis) {
@@ -82,6 +117,33 @@ final class MembersGuard implements ServerInterceptor {
       ratis.run();
       return;
     }
+    if (append.getEntriesCount() == 0) {
+      ratis.run();
+    } else {
+      keepChanges(member, append, ratis);
+    }
+    noteCommit(member, append);
+  }
+
+  /** Ratis commits later, on another thread: possibly after an install has begun. */
+  private static void noteCommit(RaftServer.Division member, AppendEntriesRequestProto append) {
+    RaftLog log = member.getRaftLog();
+    RatisStateMachine<?> machine = Divisions.machine(member);
+    if (lastKnownChange(member) <= log.getLastCommittedIndex() || machine.isInstalling()) {
+      return;
+    }
+    int count = append.getEntriesCount();
+    TermIndex last =
+        count == 0
+            ? TermIndex.valueOf(append.getPreviousLog())
+            : TermIndex.valueOf(append.getEntries(count - 1));
+    if (log.contains(last)) {
+      machine.announcedMembers().onCommitted(Math.min(last.getIndex(), append.getLeaderCommit()));
+    }
+  }
+
+  private static void keepChanges(
+      RaftServer.Division member, AppendEntriesRequestProto append, Runnable ratis) {
     try {
       long first = append.getEntries(0).getIndex();
       if (first <= lastKnownChange(member)) {
@@ -117,7 +179,7 @@ final class MembersGuard implements ServerInterceptor {
           || members.getLogEntryIndex() <= committed
           || isChange(log, members.getLogEntryIndex())
           || isChange(log, committed)
-          || (member.getStateMachine() instanceof RatisStateMachine<?> own && own.isInstalling())) {
+          || Divisions.machine(member).isInstalling()) {
         return;
       }
       Object state = STATE.invoke(member);

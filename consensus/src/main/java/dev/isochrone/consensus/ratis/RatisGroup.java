@@ -131,7 +131,12 @@ final class RatisGroup<P extends Proposal> implements Group<P> {
         new SerializedStateMachine<>(
             id, state, context, this::term, leadershipConfirmer, waiters, pendingProposals);
     this.ratisStateMachine =
-        new RatisStateMachine<>(state, stateMachine, pendingProposals, config.keptEntriesMax());
+        new RatisStateMachine<>(
+            state,
+            stateMachine,
+            pendingProposals,
+            new AnnouncedMembers(config.electionTimeoutMax().multipliedBy(RECENT_ELECTIONS)),
+            config.keptEntriesMax());
   }
 
   RatisStateMachine<P> ratisStateMachine() {

@@ -283,6 +283,28 @@ public final class RatisNode implements AutoCloseable {
     files(id).repair(members, state);
   }
 
+  /**
+   * The group's members for another member's {@link #tryAdopt}. They are at least as recent as a
+   * state that was exported before this call.
+   */
+  public byte[] storedMembers(GroupId id) {
+    try {
+      return files(id).storedMembers();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Prepares to {@link #join} with another member's state. Call it before the state is installed.
+   *
+   * @param members the other one's {@link #storedMembers}; empty if its release sends none
+   * @return false if the log contradicts the state, and needs a {@link #repair} instead
+   */
+  public boolean tryAdopt(GroupId id, LogPosition state, byte[] members) throws IOException {
+    return files(id).tryAdopt(state, members);
+  }
+
   /** Whether {@link #repair} has cut the group's log, so that it may lack committed entries. */
   public boolean isLogCut(GroupId id) throws IOException {
     return CutNote.read(files(id).log()).isPresent();

@@ -4,6 +4,7 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
+import dev.isochrone.consensus.StateSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -24,11 +25,13 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +58,7 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   private final ReplicatedStateMachine<P> state;
   private final SerializedStateMachine<P> serializedState;
   private final PendingProposals<P> pendingProposals;
+  private final AnnouncedMembers announcedMembers;
   private volatile long keptEntriesMax;
 
   private final PurgeSteps purgeSteps = new PurgeSteps();
@@ -74,6 +78,8 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
    */
   private volatile long configurationTerm;
 
+  private volatile @Nullable TermIndex runningInstall;
+
   /** The request whose state is installed, but with which Ratis has not continued yet. */
   private volatile @Nullable TermIndex unfinishedInstall;
 
@@ -81,11 +87,13 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
       ReplicatedStateMachine<P> state,
       SerializedStateMachine<P> serializedState,
       PendingProposals<P> pendingProposals,
+      AnnouncedMembers announcedMembers,
       long keptEntriesMax) {
     this.keptEntriesMax = keptEntriesMax;
     this.state = state;
     this.serializedState = serializedState;
     this.pendingProposals = pendingProposals;
+    this.announcedMembers = announcedMembers;
   }
 
   /** Lets the member start without the members that its log names. Call it before the start. */
@@ -312,8 +320,10 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
     MemberId leader =
         new MemberId(
             RaftPeerId.valueOf(role.getFollowerInfo().getLeaderInfo().getId().getId()).toString());
+    announcedMembers.onInstallBegun();
+    runningInstall = firstInLog;
     return serializedState
-        .install(leader)
+        .install(leader, this::prepareFor)
         .thenApply(
             installed -> {
               LogPosition at =
@@ -321,12 +331,50 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
                       () -> new IllegalStateException("no state available from " + leader));
               unfinishedInstall = firstInLog;
               return TermIndex.valueOf(at.term(), at.index());
+            })
+        .whenComplete(
+            (at, failure) -> {
+              if (failure != null) {
+                runningInstall = null;
+              }
             });
+  }
+
+  /** Makes the members and the log fit a state, before it is installed: docs/adr/0108. */
+  private void prepareFor(StateSource source) throws IOException {
+    RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
+    for (LogPosition position : source.positions()) {
+      TermIndex own = log.getTermIndex(position.index());
+      if (own != null
+          && own.getTerm() != position.term()
+          && own.getIndex() > log.getLastCommittedIndex()) {
+        // Ratis drops only a log that ends before the state. It would keep a deposed leader's
+        // entries.
+        IOUtils.getFromFuture(log.truncate(own.getIndex()), () -> "truncating the log");
+      }
+    }
+    if (!announcedMembers.awaitCovered(Collections.max(source.positions()))) {
+      throw new IOException("no leader has named the members as of that state");
+    }
+  }
+
+  AnnouncedMembers announcedMembers() {
+    return announcedMembers;
+  }
+
+  /** See {@link ReplicatedStateMachine#highestDurable}. Thread-safe. */
+  LogPosition highestDurable() {
+    return state.highestDurable();
   }
 
   /** Whether Ratis rejects entries because of a state that is on its way. Thread-safe. */
   boolean isInstalling() {
-    return serializedState.isInstalling() || unfinishedInstall != null;
+    return runningInstall != null;
+  }
+
+  /** The entry that the request of the running install named; null without an install. */
+  @Nullable TermIndex runningInstall() {
+    return runningInstall;
   }
 
   /** See {@link InstallGuard}. Null if Ratis waits for nothing. */
@@ -338,6 +386,7 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   @Override
   public void pause() {
     unfinishedInstall = null;
+    runningInstall = null;
     getLifeCycle().transition(LifeCycle.State.PAUSING);
     getLifeCycle().transition(LifeCycle.State.PAUSED);
   }

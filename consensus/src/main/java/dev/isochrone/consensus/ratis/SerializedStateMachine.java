@@ -215,17 +215,24 @@ final class SerializedStateMachine<P extends Proposal> {
 
   // Install
 
+  /** The step between the fetch of a state and its install. */
+  @FunctionalInterface
+  interface Preparation {
+    /** May block. Throws if the state must not be installed now. */
+    void prepareFor(StateSource source) throws IOException;
+  }
+
   /**
    * Installs a state from the leader. Completes empty if none is available now; the leader asks
    * again.
    */
-  CompletableFuture<Optional<LogPosition>> install(MemberId leader) {
+  CompletableFuture<Optional<LogPosition>> install(MemberId leader, Preparation preparation) {
     CompletableFuture<Optional<LogPosition>> installed = new CompletableFuture<>();
     try {
       executor.execute(
           () -> {
             try {
-              Optional<LogPosition> at = installFrom(leader);
+              Optional<LogPosition> at = installFrom(leader, preparation);
               if (at.isPresent()) {
                 installed.complete(at);
               } else {
@@ -248,16 +255,16 @@ final class SerializedStateMachine<P extends Proposal> {
     return installing;
   }
 
-  private Optional<LogPosition> installFrom(MemberId leader) {
+  private Optional<LogPosition> installFrom(MemberId leader, Preparation preparation) {
     installing = true;
     try {
-      return fetchAndInstall(leader);
+      return fetchAndInstall(leader, preparation);
     } finally {
       installing = false;
     }
   }
 
-  private Optional<LogPosition> fetchAndInstall(MemberId leader) {
+  private Optional<LogPosition> fetchAndInstall(MemberId leader, Preparation preparation) {
     synchronized (lock) {
       if (failure != null) {
         // An install may have stopped half-way. The next start completes it with the fetched state,
@@ -278,10 +285,11 @@ final class SerializedStateMachine<P extends Proposal> {
         source.discard();
         return Optional.empty();
       }
-      source.persist();
+      preparation.prepareFor(source);
+      source.persist(); // From here on, a restart installs the state.
       return install(source);
     } catch (IOException e) {
-      LOG.warn("{}: could not save the state from {}: {}", group, leader, e.toString());
+      LOG.warn("{}: could not take the state from {}: {}", group, leader, e.toString());
       return Optional.empty();
     } finally {
       try {

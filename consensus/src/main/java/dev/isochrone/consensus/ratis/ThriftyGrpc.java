@@ -16,6 +16,7 @@ import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
@@ -24,6 +25,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * need it, so it no longer pauses. The idea is that of "thrifty" in Moraru et al., <i>There Is More
  * Consensus in Egalitarian Parliaments</i>, 2013.
  *
- * <p>It also shows the answers to this node's requests for votes to {@link CutLogGuard}.
+ * <p>It also shows the answers to this node's requests for votes to {@link CutLogGuard}, and
+ * completes the requests to install a state for {@link AnnouncedMembers}.
  */
 public final class ThriftyGrpc implements RpcType {
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -147,6 +150,18 @@ public final class ThriftyGrpc implements RpcType {
     @Override
     public AwaitForSignal getEventAwaitForSignal() {
       return signal;
+    }
+
+    /**
+     * Reads the commit index before Ratis reads the members, so that they cover it. After a start,
+     * the state can be ahead of the commit index, which may not advance without this follower.
+     */
+    @Override
+    public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex first) {
+      long durable = Divisions.machine(getServer()).highestDurable().index();
+      long committed = Math.max(durable, getRaftLog().getLastCommittedIndex());
+      return AnnouncedMembers.covering(
+          committed, super.newInstallSnapshotNotificationRequest(first));
     }
 
     /**

@@ -53,7 +53,12 @@ final class SharedState implements StateSource {
 
   @Override
   public LogPosition position() {
-    return Collections.min(parts.stream().map(StateSource::position).toList());
+    return Collections.min(positions());
+  }
+
+  @Override
+  public List<LogPosition> positions() {
+    return parts.stream().map(StateSource::position).toList();
   }
 
   @Override

@@ -307,6 +307,122 @@ class FollowerTest {
     }
   }
 
+  @Test
+  void installRequest_overtakenByALaterOne_keepsTheMembers(@TempDir Path directory)
+      throws Exception {
+    GroupId id = new GroupId(UUID.randomUUID());
+    List<Member> two = members.subList(0, 2);
+    try (RatisNode follower = start(directory);
+        Leader leader = new Leader(id, members.get(1), members.get(0))) {
+      Group<?> group =
+          follower.join(id, members, new RecordingStateMachine(), singleMemberContext());
+      leader.announce(change(8, two), 10);
+
+      leader.announce(change(0, members), 7);
+
+      assertThat(group.members()).containsExactlyInAnyOrderElementsOf(two);
+    }
+  }
+
+  /**
+   * Ratis kept a deposed leader's entries if they reached beyond the state. The member voted by
+   * them, and as a leader it would have sent them to others as committed ones.
+   */
+  @Test
+  void install_longerLogOfDeposedLeader_dropsThatLog(@TempDir Path directory) throws Exception {
+    GroupId id = new GroupId(UUID.randomUUID());
+    RecordingStateMachine leaders = new RecordingStateMachine();
+    leaders.onLogEnd(new LogPosition(TERM, 10));
+    RecordingStateMachine own = new RecordingStateMachine();
+    GroupContext context = contextWith(member -> leaders.export());
+    try (RatisNode follower = start(directory);
+        Leader leader = new Leader(id, members.get(1), members.get(0))) {
+      Group<?> group = follower.join(id, members, own, context);
+      leader.append(FORMER_TERM, entries(FORMER_TERM, 15), NOTHING);
+      assertThat(leader.reply().getMatchIndex()).isEqualTo(14);
+
+      await()
+          .atMost(PATIENCE)
+          .until(() -> leader.announce(change(3, members), 10).getSnapshotIndex() == 10);
+      leader.appendAfter(TERM, 10, entries(TERM, 12).subList(11, 12));
+      leader.awaitProcessed(1);
+      group.close();
+
+      var restarted = (RatisGroup<?>) follower.join(id, members, own.afterCrash(), context);
+      assertThat(restarted.division().getRaftLog().getStartIndex()).isEqualTo(11);
+      assertThat(restarted.division().getRaftLog().getNextIndex()).isEqualTo(12);
+    }
+  }
+
+  /** An older change that is applied after the install would replace the members on disk. */
+  @Test
+  void install_whileAnOlderChangeAwaitsTheDisk_waitsForIt(@TempDir Path directory)
+      throws Exception {
+    GroupId id = new GroupId(UUID.randomUUID());
+    CompletableFuture<Boolean> diskWorks = new CompletableFuture<>();
+    LogEntryProto announced = change(3, members.subList(0, 2));
+    CodeInjectionForTesting.put(
+        LOG_WORKER_STARTS,
+        (self, none, queue) ->
+            members.get(0).id().name().equals(String.valueOf(self)) && diskWorks.join());
+    try (RatisNode follower = start(directory);
+        Leader leader = new Leader(id, members.get(1), members.get(0))) {
+      var group =
+          (RatisGroup<?>)
+              follower.join(id, members, new RecordingStateMachine(), singleMemberContext());
+      AnnouncedMembers known = group.ratisStateMachine().announcedMembers();
+      InstallSnapshotRequestProto earlier =
+          AnnouncedMembers.covering(9, leader.installRequest(TERM, 5, Optional.of(announced)));
+      try {
+        leader.append(withChange(entries(TERM, 1), members), 1);
+        await().atMost(PATIENCE).until(() -> group.division().getRaftLog().getNextIndex() == 2);
+        leader.announce(announced, 10);
+        leader.announce(announced, 10); // The guard is done with the first one now.
+
+        assertThat(known.isOvertaken(earlier)).as("the members count as stored").isFalse();
+      } finally {
+        diskWorks.complete(true);
+        CodeInjectionForTesting.remove(LOG_WORKER_STARTS);
+      }
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () -> {
+                leader.announce(announced, 10);
+                return known.isOvertaken(earlier);
+              });
+    }
+  }
+
+  /** A state that waits for its members needs further requests, also those of a longer log. */
+  @Test
+  void install_waitsForMembers_letsLeadersAnnounceThem(@TempDir Path directory) throws Exception {
+    GroupId id = new GroupId(UUID.randomUUID());
+    List<Member> two = members.subList(0, 2);
+    RecordingStateMachine leaders = new RecordingStateMachine();
+    leaders.onLogEnd(new LogPosition(TERM, 10));
+    RecordingStateMachine own = new RecordingStateMachine();
+    try (RatisNode follower = start(directory);
+        Leader leader = new Leader(id, members.get(1), members.get(0))) {
+      Group<?> group = follower.join(id, members, own, contextWith(member -> leaders.export()));
+      leader.append(FORMER_TERM, entries(FORMER_TERM, 8), 1);
+      assertThat(leader.reply().getFollowerCommit()).isEqualTo(1);
+      leader.announce(change(3, members), 7);
+
+      leader.heartbeat(7);
+      assertThat(leader.reply().getNextIndex()).isEqualTo(2);
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () -> {
+                leader.requestInstall(TERM, 0, Optional.of(change(9, two)));
+                return own.installs() == 1;
+              });
+
+      assertThat(group.members()).containsExactlyInAnyOrderElementsOf(two);
+    }
+  }
+
   /**
    * The members have changed within the state, and a new leader names them again after it. With the
    * first entry after the state, Ratis went back to the members from before the state.
@@ -643,6 +759,16 @@ class FollowerTest {
 
     InstallSnapshotReplyProto requestInstall(
         long term, long firstAvailable, Optional<LogEntryProto> members) {
+      return send(installRequest(term, firstAvailable, members));
+    }
+
+    /** Asks for an install, and states how recent the members are. */
+    InstallSnapshotReplyProto announce(LogEntryProto members, long committed) {
+      return send(
+          AnnouncedMembers.covering(committed, installRequest(TERM, 5, Optional.of(members))));
+    }
+
+    private InstallSnapshotReplyProto send(InstallSnapshotRequestProto install) {
       CompletableFuture<InstallSnapshotReplyProto> reply = new CompletableFuture<>();
       StreamObserver<InstallSnapshotRequestProto> bid =
           RaftServerProtocolServiceGrpc.newStub(channel)
@@ -661,19 +787,23 @@ class FollowerTest {
                     @Override
                     public void onCompleted() {}
                   });
-      InstallSnapshotRequestProto.Builder install = InstallSnapshotRequestProto.newBuilder();
-      members.ifPresent(install::setLastRaftConfigurationLogEntryProto);
-      bid.onNext(
-          install
-              .setServerRequest(request().getServerRequest())
-              .setLeaderTerm(term)
-              .setNotification(
-                  InstallSnapshotRequestProto.NotificationProto.newBuilder()
-                      .setFirstAvailableTermIndex(
-                          TermIndexProto.newBuilder().setTerm(TERM).setIndex(firstAvailable)))
-              .build());
+      bid.onNext(install);
       bid.onCompleted();
       return reply.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
+    }
+
+    private InstallSnapshotRequestProto installRequest(
+        long term, long firstAvailable, Optional<LogEntryProto> members) {
+      InstallSnapshotRequestProto.Builder install = InstallSnapshotRequestProto.newBuilder();
+      members.ifPresent(install::setLastRaftConfigurationLogEntryProto);
+      return install
+          .setServerRequest(request().getServerRequest())
+          .setLeaderTerm(term)
+          .setNotification(
+              InstallSnapshotRequestProto.NotificationProto.newBuilder()
+                  .setFirstAvailableTermIndex(
+                      TermIndexProto.newBuilder().setTerm(TERM).setIndex(firstAvailable)))
+          .build();
     }
 
     /** Asks the follower for its vote, as a candidate that has passed the pre-vote. */

@@ -12,7 +12,6 @@ import dev.isochrone.consensus.TestProposal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,13 +68,13 @@ class LeaderDiesDuringInstallTest {
       propose(harness, leader, "b", ENTRIES);
       harness.until("applied", () -> harness.stateMachine(next).texts().size() == 3 + ENTRIES);
       if (nextLog == NextLog.BEGINS_EARLIER) {
-        purge(harness, next);
+        harness.purge(next);
       }
       propose(harness, leader, "c", ENTRIES);
       harness.until("applied", () -> harness.stateMachine(next).texts().size() == 3 + 2 * ENTRIES);
-      purge(harness, leader);
+      harness.purge(leader);
       if (nextLog == NextLog.BEGINS_AT_THE_SAME_ENTRY) {
-        purge(harness, next);
+        harness.purge(next);
       }
 
       harness.start(away);
@@ -110,7 +109,7 @@ class LeaderDiesDuringInstallTest {
       MemberId away = harness.followers(leader).get(0);
       harness.stop(away);
       propose(harness, leader, "a", ENTRIES);
-      purge(harness, leader);
+      harness.purge(leader);
       harness.start(away);
       requested.await();
       harness.stop(harness.followers(leader).get(1));
@@ -153,11 +152,5 @@ class LeaderDiesDuringInstallTest {
     harness
         .propose(to, prefix, count)
         .forEach(outcome -> assertThat(harness.result(outcome)).isInstanceOf(Applied.class));
-  }
-
-  private static void purge(RatisGroupHarness harness, MemberId member) {
-    harness.stateMachine(member).checkpoint();
-    RaftLog log = ((RatisGroup<?>) harness.group(member)).division().getRaftLog();
-    log.purge(harness.stateMachine(member).checkpointedUpTo().index() - 1).join();
   }
 }

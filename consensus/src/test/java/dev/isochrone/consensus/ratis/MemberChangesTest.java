@@ -8,6 +8,7 @@ import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.ProposeOutcome;
 import dev.isochrone.consensus.ProposeOutcome.Applied;
+import dev.isochrone.consensus.StateTransfer;
 import dev.isochrone.consensus.TestProposal;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,10 +17,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -32,6 +35,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Members of a group are replaced while it works. */
 @TestInstance(Lifecycle.PER_CLASS)
 class MemberChangesTest {
+  /** Enough to fill several segments. */
+  private static final int PURGED_ENTRIES = 1_300;
+
+  /** A hook of Ratis, before a follower handles a request to install a state. */
+  private static final String INSTALL_REQUEST = "RaftServerImpl.installSnapshot";
+
   private RatisNodes nodes;
 
   @BeforeAll
@@ -122,6 +131,70 @@ class MemberChangesTest {
           "the member has all entries", () -> harness.stateMachine(leaves).texts().size() == 10);
       assertThat(harness.failure(leaves)).isEmpty();
     }
+  }
+
+  /**
+   * A follower hears the request to install a state, and no later one. The members change before it
+   * gets that state. With the state and the former members, it could lead and undo the change.
+   */
+  @Test
+  void changeMembers_unheardDuringAFetch_stateWaitsForTheMembers() {
+    CompletableFuture<Void> requested = new CompletableFuture<>();
+    CompletableFuture<Void> changed = new CompletableFuture<>();
+    UnaryOperator<StateTransfer> firstIsSlow =
+        transfer ->
+            from -> {
+              if (requested.complete(null)) {
+                changed.join();
+              }
+              return transfer.fetch(from);
+            };
+    try (RatisGroupHarness harness =
+        new RatisGroupHarness(nodes, nodes.members().subList(0, 3), firstIsSlow)) {
+      MemberId leader = harness.leader();
+      MemberId away = harness.followers(leader).get(0);
+      harness.stop(away);
+      harness.propose(leader, "a", PURGED_ENTRIES).forEach(harness::result);
+      harness.purge(leader);
+      harness.start(away);
+      harness.result(requested);
+      loseInstallRequests(away);
+      harness.start(nodes.members().get(3).id());
+      harness.until(
+          "four members",
+          () -> harness.result(harness.group(leader).changeMembers(nodes.members())).isEmpty());
+      harness.propose(leader, "b", 1).forEach(harness::result);
+      harness.stateMachine(leader).checkpoint();
+
+      changed.complete(null);
+      var follower = (RatisGroup<?>) harness.group(away);
+      harness.until(
+          "the attempt has ended",
+          () ->
+              !follower.ratisStateMachine().isInstalling()
+                  || harness.stateMachine(away).installs() > 0);
+
+      assertThat(follower.members()).hasSize(3);
+      assertThat(harness.stateMachine(away).installs()).isZero();
+
+      CodeInjectionForTesting.remove(INSTALL_REQUEST);
+      harness.until("installed", () -> harness.stateMachine(away).texts().contains("b0"));
+
+      assertThat(follower.members()).hasSize(4);
+    } finally {
+      CodeInjectionForTesting.remove(INSTALL_REQUEST);
+    }
+  }
+
+  private static void loseInstallRequests(MemberId member) {
+    CodeInjectionForTesting.put(
+        INSTALL_REQUEST,
+        (self, leader, request) -> {
+          if (member.name().equals(String.valueOf(self))) {
+            throw new IllegalStateException("the request is lost");
+          }
+          return false;
+        });
   }
 
   /** A member that has not joined yet must not stand for election, whatever it knows. */

@@ -131,6 +131,13 @@ final class RatisGroupHarness implements GroupTestHarness {
     start(member, stateMachine);
   }
 
+  /** Makes a checkpoint, and removes the full segments before it from the member's log. */
+  void purge(MemberId member) {
+    stateMachine(member).checkpoint();
+    long upTo = stateMachine(member).checkpointedUpTo().index() - 1;
+    ((RatisGroup<?>) group(member)).division().getRaftLog().purge(upTo).join();
+  }
+
   private PeerTermClient peerTermsFor(MemberId asker) {
     return (memberId, answer) -> {
       if (running.contains(memberId)

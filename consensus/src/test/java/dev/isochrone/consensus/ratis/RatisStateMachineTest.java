@@ -60,6 +60,7 @@ class RatisStateMachineTest {
             confirmer,
             new AppliedIndexWaiters(0, timeouts, 1),
             pending);
-    return new RatisStateMachine<>(state, serialized, pending, 1);
+    return new RatisStateMachine<>(
+        state, serialized, pending, new AnnouncedMembers(Duration.ZERO), 1);
   }
 }

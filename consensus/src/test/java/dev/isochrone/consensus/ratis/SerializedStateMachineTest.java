@@ -54,8 +54,8 @@ class SerializedStateMachineTest {
               }
             });
 
-    assertThat(member.install(LEADER).join()).isEmpty();
-    assertThat(member.install(LEADER).join()).isEmpty();
+    assertThat(member.install(LEADER, source -> {}).join()).isEmpty();
+    assertThat(member.install(LEADER, source -> {}).join()).isEmpty();
 
     assertThat(fetches).hasValue(1);
     member.endClose();

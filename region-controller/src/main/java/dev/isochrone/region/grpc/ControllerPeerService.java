@@ -7,7 +7,9 @@ import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.FetchCheckpointAnswer;
 import dev.isochrone.api.internal.v1.FetchCheckpointRequest;
 import dev.isochrone.api.internal.v1.RegisterControllerAnswer;
+import dev.isochrone.consensus.GroupId;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -22,15 +24,19 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * The calls of {@code isochrone.internal.v1.Directories} with which controllers help each other to
  * start.
  *
  * @param directories those of which this controller is a member
+ * @param storedMembers reads the members of a directory's group
  */
 public record ControllerPeerService(
-    ControllerRegistry registry, List<ReplicatedDirectory<?, ?>> directories) {
+    ControllerRegistry registry,
+    List<ReplicatedDirectory<?, ?>> directories,
+    Function<GroupId, Bytes> storedMembers) {
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   /**
@@ -44,7 +50,8 @@ public record ControllerPeerService(
             "controller " + registry.self() + " waits until the others confirm that it is new",
             RETRY_DELAY);
     Services services = new Services();
-    new ControllerPeerService(registry, List.of()).serveRegistration(services);
+    new ControllerPeerService(registry, List.of(), group -> Bytes.EMPTY)
+        .serveRegistration(services);
     for (MethodDescriptor<?, ?> method : DirectoriesGrpc.getServiceDescriptor().getMethods()) {
       if (!method.equals(DirectoriesGrpc.getRegisterControllerMethod())) {
         services.add(
@@ -65,6 +72,7 @@ public record ControllerPeerService(
                 .setTerm(exported.position().term())
                 .setIndex(exported.position().index())
                 .setCheckpoint(ProtoBytes.toProto(exported.content()))
+                .setMembers(ProtoBytes.toProto(exported.members()))
                 .build());
   }
 
@@ -81,7 +89,7 @@ public record ControllerPeerService(
   private CompletableFuture<Outcome<ExportedCheckpoint>> export(FetchCheckpointRequest request) {
     for (ReplicatedDirectory<?, ?> directory : directories) {
       if (directory.id().toString().equals(request.getGroupId())) {
-        return done(directory.export());
+        return done(directory.export().withMembers(storedMembers.apply(directory.id())));
       }
     }
     return refused(

@@ -4,6 +4,7 @@ import dev.isochrone.consensus.GroupContext;
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
+import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.consensus.ratis.LogDamagedException;
 import dev.isochrone.consensus.ratis.LogLostException;
 import dev.isochrone.consensus.ratis.RatisNode;
@@ -143,8 +144,7 @@ public record DirectoryGroups(
           try {
             return ratis.join(id, founders, state, context);
           } catch (LogDamagedException e) {
-            disk.raiseFormatLevel(FormatFeature.LOG_REPAIR.level());
-            ratis.repair(id, founders, state);
+            repair(id, founders, state);
             return ratis.join(id, founders, state, context);
           }
         };
@@ -154,9 +154,21 @@ public record DirectoryGroups(
       if (e.logStart().isEmpty()) {
         throw e;
       }
-      stateMachine.install(fetch(fetcher, disk.root().resolve(file), e.logStart().getAsLong()));
+      ExportedCheckpoint fetched =
+          fetch(fetcher, disk.root().resolve(file), e.logStart().getAsLong());
+      if (ratis.tryAdopt(id, fetched.position(), fetched.members().toArray())) {
+        stateMachine.install(fetched);
+      } else {
+        repair(id, founders, stateMachine);
+      }
       return ReplicatedDirectory.open(stateMachine, roster.all(), group);
     }
+  }
+
+  private void repair(GroupId id, List<Member> founders, ReplicatedStateMachine<?> state)
+      throws IOException {
+    disk.raiseFormatLevel(FormatFeature.LOG_REPAIR.level());
+    ratis.repair(id, founders, state);
   }
 
   /** Deletes the log and the checkpoint of a closed member. Its votes stay. */
@@ -192,7 +204,7 @@ public record DirectoryGroups(
         try {
           ExportedCheckpoint checkpoint = fetcher.fetch(member);
           if (checkpoint.position().index() >= logStart - 1) {
-            LOG.warn("{} is missing or damaged; continuing with the state of {}", file, member);
+            LOG.warn("{} is missing or damaged; {} has the directory", file, member);
             return checkpoint;
           }
           answers.put(member.name(), "has entries up to " + checkpoint.position().index());

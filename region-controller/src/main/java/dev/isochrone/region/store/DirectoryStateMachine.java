@@ -141,7 +141,7 @@ public final class DirectoryStateMachine<C, S>
   @Override
   public ExportedCheckpoint export() {
     DirectoryCheckpoint<S> checkpoint = current;
-    return new ExportedCheckpoint(checkpoint.position(), codec.encode(checkpoint));
+    return new ExportedCheckpoint(checkpoint.position(), codec.encode(checkpoint), Bytes.EMPTY);
   }
 
   @Override

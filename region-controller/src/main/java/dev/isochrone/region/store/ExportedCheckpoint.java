@@ -10,8 +10,14 @@ import java.io.InputStream;
  * An encoded checkpoint on its way to another member; see docs/formats.md, section 19.5.
  *
  * @param position the position of the checkpoint
+ * @param members the members of its group, as the log stores them; may be empty
  */
-public record ExportedCheckpoint(LogPosition position, Bytes content) implements StateSource {
+public record ExportedCheckpoint(LogPosition position, Bytes content, Bytes members)
+    implements StateSource {
+  public ExportedCheckpoint withMembers(Bytes stored) {
+    return new ExportedCheckpoint(position, content, stored);
+  }
+
   @Override
   public InputStream open() {
     return new ByteArrayInputStream(content.toArray());

@@ -48,6 +48,7 @@ public record CheckpointFetcher(
     FetchCheckpointAnswer answer = ((Outcome.Done<FetchCheckpointAnswer>) outcome).value();
     return new ExportedCheckpoint(
         new LogPosition(answer.getTerm(), answer.getIndex()),
-        Bytes.wrap(answer.getCheckpoint().toByteArray()));
+        Bytes.wrap(answer.getCheckpoint().toByteArray()),
+        Bytes.wrap(answer.getMembers().toByteArray()));
   }
 }

@@ -90,6 +90,10 @@ public final class StatesService extends StatesGrpc.StatesImplBase {
       Set<Bytes> held = new HashSet<>();
       request.getHeldPieceList().forEach(id -> held.add(Bytes.wrap(id.toByteArray())));
       replica.send(held, sender);
+      if (members.findReplica(request.getSubject()) instanceof Outcome.Refused<?>) {
+        // The state's position may be one of the partition's next log.
+        throw new IOException("the partition has left the log of the request");
+      }
       sender.observer.onCompleted();
     } catch (IOException | RuntimeException e) {
       sender.fail(e);
