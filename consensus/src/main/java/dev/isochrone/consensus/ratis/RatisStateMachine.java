@@ -33,6 +33,8 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +66,7 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   private final PurgeSteps purgeSteps = new PurgeSteps();
   private volatile boolean isPurging;
   private volatile boolean isRejoining;
+  private volatile Timestamp lastApply = Timestamp.currentTime();
   private long appliedAtLastInterval = NOTHING;
 
   /**
@@ -174,11 +177,17 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
     serializedState.apply(
         position, bytes, pendingProposal == null ? null : pendingProposal.proposal());
     updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+    lastApply = Timestamp.currentTime();
     if (pendingProposal != null) {
       pendingProposal.completeApplied(position);
     }
     purgeIfDue(position.index());
     return NO_REPLY;
+  }
+
+  /** Whether an entry was applied, or the member started, at most this long ago. Thread-safe. */
+  boolean hasAppliedWithin(TimeDuration time) {
+    return lastApply.elapsedTime().compareTo(time) <= 0;
   }
 
   /** Ratis processed an entry of its own, which the state machine does not see. */

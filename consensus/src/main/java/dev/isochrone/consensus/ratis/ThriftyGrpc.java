@@ -1,5 +1,6 @@
 package dev.isochrone.consensus.ratis;
 
+import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -19,6 +20,7 @@ import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -39,8 +41,9 @@ import org.jspecify.annotations.Nullable;
  * need it, so it no longer pauses. The idea is that of "thrifty" in Moraru et al., <i>There Is More
  * Consensus in Egalitarian Parliaments</i>, 2013.
  *
- * <p>It also shows the answers to this node's requests for votes to {@link CutLogGuard}, and
- * completes the requests to install a state for {@link AnnouncedMembers}.
+ * <p>It also holds back the pre-votes of a member that is still applying its log, shows the answers
+ * to requests for votes to {@link CutLogGuard}, and completes the requests to install a state for
+ * {@link AnnouncedMembers}.
  */
 public final class ThriftyGrpc implements RpcType {
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -66,11 +69,17 @@ public final class ThriftyGrpc implements RpcType {
   }
 
   /** Wraps Ratis' transport, which is a final class without interceptors for its own calls. */
-  private record Guarded(GrpcServicesImpl transport, CutLogGuard guard)
+  private record Guarded(RaftServer server, GrpcServicesImpl transport, CutLogGuard guard)
       implements InvocationHandler {
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
         throws Throwable {
+      if (arguments != null
+          && arguments[0] instanceof RequestVoteRequestProto vote
+          && vote.getPreVote()
+          && isCatchingUp(vote)) {
+        throw new IOException("this member does not stand for election while it catches up");
+      }
       try {
         Object result = method.invoke(transport, arguments);
         if (result instanceof RequestVoteReplyProto answer && arguments != null) {
@@ -80,6 +89,18 @@ public final class ThriftyGrpc implements RpcType {
       } catch (InvocationTargetException e) {
         throw e.getTargetException();
       }
+    }
+
+    /**
+     * A leader serves only after it has applied its log, so another member may serve sooner:
+     * docs/adr/0109. A member whose apply is stuck stands, because it may have the only complete
+     * log.
+     */
+    private boolean isCatchingUp(RequestVoteRequestProto vote) throws IOException {
+      RaftServer.Division self =
+          server.getDivision(RaftGroupId.valueOf(vote.getServerRequest().getRaftGroupId().getId()));
+      return self.getInfo().getLastAppliedIndex() < self.getRaftLog().getLastCommittedIndex()
+          && Divisions.machine(self).hasAppliedWithin(self.properties().maxRpcTimeout());
     }
   }
 
@@ -103,7 +124,7 @@ public final class ThriftyGrpc implements RpcType {
           Proxy.newProxyInstance(
               GrpcServices.class.getClassLoader(),
               new Class<?>[] {GrpcServices.class},
-              new Guarded(newTransport(server), guard));
+              new Guarded(server, newTransport(server), guard));
     }
 
     private GrpcServicesImpl newTransport(RaftServer server) {
