@@ -1,9 +1,5 @@
 package dev.isochrone.consensus.ratis;
 
-import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collections;
@@ -18,9 +14,6 @@ import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -29,7 +22,6 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.AwaitForSignal;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Ratis' gRPC transport, except that one follower that the majority does not need gets its entries
@@ -41,8 +33,7 @@ import org.jspecify.annotations.Nullable;
  * need it, so it no longer pauses. The idea is that of "thrifty" in Moraru et al., <i>There Is More
  * Consensus in Egalitarian Parliaments</i>, 2013.
  *
- * <p>It also holds back the pre-votes of a member that is still applying its log, shows the answers
- * to requests for votes to {@link CutLogGuard}, and completes the requests to install a state for
+ * <p>It also installs {@link ElectionGuard}, and completes the requests to install a state for
  * {@link AnnouncedMembers}.
  */
 public final class ThriftyGrpc implements RpcType {
@@ -68,42 +59,6 @@ public final class ThriftyGrpc implements RpcType {
     parameters.put(RaftTls.class.getName(), tls, RaftTls.class);
   }
 
-  /** Wraps Ratis' transport, which is a final class without interceptors for its own calls. */
-  private record Guarded(RaftServer server, GrpcServicesImpl transport, CutLogGuard guard)
-      implements InvocationHandler {
-    @Override
-    public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
-        throws Throwable {
-      if (arguments != null
-          && arguments[0] instanceof RequestVoteRequestProto vote
-          && vote.getPreVote()
-          && isCatchingUp(vote)) {
-        throw new IOException("this member does not stand for election while it catches up");
-      }
-      try {
-        Object result = method.invoke(transport, arguments);
-        if (result instanceof RequestVoteReplyProto answer && arguments != null) {
-          guard.onAnswer((RequestVoteRequestProto) arguments[0], answer);
-        }
-        return result;
-      } catch (InvocationTargetException e) {
-        throw e.getTargetException();
-      }
-    }
-
-    /**
-     * A leader serves only after it has applied its log, so another member may serve sooner:
-     * docs/adr/0109. A member whose apply is stuck stands, because it may have the only complete
-     * log.
-     */
-    private boolean isCatchingUp(RequestVoteRequestProto vote) throws IOException {
-      RaftServer.Division self =
-          server.getDivision(RaftGroupId.valueOf(vote.getServerRequest().getRaftGroupId().getId()));
-      return self.getInfo().getLastAppliedIndex() < self.getRaftLog().getLastCommittedIndex()
-          && Divisions.machine(self).hasAppliedWithin(self.properties().maxRpcTimeout());
-    }
-  }
-
   private static final class Factory extends GrpcFactory {
     private final Parameters parameters;
     private final CutLogGuard guard;
@@ -124,7 +79,7 @@ public final class ThriftyGrpc implements RpcType {
           Proxy.newProxyInstance(
               GrpcServices.class.getClassLoader(),
               new Class<?>[] {GrpcServices.class},
-              new Guarded(server, newTransport(server), guard));
+              new ElectionGuard(server, newTransport(server), guard));
     }
 
     private GrpcServicesImpl newTransport(RaftServer server) {
@@ -164,7 +119,8 @@ public final class ThriftyGrpc implements RpcType {
 
     @Override
     public GrpcServicesImpl getServerRpc() {
-      return ((Guarded) Proxy.getInvocationHandler(getServer().getRaftServer().getServerRpc()))
+      return ((ElectionGuard)
+              Proxy.getInvocationHandler(getServer().getRaftServer().getServerRpc()))
           .transport();
     }
 

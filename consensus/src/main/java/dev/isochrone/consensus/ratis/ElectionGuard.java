@@ -1,0 +1,51 @@
+package dev.isochrone.consensus.ratis;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds back the pre-votes of a member that is still applying its log, and shows the answers to
+ * requests for votes to {@link CutLogGuard}. It wraps Ratis' transport, which is a final class
+ * without interceptors for its own calls.
+ */
+record ElectionGuard(RaftServer server, GrpcServicesImpl transport, CutLogGuard guard)
+    implements InvocationHandler {
+  @Override
+  public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
+      throws Throwable {
+    if (arguments != null
+        && arguments[0] instanceof RequestVoteRequestProto vote
+        && vote.getPreVote()
+        && isCatchingUp(vote)) {
+      throw new IOException("this member does not stand for election while it catches up");
+    }
+    try {
+      Object result = method.invoke(transport, arguments);
+      if (result instanceof RequestVoteReplyProto answer && arguments != null) {
+        guard.onAnswer((RequestVoteRequestProto) arguments[0], answer);
+      }
+      return result;
+    } catch (InvocationTargetException e) {
+      throw e.getTargetException();
+    }
+  }
+
+  /**
+   * A leader serves only after it has applied its log, so another member may serve sooner:
+   * docs/adr/0109. A member whose apply is stuck stands, because it may have the only complete log.
+   */
+  private boolean isCatchingUp(RequestVoteRequestProto vote) throws IOException {
+    RaftServer.Division self =
+        server.getDivision(RaftGroupId.valueOf(vote.getServerRequest().getRaftGroupId().getId()));
+    return self.getInfo().getLastAppliedIndex() < self.getRaftLog().getLastCommittedIndex()
+        && Divisions.machine(self).hasAppliedWithin(self.properties().maxRpcTimeout());
+  }
+}
