@@ -14,6 +14,7 @@ import dev.isochrone.model.Zone;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -172,6 +173,16 @@ record DrillCluster(LocalDeployment deployment, boolean isOwn) implements AutoCl
         : drill.name()
             + " sets clocks, which only works in a cluster that is created for the drill; omit"
             + " --cluster";
+  }
+
+  /** Copies the log of each server that has run, as {@code SERVER.log}. */
+  void copyLogsTo(Path dir) throws IOException {
+    for (LocalDeployment.Server server : deployment.servers()) {
+      Path log = deployment.log(server.name());
+      if (Files.exists(log)) {
+        Files.copy(log, dir.resolve(server.name() + ".log"), StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
   }
 
   /** Returns the number of regions that store rows. */

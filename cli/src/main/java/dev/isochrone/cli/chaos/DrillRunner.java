@@ -134,18 +134,28 @@ final class DrillRunner {
             drillCluster.deployment(), Ticker.system(), view, stopSignal, drillCluster.isOwn());
     DrillRun.DrillResult result = DrillRun.run(drill, params, seed, build());
     leaderships.addAll(result.leaderships());
-    Path unused = write(result, view, json);
+    Path unused = write(result, drillCluster, view, json);
     return result.record();
   }
 
-  /** Writes the history, record and report of a run, and returns their directory. */
-  Path write(DrillRun.DrillResult result, DrillProgressView view, PrintWriter json)
+  /**
+   * Writes the history, record and report of a run, and returns their directory. A run that did not
+   * pass also gets the servers' logs.
+   */
+  Path write(
+      DrillRun.DrillResult result,
+      DrillCluster drillCluster,
+      DrillProgressView view,
+      PrintWriter json)
       throws IOException {
     Provenance run = result.record().provenance();
     Path dir = Files.createDirectories(out.resolve(run.drill() + "-" + run.seed()));
     HistoryFile.write(dir.resolve(HISTORY), List.of(result.history()));
     RunFile.write(dir.resolve(RUN), result.record());
     Report.write(dir.resolve(REPORT), result.record(), result.history());
+    if (result.record().result() != RunRecord.Result.PASSED) {
+      drillCluster.copyLogsTo(dir);
+    }
     view.print(run.drill() + ": " + result.record().result() + "; see " + dir.resolve(REPORT));
     json.println(Summary.line(result.record(), result.history()));
     json.flush();

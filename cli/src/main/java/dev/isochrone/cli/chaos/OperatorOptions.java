@@ -15,14 +15,11 @@ import dev.isochrone.cli.local.LocalClusterOption;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.local.NodeCommandLine;
-import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.local.proxy.ToxiproxyProgram;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,14 +94,14 @@ final class OperatorOptions {
           List<CheckResult> checks = new ArrayList<>();
           while (!deadline.isExpired() && !runner.isStopped()) {
             OperatorSoak.Played played = soak.playRound();
-            Path dir = runner.write(played.result(), view, json);
+            Path dir = runner.write(played.result(), cluster, view, json);
             Files.write(dir.resolve("steps.txt"), steps(played));
             checks.addAll(played.result().record().checkResults());
             RunRecord.Result result = played.result().record().result();
             if (result == RunRecord.Result.PASSED) {
               passed++;
             } else if (result == RunRecord.Result.FAILED || !runner.isStopped()) {
-              reportFailure(played, cluster.deployment(), dir, view);
+              reportFailure(played, dir, view);
               return DrillRunner.exitCode(result);
             }
           }
@@ -133,16 +130,7 @@ final class OperatorOptions {
         .toList();
   }
 
-  /** Keeps the servers' logs, because the cluster is removed. */
-  private static void reportFailure(
-      OperatorSoak.Played played, LocalDeployment deployment, Path dir, DrillProgressView view)
-      throws IOException {
-    for (LocalDeployment.Server server : deployment.servers()) {
-      Files.copy(
-          deployment.log(server.name()),
-          dir.resolve(server.name() + ".log"),
-          StandardCopyOption.REPLACE_EXISTING);
-    }
+  private static void reportFailure(OperatorSoak.Played played, Path dir, DrillProgressView view) {
     view.print("the round of seed " + played.round().seed() + " did not pass. Its stories:");
     played.round().lines().forEach(line -> view.print("  " + line));
     view.print("what happened, and the logs of the servers: " + dir);

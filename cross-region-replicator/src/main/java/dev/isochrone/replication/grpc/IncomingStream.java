@@ -224,7 +224,7 @@ final class IncomingStream implements StreamObserver<FromSender> {
       responses.onNext(ReplicationWire.toProto(action));
     }
     if (action instanceof ReceiverAction.Refuse refuse) {
-      LOG.info("refused the link from {}: {}", origin, refuse.refusal().message());
+      LOG.info("refused the link from {}: {}", sender(), refuse.refusal().message());
       end(Status.OK);
     }
   }
@@ -256,7 +256,7 @@ final class IncomingStream implements StreamObserver<FromSender> {
   }
 
   private void fail(Throwable cause) {
-    LOG.error("link from {} ended by an unexpected error", origin, cause);
+    LOG.error("link from {} ended by an unexpected error", sender(), cause);
     receiver.on(new ReceiverEvent.Ended()).forEach(this::perform);
     end(Status.INTERNAL);
     context.failureListener().accept(cause);
@@ -272,5 +272,9 @@ final class IncomingStream implements StreamObserver<FromSender> {
         responses.onError(status.asException());
       }
     }
+  }
+
+  private String sender() {
+    return origin.map(OriginPartition::toString).orElse("an unknown sender");
   }
 }

@@ -1,5 +1,7 @@
 package dev.isochrone.chaos.check;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import dev.isochrone.chaos.history.History;
 import dev.isochrone.chaos.history.Operation;
 import java.util.ArrayList;
@@ -82,7 +84,8 @@ public final class AvailabilityChecker {
           new Finding(
               Violation.UNAVAILABLE,
               partition,
-              "no operation was answered for " + (to - from) + " ns, starting at " + from + " ns",
+              "no operation was answered for %s ms, starting at %s ms"
+                  .formatted(NANOSECONDS.toMillis(to - from), NANOSECONDS.toMillis(from)),
               around));
     }
   }
@@ -103,7 +106,10 @@ public final class AvailabilityChecker {
       slowest = Math.max(slowest, nanos);
       if (nanos > limits.operationNanosMax()) {
         findings.add(
-            Violation.OPERATION_TOO_LONG, operation.key(), "took " + nanos + " ns", operation);
+            Violation.OPERATION_TOO_LONG,
+            operation.key(),
+            "took " + NANOSECONDS.toMillis(nanos) + " ms",
+            operation);
       }
     }
     if (open.size() > limits.openMax()) {
