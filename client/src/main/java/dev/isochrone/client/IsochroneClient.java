@@ -711,7 +711,7 @@ public final class IsochroneClient implements AutoCloseable {
   }
 
   ConflictCalls conflicts(TableName table) {
-    return new ConflictCalls(this, dispatcher.directories(), table);
+    return new ConflictCalls(this, dispatcher, table);
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.isochrone.zone.conflicts;
 
 import dev.isochrone.conflict.merge.Elements;
 import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
@@ -27,7 +28,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.NodeEntry;
-import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.placement.Succession;
 import dev.isochrone.wire.conflict.Answered;
@@ -37,6 +38,7 @@ import dev.isochrone.wire.conflict.ConflictPage;
 import dev.isochrone.wire.conflict.ConflictQuery;
 import dev.isochrone.wire.conflict.ConflictResult;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.RowRouter;
@@ -90,6 +92,7 @@ public final class ConflictView {
         partition ->
             replicas
                 .findReadable(partition)
+                .filter(PartitionReplica::isCurrent)
                 .map(
                     replica ->
                         new ReplicaConflicts(
@@ -99,7 +102,7 @@ public final class ConflictView {
   /**
    * Creates a view of the given records; starts no threads.
    *
-   * @param replicas the records of this node's replicas by partition number
+   * @param replicas the records of this node's current replicas by partition number
    */
   ConflictView(
       LocalNode localNode,
@@ -113,8 +116,8 @@ public final class ConflictView {
   }
 
   /**
-   * A page of a table's records from one partition. If this node has no replica of the partition,
-   * the refusal names a node that has one.
+   * A page of a table's records from one partition. If this node's replica of the partition is
+   * missing or behind, the refusal names the node to ask.
    */
   public Outcome<ConflictPage> list(ConflictListQuery query) {
     try {
@@ -264,20 +267,18 @@ public final class ConflictView {
   }
 
   private Records records(int partition) throws RefusedException {
-    Optional<Records> records = replicas.apply(partition);
-    if (records.isEmpty()) {
-      throw Refusal.notLeader(
-              localNode.region().region(), replicaNode(partition).map(NodeEntry::client))
-          .asException();
-    }
-    return records.get();
+    return replicas.apply(partition).orElseThrow(() -> redirect(partition).asException());
   }
 
-  private Optional<NodeEntry> replicaNode(int partition) {
-    PartitionEntry entry = layout().partition(partition);
-    return entry.replicas().stream()
-        .flatMap(node -> Optional.ofNullable(localNode.region().nodes().get(node)).stream())
-        .findFirst();
+  /** Only a node with a replica knows the leader. */
+  private Refusal redirect(int partition) {
+    RegionEntry region = localNode.region();
+    List<NodeId> holders = region.layout().partition(partition).replicas();
+    Optional<NodeEntry> next =
+        holders.contains(localNode.node())
+            ? gateway.leader(partition).filter(leader -> !leader.id().equals(localNode.node()))
+            : holders.stream().flatMap(id -> Stream.ofNullable(region.nodes().get(id))).findFirst();
+    return Refusal.notLeader(region.region(), next.map(NodeEntry::client));
   }
 
   private Answered header(RequestHeader request) {

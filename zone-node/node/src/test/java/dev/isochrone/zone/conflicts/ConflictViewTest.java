@@ -6,6 +6,7 @@ import static dev.isochrone.zone.gateway.GatewayFixture.header;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
@@ -33,6 +34,7 @@ import dev.isochrone.wire.conflict.ConflictPage;
 import dev.isochrone.wire.conflict.ConflictQuery;
 import dev.isochrone.zone.gateway.GatewayFixture;
 import dev.isochrone.zone.partition.TwoRegions;
+import dev.isochrone.zone.routing.LocalNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,8 +139,21 @@ class ConflictViewTest {
   }
 
   @Test
-  void list_noLocalReplica_namesAnotherNode() {
+  void list_ownReplicaIsBehind_doesNotRedirectToItself() {
     hasReplica = false;
+
+    Refusal refusal = refusal(view.list(new ConflictListQuery(header(), VISITS, Bytes.EMPTY, 0)));
+
+    assertThat(refusal.code()).isEqualTo(RefusalCode.NO_LEADER);
+    assertThat(refusal.endpoint()).isEmpty();
+  }
+
+  @Test
+  void list_noLocalReplica_namesAnotherNode() {
+    LocalNode holder = node.localNode();
+    LocalNode spare =
+        new LocalNode(new NodeId("spare"), holder.currentRegion(), holder.fence(), holder.sealer());
+    view = new ConflictView(spare, node.gateway, node.clock(), partition -> Optional.empty());
 
     Refusal refusal = refusal(view.list(new ConflictListQuery(header(), VISITS, Bytes.EMPTY, 0)));
 

@@ -668,10 +668,20 @@ public final class PartitionReplica implements Replica, AutoCloseable {
 
   /** Whether the log could give slots away at once, and this replica would soon know that. */
   public boolean canGive() {
-    PartitionMetadata metadata = metadata();
-    return checkSplittable().isEmpty()
-        && metadata.lineage().loss().isEmpty()
-        && context.clock().now().millis() - metadata.time().last().millis() <= RECENT_MILLIS;
+    return checkSplittable().isEmpty() && metadata().lineage().loss().isEmpty() && hasRecentEntry();
+  }
+
+  /**
+   * Whether this replica leads, or has replayed its log since it was opened and is at most a few
+   * seconds behind. For answers that can't state their staleness.
+   */
+  public boolean isCurrent() {
+    return isLeader()
+        || (metadata().time().last().isAfter(stateMachine.openedAt()) && hasRecentEntry());
+  }
+
+  private boolean hasRecentEntry() {
+    return context.clock().now().millis() - metadata().time().last().millis() <= RECENT_MILLIS;
   }
 
   /** Refuses to begin a split or merge that would have to wait. Followers know that, too. */
