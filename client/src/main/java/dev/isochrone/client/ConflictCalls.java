@@ -27,21 +27,15 @@ import dev.isochrone.wire.conflict.ConflictQuery;
 import dev.isochrone.wire.conflict.ConflictsWire;
 import dev.isochrone.wire.conflict.SettleOrder;
 import dev.isochrone.wire.grpc.Address;
-import io.grpc.MethodDescriptor;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
-import java.util.function.Function;
 
 /** Reads and settles the conflicts of a table. Thread-safe. */
-record ConflictCalls(IsochroneClient client, Dispatcher dispatcher, TableName table) {
+record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, TableName table) {
   private static final long RETRY_MILLIS = 100;
-  private static final Set<RefusalCode> BEHIND =
-      Set.of(RefusalCode.NO_LEADER, RefusalCode.NOT_LEADER, RefusalCode.NOT_READY);
 
   /** A conflict without its document, so that all of a table fit into memory. */
   private record Lost(Bytes id, Key key, Version version) {
@@ -69,7 +63,7 @@ record ConflictCalls(IsochroneClient client, Dispatcher dispatcher, TableName ta
 
   ConflictPage list(List<Address> nodes, Optional<DomainName> domain, Bytes from, int max)
       throws RefusedException {
-    return read(
+    return client.askUntilReady(
         nodes,
         ConflictsGrpc.getListMethod(),
         ConflictsWire.toProto(
@@ -78,29 +72,13 @@ record ConflictCalls(IsochroneClient client, Dispatcher dispatcher, TableName ta
   }
 
   Optional<Conflict> show(Bytes id) throws RefusedException {
-    return read(
+    return client
+        .askUntilReady(
             nodesThatMayHold(id),
             ConflictsGrpc.getShowMethod(),
             ConflictsWire.toProto(new ConflictQuery(client.newHeader(), table, id)),
             ConflictsWire::fromProto)
         .conflict();
-  }
-
-  /** Asks again while the replicas are behind, as after a start or during a split. */
-  private <Q, A, V> V read(
-      List<Address> nodes, MethodDescriptor<Q, A> method, Q request, Function<A, Outcome<V>> parser)
-      throws RefusedException {
-    TimeLimit deadline = client.newDeadline();
-    while (true) {
-      try {
-        return client.ask(nodes, method, request, parser);
-      } catch (RefusedException e) {
-        if (!BEHIND.contains(e.refusal().code())
-            || !dispatcher.pause(Duration.ofMillis(RETRY_MILLIS), deadline)) {
-          throw e;
-        }
-      }
-    }
   }
 
   /** An id is a format byte and a {@link ConflictId}, whose key stays in its residency domain. */
@@ -111,9 +89,7 @@ record ConflictCalls(IsochroneClient client, Dispatcher dispatcher, TableName ta
     }
     try {
       Key key = KeyTuple.decode(ConflictId.decode(id.slice(1, id.length())).key().tuple());
-      Route route =
-          Route.find(dispatcher.directories().routingTable(), table, new KeyForm.Typed(key))
-              .orThrow();
+      Route route = Route.find(directories.routingTable(), table, new KeyForm.Typed(key)).orThrow();
       return route.nearestFirst(0).stream().map(Address::of).toList();
     } catch (FormatException e) {
       throw Refusal.of(RefusalCode.INVALID_REQUEST, "id: " + e.getMessage()).asException();
@@ -164,8 +140,7 @@ record ConflictCalls(IsochroneClient client, Dispatcher dispatcher, TableName ta
     TimeLimit deadline = client.newDeadline();
     while (true) {
       Route route =
-          Route.find(dispatcher.directories().routingTable(), table, new KeyForm.Typed(lost.key()))
-              .orThrow();
+          Route.find(directories.routingTable(), table, new KeyForm.Typed(lost.key())).orThrow();
       List<Address> nodes = route.homeReplicas().leaderFirst().stream().map(Address::of).toList();
       try {
         return IsochroneClient.join(
@@ -191,8 +166,7 @@ record ConflictCalls(IsochroneClient client, Dispatcher dispatcher, TableName ta
       }
       IsochroneClient.pause(RETRY_MILLIS);
       Outcome<RoutingTable> unusedRoutes =
-          IsochroneClient.outcome(
-              dispatcher.directories().fetch(client.servingNodes(table).get(0), deadline));
+          IsochroneClient.outcome(directories.fetch(client.servingNodes(table).get(0), deadline));
     }
   }
 }

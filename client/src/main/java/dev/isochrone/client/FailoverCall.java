@@ -3,6 +3,7 @@ package dev.isochrone.client;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.Channels;
@@ -36,6 +37,7 @@ final class FailoverCall<Q, A, V> {
   private final TimeLimit deadline;
   private final CompletableFuture<V> result = new CompletableFuture<>();
   private boolean isRepeatable = true;
+  private boolean wasAnyBehind;
 
   FailoverCall(
       Channels channels,
@@ -70,6 +72,11 @@ final class FailoverCall<Q, A, V> {
   CompletableFuture<V> sendOnce(List<Address> servers) {
     isRepeatable = false;
     return send(servers);
+  }
+
+  /** Whether a server was not ready, or named another one. Call it after the result. */
+  boolean wasAnyBehind() {
+    return wasAnyBehind;
   }
 
   private void send(List<Address> servers, int next, Refusal lastRefusal) {
@@ -116,6 +123,8 @@ final class FailoverCall<Q, A, V> {
       public void onFailure(StatusRuntimeException failure, SendState sendState) {
         Refusal refusal =
             isRepeatable ? GrpcRefusals.ofRead(failure) : GrpcRefusals.ofWrite(failure, sendState);
+        wasAnyBehind |=
+            refusal.code() == RefusalCode.NOT_READY || refusal.code() == RefusalCode.NOT_LEADER;
         if (refusal.kind() == RefusalKind.LATER || refusal.kind() == RefusalKind.ELSEWHERE) {
           send(servers, index + 1, withServer(servers.get(index), refusal));
         } else if (GrpcRefusals.isUnimplemented(failure)) {

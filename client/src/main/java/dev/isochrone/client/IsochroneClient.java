@@ -367,14 +367,39 @@ public final class IsochroneClient implements AutoCloseable {
       Q request,
       Function<A, Outcome<V>> parser)
       throws RefusedException {
+    return ask(servers, failoverCall(method, request, parser, newDeadline()));
+  }
+
+  private <V> V ask(List<Address> servers, FailoverCall<?, ?, V> call) throws RefusedException {
     try {
-      return join(failoverCall(method, request, parser, newDeadline()).send(servers));
+      return join(call.send(servers));
     } catch (RefusedException e) {
       if (e.refusal().code() == RefusalCode.HOME_UNREACHABLE && !dispatcher.isClosed()) {
         ClientDirectoryCache directories = dispatcher.directories();
         var unused = directories.fetch(directories.servers().get(0), newDeadline());
       }
       throw e;
+    }
+  }
+
+  /** The same, but asks again while a server catches up, as after its start or during a split. */
+  <Q, A, V> V askUntilReady(
+      List<Address> servers,
+      MethodDescriptor<Q, A> method,
+      Q request,
+      Function<A, Outcome<V>> parser)
+      throws RefusedException {
+    TimeLimit deadline = newDeadline();
+    while (true) {
+      FailoverCall<Q, A, V> call = failoverCall(method, request, parser, deadline);
+      try {
+        return ask(servers, call);
+      } catch (RefusedException e) {
+        boolean mayPass = call.wasAnyBehind() && e.refusal().kind() != RefusalKind.NEVER;
+        if (!mayPass || !dispatcher.pause(Duration.ofMillis(POLL_MILLIS), deadline)) {
+          throw e;
+        }
+      }
     }
   }
 
@@ -711,7 +736,7 @@ public final class IsochroneClient implements AutoCloseable {
   }
 
   ConflictCalls conflicts(TableName table) {
-    return new ConflictCalls(this, dispatcher, table);
+    return new ConflictCalls(this, dispatcher.directories(), table);
   }
 
   /**

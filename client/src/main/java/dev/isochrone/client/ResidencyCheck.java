@@ -30,7 +30,7 @@ public record ResidencyCheck(IsochroneClient client) {
         CountRequest.newBuilder().setTable(table.name().toString()).setTableId(table.id());
     do {
       CountAnswer answer =
-          client.ask(
+          client.askUntilReady(
               List.of(Address.of(node.client())),
               ResidencyGrpc.getCountMethod(),
               request.build(),

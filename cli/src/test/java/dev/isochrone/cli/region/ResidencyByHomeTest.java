@@ -243,7 +243,10 @@ class ResidencyByHomeTest {
                 .join()
                 .orThrow());
 
-    Command check = run("residency check planted");
+    cluster.stopNode(US_WEST); // Only its log has the row.
+    cluster.startNodes(US_WEST);
+
+    Command check = run("residency check planted --timeout 60");
     assertThat(check.code()).isOne();
     assertThat(check.out()).containsPattern("planted +eu +us-west +us-west-a +1 +0 +0 +OUTSIDE");
 

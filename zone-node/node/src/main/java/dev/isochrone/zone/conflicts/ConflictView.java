@@ -42,6 +42,7 @@ import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.RowRouter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +63,12 @@ public final class ConflictView {
 
   /** Number of records read together; each may be as large as a row. */
   private static final int READ_AT_ONCE = 8;
+
+  private static final Refusal BEHIND =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "this node's replica may lack conflict records; retry, or see 'isochrone status'",
+          Duration.ofMillis(200));
 
   private final LocalNode localNode;
   private final Gateway gateway;
@@ -117,7 +124,7 @@ public final class ConflictView {
 
   /**
    * A page of a table's records from one partition. If this node's replica of the partition is
-   * missing or behind, the refusal names the node to ask.
+   * missing or behind, the refusal names the node to ask, if it knows one.
    */
   public Outcome<ConflictPage> list(ConflictListQuery query) {
     try {
@@ -278,7 +285,9 @@ public final class ConflictView {
         holders.contains(localNode.node())
             ? gateway.leader(partition).filter(leader -> !leader.id().equals(localNode.node()))
             : holders.stream().flatMap(id -> Stream.ofNullable(region.nodes().get(id))).findFirst();
-    return Refusal.notLeader(region.region(), next.map(NodeEntry::client));
+    return next.isEmpty()
+        ? BEHIND
+        : Refusal.notLeader(region.region(), next.map(NodeEntry::client));
   }
 
   private Answered header(RequestHeader request) {

@@ -144,7 +144,7 @@ class ConflictViewTest {
 
     Refusal refusal = refusal(view.list(new ConflictListQuery(header(), VISITS, Bytes.EMPTY, 0)));
 
-    assertThat(refusal.code()).isEqualTo(RefusalCode.NO_LEADER);
+    assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_READY);
     assertThat(refusal.endpoint()).isEmpty();
   }
 

@@ -30,6 +30,7 @@ import dev.isochrone.zone.replicas.ReplicaManager;
 import dev.isochrone.zone.residency.StoredCounts;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.store.kv.StoreException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -41,6 +42,12 @@ public record ResidencyFeature(
     implements NodeFeature {
   /** Bounds the work of one call. */
   private static final int RECORDS_MAX = 50_000;
+
+  private static final Refusal REPLAYING =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "this node has not replayed its logs since its start; retry, or see 'isochrone status'",
+          Duration.ofMillis(200));
 
   @Override
   public void declare(Permissions permissions) {
@@ -93,12 +100,16 @@ public record ResidencyFeature(
     Optional<Position> next = Optional.empty();
     if (!left.isEmpty()) {
       int partition = left.firstKey();
+      PartitionReplica replica = left.values().iterator().next();
+      if (!replica.hasReplayed()) {
+        throw REPLAYING.asException();
+      }
       try {
         next =
             Optional.of(
                 counts
                     .add(
-                        left.values().iterator().next().store(),
+                        replica.store(),
                         partition == from.partition() ? from.slot() : Slot.FIRST,
                         RECORDS_MAX)
                     .map(slot -> new Position(layout, partition, slot))

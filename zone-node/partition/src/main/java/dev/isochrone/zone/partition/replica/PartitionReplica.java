@@ -132,6 +132,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   private final PartitionStateMachine stateMachine;
   private final Group<ProposalBatch> group;
   private final GroupCommit commit;
+  private final ReplayProgress replay;
   private final Context context;
   private volatile LogPreamble preamble;
   private final Function<LogPreamble, Function<SortedMap<Integer, ActiveRule>, List<Command>>>
@@ -154,6 +155,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     this.records = new RecordReader(store);
     this.stateMachine = stateMachine;
     this.group = group;
+    this.replay = new ReplayProgress(group::status);
     this.context = context;
     this.preamble = preamble;
     this.disk = disk;
@@ -585,6 +587,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   public void tick() {
     context.responseBatch().run(() -> stateMachine.peerWaits().tick(group.isLeader()));
     stateMachine.lockWaits().endDue();
+    replay.update();
     if (!group.isLeader() || checkClock().isPresent()) {
       return; // A clock that is ahead of wall time must not advance the clocks of the region.
     }
@@ -671,13 +674,16 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     return checkSplittable().isEmpty() && metadata().lineage().loss().isEmpty() && hasRecentEntry();
   }
 
+  /** Whether the store has all changes that it had before this replica was opened. */
+  public boolean hasReplayed() {
+    return isLeader() || replay.isComplete();
+  }
+
   /**
-   * Whether this replica leads, or has replayed its log since it was opened and is at most a few
-   * seconds behind. For answers that can't state their staleness.
+   * Whether this replica is at most seconds behind. For answers that can't state their staleness.
    */
   public boolean isCurrent() {
-    return isLeader()
-        || (metadata().time().last().isAfter(stateMachine.openedAt()) && hasRecentEntry());
+    return hasReplayed() && !isInDoubt() && (isLeader() || hasRecentEntry());
   }
 
   private boolean hasRecentEntry() {

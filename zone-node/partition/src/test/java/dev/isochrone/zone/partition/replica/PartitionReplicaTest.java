@@ -102,6 +102,19 @@ class PartitionReplicaTest {
     replica.close();
   }
 
+  @Test
+  void isCurrent_followerWithoutNewEntries_endsAfterSeconds() {
+    replica.tick();
+    replica.closeTimestamp();
+    group.isLeader = false;
+    replica.tick();
+    assertThat(replica.isCurrent()).isTrue();
+
+    wallMillis += 4_000;
+
+    assertThat(replica.isCurrent()).isFalse();
+  }
+
   /**
    * An entry proposed with a stalled clock would have a timestamp ahead of wall time and advance
    * all other clocks.
