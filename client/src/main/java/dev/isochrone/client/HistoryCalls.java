@@ -10,14 +10,18 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.VersionPage;
 import dev.isochrone.model.request.VersionsRequest;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.wire.VersionsWire;
 import dev.isochrone.wire.grpc.Address;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -63,18 +67,36 @@ record HistoryCalls(IsochroneClient client, ClientDirectoryCache directories, Ta
             .setTable(table.toString())
             .setTableId(client.findTable(table).id())
             .build();
+    Collection<NodeEntry> nodes = client.nodes();
     SortedMap<NodeId, Outcome<PurgeAnswer>> answers =
-        client.askEach(client.nodes(), HistoryGrpc.getPurgeMethod(), request, Outcome::done);
+        client.askEach(nodes, HistoryGrpc.getPurgeMethod(), request, Outcome::done);
     SortedMap<NodeId, Refusal> failed = new TreeMap<>();
-    answers.forEach(
-        (node, answer) -> {
-          if (answer instanceof Outcome.Refused<PurgeAnswer> refused) {
-            failed.put(node, refused.refusal());
-          }
-        });
+    for (NodeEntry node : nodes) {
+      if (answers.get(node.id()) instanceof Outcome.Refused<PurgeAnswer> refused) {
+        Optional<Refusal> refusal =
+            refused.refusal().code() == RefusalCode.NOT_READY
+                ? purgeWhenReady(node, request)
+                : Optional.of(refused.refusal());
+        refusal.ifPresent(why -> failed.put(node.id(), why));
+      }
+    }
     if (failed.size() == answers.size()) {
       throw failed.values().iterator().next().asException();
     }
     return failed;
+  }
+
+  private Optional<Refusal> purgeWhenReady(NodeEntry node, PurgeRequest request) {
+    try {
+      PurgeAnswer unused =
+          client.askUntilReady(
+              List.of(Address.of(node.client())),
+              HistoryGrpc.getPurgeMethod(),
+              request,
+              Outcome::done);
+      return Optional.empty();
+    } catch (RefusedException e) {
+      return Optional.of(e.refusal());
+    }
   }
 }

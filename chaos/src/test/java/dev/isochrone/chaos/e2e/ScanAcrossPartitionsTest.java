@@ -22,6 +22,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
 import java.io.PrintWriter;
@@ -121,6 +122,27 @@ class ScanAcrossPartitionsTest {
 
       assertThat(scanAll(table)).isEqualTo(model);
     }
+  }
+
+  @Test
+  void scan_regionStrongOfMultiMasterTable_visitsEachLeader() throws Exception {
+    Table carts = cluster.client(THREE).table("carts");
+    for (int i = 0; i < ROWS; i++) {
+      put(carts, "US/" + i, i);
+    }
+
+    List<String> keys = new ArrayList<>();
+    try (RowScan scan =
+        carts.scan(ScanRange.ALL, ScanOptions.DEFAULT.withConsistency(Consistency.REGION_STRONG))) {
+      for (Optional<ScannedRow> row = scan.next(); row.isPresent(); row = scan.next()) {
+        keys.add(text(row.get()));
+      }
+    }
+    var relayed = RawGrpcClient.scan("carts");
+    relayed.getConsistencyBuilder().setLevel(Level.REGION_STRONG);
+
+    assertThat(keys).containsExactlyInAnyOrderElementsOf(model.keySet());
+    assertThat(RawGrpcClient.rows(cluster.endpoint(THREE), relayed)).hasSize(ROWS);
   }
 
   /** The node has only the last of its region's three partitions. */

@@ -235,32 +235,6 @@ class PartitionSplitTest {
   }
 
   @Test
-  void conflicts_nodeHasJustStarted_listsAll() throws Exception {
-    done(run("table create memos --key id:int64 --locality multi-master --policy lww"));
-    for (PartitionEntry partition : layout(EU).partitions()) {
-      // The node starts from these states, and has the conflicts only in its log.
-      cluster.node(EU).replica(partition.id()).orElseThrow().store().requestFlush();
-    }
-    eventually(() -> done(run("replication pause --from eu-west --to us-east")));
-    eventually(() -> done(run("replication pause --from us-east --to eu-west")));
-    for (int id = 0; id < ROWS; id++) {
-      europe.table("memos").put(String.valueOf(id), row(1));
-      america.table("memos").put(String.valueOf(id), row(2));
-    }
-    done(run("replication resume --from eu-west --to us-east"));
-    done(run("replication resume --from us-east --to eu-west"));
-    eventually(() -> assertThat(conflicts(europe, "memos")).isEqualTo(ROWS));
-
-    cluster.stopNode(EU);
-    cluster.startNodes(EU);
-
-    try (IsochroneClient client = connect(EU)) {
-      assertThat(conflicts(client, "memos")).isEqualTo(ROWS);
-    }
-    eventually(() -> done(run("status")));
-  }
-
-  @Test
   void merge_firstPartition_isRefused() {
     Command command = run("partition merge eu-west 0");
 

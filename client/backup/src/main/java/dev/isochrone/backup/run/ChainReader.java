@@ -23,6 +23,7 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
@@ -44,6 +45,9 @@ final class ChainReader {
 
   private static final int FULL_PAGE_CHANGES = 1_000;
   private static final Duration BUSY_PAUSE = Duration.ofMillis(200);
+
+  /** For tables without a feed. Any other replica may be far behind, as after its start. */
+  private static final ReadLevel FROM_LEADERS = ReadLevel.of(Consistency.REGION_STRONG);
 
   private final IsochroneClient client;
   private final TableSpec table;
@@ -137,7 +141,7 @@ final class ChainReader {
       throws RefusedException, FormatException {
     ScanOptions options =
         ScanOptions.DEFAULT
-            .withLevel(hasFeed() ? ReadLevel.asOf(chain.from()) : ReadLevel.EVENTUAL)
+            .withLevel(hasFeed() ? ReadLevel.asOf(chain.from()) : FROM_LEADERS)
             .resumeFrom(chain.resume());
     try (RowScan scan =
         rowsOfTable.scan(ScanRange.ALL, domain.map(options::inDomain).orElse(options))) {

@@ -6,6 +6,9 @@ import com.google.common.io.RecursiveDeleteOption;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.MemberStatus;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Departure;
@@ -146,6 +149,24 @@ public final class ReplicaManager implements LocalReplicas {
 
   public SortedMap<Integer, PartitionReplica> byPartition() {
     return new TreeMap<>(Maps.transformValues(published(), OpenReplica::replica));
+  }
+
+  /** Refuses work on all of this node's stores while one is not open, or still replays its log. */
+  public void requireReplayed() throws RefusedException {
+    NodeId self = context.config().node();
+    if (region().layout().partitions().stream()
+        .anyMatch(each -> each.replicas().contains(self) && find(each.id()).isEmpty())) {
+      throw Refusal.of(
+              RefusalCode.REGION_BUSY,
+              "not all replicas of this node are open; see 'isochrone status'")
+          .asException();
+    } else if (!all().stream().allMatch(PartitionReplica::hasReplayed)) {
+      throw Refusal.later(
+              RefusalCode.NOT_READY,
+              "this node has not replayed its logs since its start; retry, or see 'isochrone status'",
+              Duration.ofMillis(200))
+          .asException();
+    }
   }
 
   /** The open replicas, without the child of a split that the layout does not have yet. */

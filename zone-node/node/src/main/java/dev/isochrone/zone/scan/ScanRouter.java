@@ -275,8 +275,10 @@ final class ScanRouter {
     return switch (level) {
       case EVENTUAL, BOUNDED_STALENESS, SESSION, SNAPSHOT, AS_OF -> Optional.empty();
       case STRONG, LEASED, REGION_STRONG -> {
-        if (isHomeRequired(level) && !scan.table().placement().locality().isHomed()) {
-          yield Optional.of(TableLookup.noSingleHome(scan.table(), level));
+        if (!scan.table().placement().locality().isHomed()) {
+          yield isHomeRequired(level)
+              ? Optional.of(TableLookup.noSingleHome(scan.table(), level))
+              : Optional.empty();
         }
         yield scan.place().partitionKey().isPresent()
             ? Optional.empty()

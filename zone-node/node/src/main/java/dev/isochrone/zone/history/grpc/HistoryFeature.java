@@ -23,9 +23,8 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.CallDeadlines;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.grpc.RowDemands;
-import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.replicas.ReplicaManager;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -37,10 +36,7 @@ import java.util.function.Supplier;
  * @param threads from {@link #newThreads}; the gateway uses them, too
  */
 public record HistoryFeature(
-    Gateway gateway,
-    Supplier<? extends Collection<PartitionReplica>> replicas,
-    ExecutorService threads,
-    Supplier<String> requestIds)
+    Gateway gateway, ReplicaManager replicas, ExecutorService threads, Supplier<String> requestIds)
     implements NodeFeature {
   private static final int THREADS = 4;
   private static final int WAITING_MAX = 4_096;
@@ -83,10 +79,11 @@ public record HistoryFeature(
       throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name + " with id " + id)
           .asException();
     }
+    replicas.requireReplayed(); // A later replay would bring versions back.
     try {
       return CompletableFuture.supplyAsync(
           () -> {
-            replicas.get().forEach(replica -> replica.store().history().purge(id));
+            replicas.all().forEach(replica -> replica.store().history().purge(id));
             return Outcome.done(PurgeAnswer.getDefaultInstance());
           },
           threads);

@@ -3,7 +3,6 @@ package dev.isochrone.zone.residency.grpc;
 import dev.isochrone.api.v1.CountAnswer;
 import dev.isochrone.api.v1.CountRequest;
 import dev.isochrone.api.v1.ResidencyGrpc;
-import dev.isochrone.model.NodeId;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -30,24 +29,16 @@ import dev.isochrone.zone.replicas.ReplicaManager;
 import dev.isochrone.zone.residency.StoredCounts;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.store.kv.StoreException;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
 
 /**
  * {@code isochrone.v1.Residency}: counts the records of this node's replicas, one after the other.
  */
-public record ResidencyFeature(
-    NodeId self, Gateway gateway, ReplicaManager replicas, ComparisonThreads threads)
+public record ResidencyFeature(Gateway gateway, ReplicaManager replicas, ComparisonThreads threads)
     implements NodeFeature {
   /** Bounds the work of one call. */
   private static final int RECORDS_MAX = 50_000;
-
-  private static final Refusal REPLAYING =
-      Refusal.later(
-          RefusalCode.NOT_READY,
-          "this node has not replayed its logs since its start; retry, or see 'isochrone status'",
-          Duration.ofMillis(200));
 
   @Override
   public void declare(Permissions permissions) {
@@ -77,13 +68,7 @@ public record ResidencyFeature(
                         .asException());
     FieldPath.of("table")
         .require(!table.placement().domains().isEmpty(), name + " has no residency domain");
-    if (replicas.region().layout().partitions().stream()
-        .anyMatch(each -> each.replicas().contains(self) && replicas.find(each.id()).isEmpty())) {
-      throw Refusal.of(
-              RefusalCode.REGION_BUSY,
-              "not all replicas of this node are open; see 'isochrone status'")
-          .asException();
-    }
+    replicas.requireReplayed();
     long layout = replicas.region().layout().version();
     Position from =
         request.getFrom().isEmpty()
@@ -100,16 +85,12 @@ public record ResidencyFeature(
     Optional<Position> next = Optional.empty();
     if (!left.isEmpty()) {
       int partition = left.firstKey();
-      PartitionReplica replica = left.values().iterator().next();
-      if (!replica.hasReplayed()) {
-        throw REPLAYING.asException();
-      }
       try {
         next =
             Optional.of(
                 counts
                     .add(
-                        replica.store(),
+                        left.values().iterator().next().store(),
                         partition == from.partition() ? from.slot() : Slot.FIRST,
                         RECORDS_MAX)
                     .map(slot -> new Position(layout, partition, slot))
