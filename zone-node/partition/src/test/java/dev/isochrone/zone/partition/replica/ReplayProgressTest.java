@@ -6,7 +6,7 @@ import dev.isochrone.consensus.MemberStatus;
 import org.junit.jupiter.api.Test;
 
 class ReplayProgressTest {
-  private MemberStatus status;
+  private MemberStatus status = statusAt(-1, -1);
   private final ReplayProgress replay = new ReplayProgress(() -> status);
 
   @Test
@@ -29,8 +29,12 @@ class ReplayProgressTest {
   }
 
   private boolean isCompleteAt(long applied, long stored) {
-    status = new MemberStatus(true, 1, stored, applied, applied, new MemberStatus.Disconnected());
+    status = statusAt(applied, stored);
     replay.update();
     return replay.isComplete();
+  }
+
+  private static MemberStatus statusAt(long applied, long stored) {
+    return new MemberStatus(true, 1, stored, applied, applied, new MemberStatus.Disconnected());
   }
 }
