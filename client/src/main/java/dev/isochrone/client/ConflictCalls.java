@@ -37,7 +37,7 @@ import java.util.SortedSet;
 record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, TableName table) {
   private static final long RETRY_MILLIS = 100;
 
-  /** A conflict without its document, so that all of a table fit into memory. */
+  /** A conflict without its document, so that all conflicts of a table fit into memory. */
   private record Lost(Bytes id, Key key, Version version) {
     Lost(Conflict conflict) {
       this(conflict.id(), conflict.key(), conflict.loser().version());
@@ -157,7 +157,7 @@ record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, T
         if (kind == RefusalKind.NEVER || kind == RefusalKind.READ_AGAIN) {
           throw e;
         } else if (deadline.isExpired()) {
-          // A node that did not answer may have logged it.
+          // A node that did not answer may have appended the settlement to its Raft log.
           throw Refusal.of(
                   RefusalCode.OUTCOME_UNKNOWN,
                   "the conflict may be settled; repeat the request. " + e.refusal().message())

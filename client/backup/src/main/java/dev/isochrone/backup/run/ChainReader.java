@@ -46,7 +46,7 @@ final class ChainReader {
   private static final int FULL_PAGE_CHANGES = 1_000;
   private static final Duration BUSY_PAUSE = Duration.ofMillis(200);
 
-  /** For tables without a feed. Any other replica may be far behind, as after its start. */
+  /** For tables without a feed. A follower, or a replica that has just started, may lack rows. */
   private static final ReadLevel FROM_LEADERS = ReadLevel.of(Consistency.REGION_STRONG);
 
   private final IsochroneClient client;

@@ -229,7 +229,10 @@ public final class ConflictView {
     }
   }
 
-  /** The records of one domain must not look like those of the whole table. */
+  /**
+   * With residency by home, the caller must name this region's domain. Otherwise it could take one
+   * domain's records for those of the whole table.
+   */
   private void requireOwnDomain(TableSpec table, Optional<DomainName> named)
       throws RefusedException {
     Set<DomainName> domains = table.placement().homeDomains();
@@ -277,7 +280,7 @@ public final class ConflictView {
     return replicas.apply(partition).orElseThrow(() -> redirect(partition).asException());
   }
 
-  /** Only a node with a replica knows the leader. */
+  /** Names the leader. A node without a replica knows no leader, and names a replica. */
   private Refusal redirect(int partition) {
     RegionEntry region = localNode.region();
     List<NodeId> holders = region.layout().partition(partition).replicas();
@@ -305,7 +308,7 @@ public final class ConflictView {
           isMergeable
               ? Elements.document(SiblingSet.of(loser))
               : localNode.sealer().document(record.key(), loser);
-      // The last write of a field has won. Older clients know no other name for that.
+      // Older clients do not know MERGE. LWW is true, too: within a field, the last write won.
       ConflictPolicy policy = isMergeable ? ConflictPolicy.LWW : record.policy();
       return new Conflict(
           ConflictPageToken.encode(record.id()),

@@ -79,7 +79,7 @@ public record HistoryFeature(
       throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name + " with id " + id)
           .asException();
     }
-    replicas.requireReplayed(); // A later replay would bring versions back.
+    replicas.requireReplayed(); // Replaying a log after the purge would bring versions back.
     try {
       return CompletableFuture.supplyAsync(
           () -> {
