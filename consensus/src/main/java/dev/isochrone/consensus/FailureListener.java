@@ -3,8 +3,8 @@ package dev.isochrone.consensus;
 /**
  * Notified when a group member stops after an unrecoverable error: it could not apply an entry or
  * install a state, or the log's disk failed. The member no longer serves requests and no longer
- * calls its {@link ReplicatedStateMachine}. A process that depends on the member should exit. Ratis
- * also stops a member that its group has dismissed, and does not say why.
+ * calls its {@link ReplicatedStateMachine}. A process that depends on the member should exit,
+ * unless the cause is a {@link DismissedException}.
  */
 @FunctionalInterface
 public interface FailureListener {

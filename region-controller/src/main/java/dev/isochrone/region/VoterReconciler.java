@@ -218,7 +218,7 @@ final class VoterReconciler {
                 describe(Optional.of(region), survey.of(region), regionRestore));
   }
 
-  /** Ratis stops a member that has left its group in the same way as one that failed. */
+  /** A member that has stopped counts as failed, unless a survey confirms that its vote ended. */
   private void explainStop() throws IOException {
     Optional<Throwable> cause = globalSeat.stopped();
     if (cause.isEmpty()) {

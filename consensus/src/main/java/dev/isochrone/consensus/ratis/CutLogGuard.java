@@ -112,7 +112,7 @@ final class CutLogGuard implements ServerInterceptor {
    */
   void onAnswer(RequestVoteRequestProto request, RequestVoteReplyProto answer) throws IOException {
     CutLog log = logs.get(group(request));
-    if (log != null && !answer.getShouldShutdown()) {
+    if (log != null) {
       MemberId member = new MemberId(request.getServerRequest().getReplyId().toStringUtf8());
       log.ends().put(member, position(answer.getLastEntry()));
       if (log.refuses(request, division(request))) {

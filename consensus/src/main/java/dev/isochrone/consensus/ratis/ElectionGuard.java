@@ -12,9 +12,9 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back the pre-votes of a member that is still applying its log, and shows the answers to
- * requests for votes to {@link CutLogGuard}. It wraps Ratis' transport, which is a final class
- * without interceptors for its own calls.
+ * Holds back the pre-votes of a member that is still applying its log. Reports a dismissal to the
+ * member, and other answers to its requests for votes to {@link CutLogGuard}. It wraps Ratis'
+ * transport, which is a final class without interceptors for its own calls.
  */
 record ElectionGuard(RaftServer server, GrpcServicesImpl transport, CutLogGuard guard)
     implements InvocationHandler {
@@ -30,11 +30,20 @@ record ElectionGuard(RaftServer server, GrpcServicesImpl transport, CutLogGuard 
     try {
       Object result = method.invoke(transport, arguments);
       if (result instanceof RequestVoteReplyProto answer && arguments != null) {
-        guard.onAnswer((RequestVoteRequestProto) arguments[0], answer);
+        onAnswer((RequestVoteRequestProto) arguments[0], answer);
       }
       return result;
     } catch (InvocationTargetException e) {
       throw e.getTargetException();
+    }
+  }
+
+  private void onAnswer(RequestVoteRequestProto vote, RequestVoteReplyProto answer)
+      throws IOException {
+    if (answer.getShouldShutdown()) {
+      Divisions.machine(candidate(vote)).onDismissed();
+    } else {
+      guard.onAnswer(vote, answer);
     }
   }
 
@@ -43,9 +52,13 @@ record ElectionGuard(RaftServer server, GrpcServicesImpl transport, CutLogGuard 
    * docs/adr/0109. A member whose apply is stuck stands, because it may have the only complete log.
    */
   private boolean isCatchingUp(RequestVoteRequestProto vote) throws IOException {
-    RaftServer.Division self =
-        server.getDivision(RaftGroupId.valueOf(vote.getServerRequest().getRaftGroupId().getId()));
+    RaftServer.Division self = candidate(vote);
     return self.getInfo().getLastAppliedIndex() < self.getRaftLog().getLastCommittedIndex()
         && Divisions.machine(self).hasAppliedWithin(self.properties().maxRpcTimeout());
+  }
+
+  private RaftServer.Division candidate(RequestVoteRequestProto vote) throws IOException {
+    return server.getDivision(
+        RaftGroupId.valueOf(vote.getServerRequest().getRaftGroupId().getId()));
   }
 }

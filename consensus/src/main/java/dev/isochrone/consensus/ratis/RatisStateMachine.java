@@ -66,6 +66,8 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   private final PurgeSteps purgeSteps = new PurgeSteps();
   private volatile boolean isPurging;
   private volatile boolean isRejoining;
+  private volatile boolean isDismissed;
+  private volatile RaftServer.@Nullable Division division;
   private volatile Timestamp lastApply = Timestamp.currentTime();
   private long appliedAtLastInterval = NOTHING;
 
@@ -108,6 +110,7 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
       throws IOException {
     super.initialize(server, group, storage);
+    division = server.getDivision(group);
     if (isRejoining) {
       VoteGuard.hideMembers(server.getDivision(group));
     }
@@ -413,13 +416,27 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
     serializedState.fail(cause);
   }
 
+  /** The leader has answered that the group does not include this member, which Ratis now stops. */
+  void onDismissed() {
+    isDismissed = true;
+  }
+
   /**
-   * Called when this process closes the member, and by Ratis itself after an error or a process
-   * pause of more than a minute.
+   * Called when this process closes the member, and by Ratis itself after an error, a dismissal, or
+   * a process pause of more than a minute.
    */
   @Override
   public void close() {
-    serializedState.onStopped();
+    serializedState.onStopped(isDismissed || isRemovedByOwnLog());
+  }
+
+  /** A member that has yet to join is not among the members either, but it stays a follower. */
+  private boolean isRemovedByOwnLog() {
+    RaftServer.Division self = division;
+    return self != null
+        && !self.getInfo().isFollower()
+        && self.getRaftConf().getCurrentPeers().stream()
+            .noneMatch(peer -> peer.getId().equals(self.getId()));
   }
 
   /** A snapshot without files, because the state machine stores its own. */

@@ -1,6 +1,7 @@
 package dev.isochrone.consensus.ratis;
 
 import dev.isochrone.consensus.ApplyAbandonedException;
+import dev.isochrone.consensus.DismissedException;
 import dev.isochrone.consensus.GroupContext;
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.LogPosition;
@@ -353,12 +354,18 @@ final class SerializedStateMachine<P extends Proposal> {
     reportLoss();
   }
 
-  /** Ratis stopped this member: because it was closed, after a failure, or on its own. */
-  void onStopped() {
+  /**
+   * Ratis stopped this member: because it was closed, after a failure, or on its own. Ratis logs
+   * its own errors.
+   *
+   * @param isDismissed whether the group does not include this member
+   */
+  void onStopped(boolean isDismissed) {
     if (!closeRequested && failure == null) {
-      // Ratis logs its own errors. Only the listener can find out whether the member was dismissed.
-      LOG.info("{}: Ratis stopped this member, which has left the group or failed", group);
-      stop(new IllegalStateException("Ratis stopped the member unexpectedly"));
+      stop(
+          isDismissed
+              ? new DismissedException(group)
+              : new IllegalStateException("Ratis stopped the member unexpectedly"));
     }
     if (failure != null) {
       reportFailure();

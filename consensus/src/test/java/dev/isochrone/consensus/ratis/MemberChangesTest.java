@@ -3,6 +3,7 @@ package dev.isochrone.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.consensus.Confirmation;
+import dev.isochrone.consensus.DismissedException;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
@@ -130,6 +131,31 @@ class MemberChangesTest {
       harness.until(
           "the member has all entries", () -> harness.stateMachine(leaves).texts().size() == 10);
       assertThat(harness.failure(leaves)).isEmpty();
+    }
+  }
+
+  /**
+   * A member that was away learns it from the leader's answer, and one that was not from its log.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void changeMembers_removedMember_stopsAsDismissed(boolean isAway) {
+    try (RatisGroupHarness harness = threeOfFour()) {
+      MemberId leader = harness.leader();
+      MemberId leaves = harness.followers(leader).get(0);
+      List<Member> staying =
+          harness.group(leader).members().stream().filter(m -> !m.id().equals(leaves)).toList();
+      if (isAway) {
+        harness.stop(leaves);
+      }
+
+      harness.result(harness.group(leader).changeMembers(staying));
+      if (isAway) {
+        harness.start(leaves);
+      }
+
+      harness.until("the member has stopped", () -> harness.failure(leaves).isPresent());
+      assertThat(harness.failure(leaves)).containsInstanceOf(DismissedException.class);
     }
   }
 

@@ -84,7 +84,7 @@ class SerializedStateMachineTest {
 
   /** Ratis stops a member whose vote has moved in this way. */
   @Test
-  void onStopped_withoutAKnownCause_tellsTheListenerAndLogsNoError() {
+  void onStopped_dismissed_tellsTheListenerAndLogsNoError() {
     SerializedStateMachine<TestProposal> member = member(new RecordingStateMachine());
     Logger logger = (Logger) LoggerFactory.getLogger(SerializedStateMachine.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -92,7 +92,7 @@ class SerializedStateMachineTest {
     log.start();
     logger.addAppender(log);
 
-    member.onStopped();
+    member.onStopped(/* isDismissed= */ true);
 
     logger.detachAppender(log);
     assertThat(stopped).succeedsWithin(Duration.ofMinutes(1));

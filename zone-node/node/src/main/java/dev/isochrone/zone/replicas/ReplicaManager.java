@@ -3,6 +3,7 @@ package dev.isochrone.zone.replicas;
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import dev.isochrone.consensus.DismissedException;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.MemberStatus;
 import dev.isochrone.model.NodeId;
@@ -344,15 +345,21 @@ public final class ReplicaManager implements LocalReplicas {
   }
 
   private void onLogStopped(List<PartitionEntry> partitions, Throwable cause) {
-    if (!planned().target(partitions.get(0).log()).contains(context.config().node())) {
-      LOG.info("the log {} stopped, because it moves to other nodes", partitions.get(0).log());
+    int log = partitions.get(0).log();
+    if (!planned().target(log).contains(context.config().node())) {
+      LOG.info("the log {} stopped, because it moves to other nodes", log);
       return;
     }
     for (PartitionEntry partition : partitions) {
       Optional.ofNullable(openReplicas.get(partition.id()))
           .ifPresent(failed -> failed.links().onLeadershipChange(false));
     }
-    context.onFailure().accept(cause);
+    if (cause instanceof DismissedException) {
+      // The directory is behind, or a new leader has undone the admission. LogMover opens it again.
+      LOG.info("the log {} stopped, because its other members don't count this node", log);
+    } else {
+      context.onFailure().accept(cause);
+    }
   }
 
   /** The status of a partition's links to other regions; empty if this node does not lead it. */
