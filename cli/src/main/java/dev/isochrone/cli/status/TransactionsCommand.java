@@ -5,9 +5,12 @@ import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.TableColumns;
 import dev.isochrone.client.Access;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.TransactionStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,7 +27,7 @@ import picocli.CommandLine.Command;
       "Lists the transactions that are open, committing or in doubt, the oldest first.",
       "A transaction appears at the node that coordinates it, and at each leader where it is"
           + " prepared. To run one, use 'begin' in 'isochrone shell'.",
-      "Exit code 3: a node did not answer, so its transactions are missing."
+      "Exit code 3: a node did not answer or a partition has no leader, so their transactions are missing."
     },
     footerHeading = "%nExamples:%n",
     footer = {"  isochrone transactions", "  isochrone transactions -o json"})
@@ -42,8 +45,10 @@ public final class TransactionsCommand extends ClientCommand {
 
   @Override
   protected ExitCode run() throws Exception {
-    SortedMap<NodeId, Outcome<List<TransactionStatus>>> answers =
-        connect().transactions(node -> true);
+    IsochroneClient client = connect();
+    // A partition that gets its leader between the two questions must count as leaderless.
+    List<String> leaderless = leaderless(StatusResponses.request(client));
+    SortedMap<NodeId, Outcome<List<TransactionStatus>>> answers = client.transactions(node -> true);
     Access.requirePermitted(answers.values());
     List<Row> rows = new ArrayList<>();
     Map<String, String> missing = new TreeMap<>();
@@ -61,7 +66,18 @@ public final class TransactionsCommand extends ClientCommand {
             ? new CommandOutput().line("no transactions").json("transactions", rows)
             : new CommandOutput().table("transactions", COLUMNS, rows);
     missing.forEach((node, why) -> result.text("missing", node + " does not answer: " + why));
-    output.print(result.json("missing", missing));
-    return missing.isEmpty() ? ExitCode.DONE : ExitCode.LATER;
+    leaderless.forEach(partition -> result.text("missing", partition + " has no leader"));
+    output.print(result.json("missing", missing).json("leaderless", leaderless));
+    return missing.isEmpty() && leaderless.isEmpty() ? ExitCode.DONE : ExitCode.LATER;
+  }
+
+  private static List<String> leaderless(StatusResponses status) {
+    List<String> partitions = new ArrayList<>();
+    for (RegionEntry region : status.directory().regions().values()) {
+      region.layout().partitions().stream()
+          .filter(partition -> status.leader(region.region(), partition.id()).isEmpty())
+          .forEach(partition -> partitions.add(region.region() + "/" + partition.id()));
+    }
+    return partitions;
   }
 }

@@ -14,9 +14,11 @@ import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.subject.SubjectScope;
 import dev.isochrone.model.table.TableSpec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,6 +40,9 @@ import picocli.CommandLine.Parameters;
       "  isochrone subject create acme --rows acme_files --key file:/keys/acme"
     })
 final class SubjectCreateCommand extends ClientCommand {
+  /** An eventual scan could reach a replica that is far behind, and miss rows of any age. */
+  private static final ReadLevel RECENT = ReadLevel.within(Duration.ofSeconds(5));
+
   @Parameters(
       paramLabel = "NAME",
       description = "The subject's name. It stays after an erasure, so it should not be personal.")
@@ -135,9 +140,8 @@ final class SubjectCreateCommand extends ClientCommand {
   private static void requireEmpty(List<Rows> all, boolean isCreated)
       throws InputException, RefusedException {
     for (Rows rows : all) {
-      Consistency level =
-          isCreated && rows.hasStrongScan() ? Consistency.STRONG : Consistency.EVENTUAL;
-      if (exist(rows, level)) {
+      ReadLevel freshest = rows.hasStrongScan() ? ReadLevel.of(Consistency.STRONG) : RECENT;
+      if (exist(rows, isCreated ? freshest : ReadLevel.EVENTUAL)) {
         String problem =
             isCreated
                 ? "the subject exists, but %s has such rows already. Those that were written before this command first succeeded may be"
@@ -149,10 +153,9 @@ final class SubjectCreateCommand extends ClientCommand {
     }
   }
 
-  private static boolean exist(Rows rows, Consistency level)
-      throws InputException, RefusedException {
+  private static boolean exist(Rows rows, ReadLevel level) throws InputException, RefusedException {
     try (RowScan scan =
-        rows.table().scan(rows.range(), ScanOptions.DEFAULT.withConsistency(level).withLimit(1))) {
+        rows.table().scan(rows.range(), ScanOptions.DEFAULT.withLevel(level).withLimit(1))) {
       return scan.next().isPresent();
     } catch (RefusedException e) {
       if (e.refusal().code() != RefusalCode.NOT_RESIDENT

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
     name = "list",
     description = {
       "Lists all tables with their locality, home regions and number of rows.",
-      "Each region counts its own rows; ? means that it did not respond."
+      "Each region counts its own rows; ? means that it did not respond, or that a partition has no leader."
     },
     footer = "  isochrone table list")
 final class ListCommand extends ClientCommand {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.cli.Command;
+import dev.isochrone.consensus.Group;
+import dev.isochrone.consensus.Member;
+import dev.isochrone.consensus.MemberId;
 import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
 import dev.isochrone.local.InProcessClusterConfig;
@@ -11,22 +14,25 @@ import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that was away returns when its vote is needed. */
+/** A node returns to its logs after it was away or dismissed. */
 @Tag("full")
 class ReturningNodeTest {
   private static final Region EU = new Region("eu-west");
@@ -85,6 +91,51 @@ class ReturningNodeTest {
       assertThat(run("get rows " + row + " --timeout 60")).contains("\"v\":" + row);
     }
     assertThat(failures).isEmpty();
+  }
+
+  /** As when a new leader has undone the node's admission, and begins it again. */
+  @Test
+  void log_dismissesANodeThatTheDirectoryPlans_nodeRunsOnAndJoinsAgain() {
+    Group<?> leader =
+        Stream.of(A, B, C)
+            .<Group<?>>flatMap(node -> group(node).stream())
+            .filter(Group::isLeader)
+            .findAny()
+            .orElseThrow();
+    NodeId node = group(A).orElseThrow().isLeader() ? B : A;
+    Group<?> dismissed = group(node).orElseThrow();
+    List<Member> all = leader.members();
+    MemberId member = PartitionReplica.member(node);
+
+    leader.changeMembers(all.stream().filter(each -> !each.id().equals(member)).toList()).join();
+    await().atMost(PATIENCE).until(() -> !dismissed.status().alive());
+    run("put rows 1 {\"v\":1} --timeout 60");
+    long written = leader.status().appliedIndex();
+    await().atMost(PATIENCE).until(() -> leader.changeMembers(all).join().isEmpty());
+
+    await()
+        .atMost(PATIENCE)
+        .until(() -> group(node).filter(now -> now.status().appliedIndex() >= written).isPresent());
+    assertThat(failures).isEmpty();
+  }
+
+  /** Its replica has not replayed the log, so its counts and its list would be too short. */
+  @Test
+  void start_aloneInItsRegion_commandsSayWhatTheyCantKnow() throws Exception {
+    run("put rows 1 {\"v\":1} --timeout 60");
+    List.of(A, B, C).forEach(cluster::kill);
+
+    cluster.start(C);
+
+    await().atMost(PATIENCE).until(() -> group(C).isPresent());
+    assertThat(run("table describe rows")).contains("eu-west?");
+    Command transactions = Command.at(endpoint, "transactions");
+    assertThat(transactions.out()).contains("eu-west/0 has no leader");
+    assertThat(transactions.code()).isEqualTo(3);
+  }
+
+  private Optional<Group<?>> group(NodeId node) {
+    return cluster.node(node).orElseThrow().replica(0).map(PartitionReplica::group);
   }
 
   private String run(String line) {

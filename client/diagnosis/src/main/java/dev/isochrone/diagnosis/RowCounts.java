@@ -8,7 +8,6 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
@@ -23,8 +22,8 @@ import java.util.stream.Collectors;
  * Live rows of a table by home region, as counted by the nodes of that region. Nodes count a row
  * for the region that wrote it last, also if it has moved since.
  *
- * @param byRegion row counts by region; a region is missing if a partition has no replica that
- *     responded
+ * @param byRegion row counts by region; a region is missing if a partition has no leader that
+ *     responded. Other replicas may not have replayed their logs
  * @param ofRemoved by table, the rows whose newest version is of a removed or failed-over region;
  *     nodes don't count them by their new homes
  */
@@ -32,9 +31,6 @@ public record RowCounts(
     Directory directory,
     SortedMap<Region, SortedMap<TableName, Long>> byRegion,
     SortedMap<TableName, SortedMap<Region, Long>> ofRemoved) {
-  private static final Comparator<ReplicaStatus> MOST_CURRENT =
-      Comparator.comparing((ReplicaStatus replica) -> replica.leadership().leads())
-          .thenComparing(replica -> replica.progress().appliedIndex());
 
   /** Collects the counts from the nodes' status responses. */
   public static RowCounts of(StatusResponses responses) {
@@ -48,12 +44,8 @@ public record RowCounts(
     for (RegionEntry region : directory.regions().values()) {
       List<ReplicaStatus> replicas =
           region.layout().partitions().stream()
-              .flatMap(
-                  partition ->
-                      responses.replicas(region.region(), partition.id()).stream()
-                          .map(ReplicaReport::replica)
-                          .max(MOST_CURRENT)
-                          .stream())
+              .flatMap(partition -> responses.leader(region.region(), partition.id()).stream())
+              .map(ReplicaReport::replica)
               .toList();
       if (gone.contains(region.region()) || replicas.size() < region.layout().partitions().size()) {
         continue;

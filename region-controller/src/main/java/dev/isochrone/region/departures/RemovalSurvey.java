@@ -194,11 +194,14 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
         .anyMatch(moved -> moved.epoch() >= HomeVersions.FIRST);
   }
 
-  /** The greatest count among the regions of which all partitions answered. */
+  /**
+   * The greatest count among the regions of which all partitions have a leader that answered. Until
+   * an election, no replica may have replayed its log.
+   */
   private Optional<Long> count(
       List<RegionEntry> regions, TableSpec table, Predicate<Region> isWriter) {
     return regions.stream()
-        .map(this::newestReplicas)
+        .map(region -> newestReplicas(region, replica -> replica.leadership().leads()))
         .filter(replicas -> !replicas.isEmpty())
         .map(
             replicas ->
@@ -213,7 +216,7 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
 
   /** The time up to which all partitions of a region have the writer's changes. */
   private HlcTimestamp frontier(RegionEntry region, RegionEntry writer) {
-    return newestReplicas(region).stream()
+    return newestReplicas(region, replica -> true).stream()
         .map(replica -> frontierOfReplica(replica, writer))
         .min(Comparator.naturalOrder())
         .orElse(HlcTimestamp.MIN);
@@ -229,13 +232,15 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
         : HlcTimestamp.MIN;
   }
 
-  /** One replica of each partition; none if a partition did not answer. */
-  private List<ReplicaStatus> newestReplicas(RegionEntry region) {
+  /** One eligible replica of each partition; none if a partition has no such answer. */
+  private List<ReplicaStatus> newestReplicas(
+      RegionEntry region, Predicate<ReplicaStatus> isEligible) {
     List<ReplicaStatus> newest =
         region.layout().partitions().stream()
             .flatMap(
                 partition ->
                     replicas(region, partition)
+                        .filter(isEligible)
                         .max(Comparator.comparingLong(replica -> replica.progress().appliedIndex()))
                         .stream())
             .toList();

@@ -41,8 +41,8 @@ public class RemovalSurveyTest {
   void survey_survivorsDiffer_shareTheLeastFrontierAndLoseAfterTheBestRegions() {
     RemovalSurvey survey =
         survey(
-            node(EU, replica(0, 50, 40), replica(1, 30, 60)),
-            node(US, replica(0, 90, 80), replica(1, 70, 20)));
+            node(EU, leader(0, 50, 40), leader(1, 30, 60)),
+            node(US, leader(0, 90, 80), leader(1, 70, 20)));
 
     assertThat(survey.checkLost()).isEmpty();
     assertThat(survey.sharedUpTo()).isEqualTo(new HlcTimestamp(20));
@@ -54,6 +54,13 @@ public class RemovalSurveyTest {
                 Optional.of(10L),
                 0,
                 Optional.of(new HlcTimestamp(30))));
+  }
+
+  @Test
+  void changes_aPartitionHasNoLeader_countsNoRows() {
+    assertThat(survey(node(US, leader(0, 90, 80), replica(1, 70, 20))).changes(any -> List.of(US)))
+        .extracting(RemovalPreview.TableChange::rows)
+        .containsExactly(Optional.empty());
   }
 
   @Test
@@ -169,9 +176,18 @@ public class RemovalSurveyTest {
   }
 
   public static ReplicaStatus replica(int partition, int receivedFreeze, long[] frontiers) {
+    return status(partition, /* leads= */ false, receivedFreeze, frontiers);
+  }
+
+  private static ReplicaStatus leader(int partition, long... frontiers) {
+    return status(partition, /* leads= */ true, /* receivedFreeze= */ 0, frontiers);
+  }
+
+  private static ReplicaStatus status(
+      int partition, boolean leads, int receivedFreeze, long[] frontiers) {
     return new ReplicaStatus(
         partition,
-        new ReplicaStatus.Leadership(1, false, Optional.empty()),
+        new ReplicaStatus.Leadership(1, leads, Optional.empty()),
         new ReplicaStatus.Progress(1, 1, 1, List.of()),
         HlcTimestamp.MIN,
         new ReplicaStatus.Outbox(0, 0, List.of()),

@@ -11,9 +11,11 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +24,9 @@ import java.util.Optional;
 
 /** The marks of restores in a cluster. Not thread-safe. */
 final class Marks {
+  /** An eventual scan could reach a replica that is far behind, and miss rows of any age. */
+  private static final ReadLevel RECENT = ReadLevel.within(Duration.ofSeconds(5));
+
   private final IsochroneClient client;
   private final Map<Key, RestoreMark> all = new HashMap<>();
 
@@ -75,7 +80,7 @@ final class Marks {
     try (RowScan scan =
         client
             .table(table.name().toString())
-            .scan(ScanRange.ALL, ScanOptions.DEFAULT.withLimit(1))) {
+            .scan(ScanRange.ALL, ScanOptions.DEFAULT.withLevel(RECENT).withLimit(1))) {
       return scan.next().isPresent();
     }
   }
