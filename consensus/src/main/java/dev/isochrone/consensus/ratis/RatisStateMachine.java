@@ -66,7 +66,7 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   private final PurgeSteps purgeSteps = new PurgeSteps();
   private volatile boolean isPurging;
   private volatile boolean isRejoining;
-  private volatile boolean isDismissed;
+  private volatile boolean isRejectedByLeader;
   private volatile RaftServer.@Nullable Division division;
   private volatile Timestamp lastApply = Timestamp.currentTime();
   private long appliedAtLastInterval = NOTHING;
@@ -418,7 +418,7 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
 
   /** The leader has answered that the group does not include this member, which Ratis now stops. */
   void onDismissed() {
-    isDismissed = true;
+    isRejectedByLeader = true;
   }
 
   /**
@@ -427,16 +427,19 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
    */
   @Override
   public void close() {
-    serializedState.onStopped(isDismissed || isRemovedByOwnLog());
+    serializedState.onStopped(isDismissed());
   }
 
-  /** A member that has yet to join is not among the members either, but it stays a follower. */
-  private boolean isRemovedByOwnLog() {
+  /**
+   * Ratis dismisses only a candidate, which the leader or its own log does not count as a member.
+   */
+  private boolean isDismissed() {
     RaftServer.Division self = division;
     return self != null
-        && !self.getInfo().isFollower()
-        && self.getRaftConf().getCurrentPeers().stream()
-            .noneMatch(peer -> peer.getId().equals(self.getId()));
+        && self.getInfo().isCandidate()
+        && (isRejectedByLeader
+            || self.getRaftConf().getCurrentPeers().stream()
+                .noneMatch(peer -> peer.getId().equals(self.getId())));
   }
 
   /** A snapshot without files, because the state machine stores its own. */

@@ -193,7 +193,11 @@ public final class LogMover implements AutoCloseable {
     Optional<PartitionReplica> replica = replicas.find(log);
     boolean isHost = region.hosts(log).contains(self);
     NavigableSet<Integer> leaving = division.leaving(region, log);
-    if (isHost && replica.isPresent() && !leaving.isEmpty()) {
+    boolean isStopped = replica.filter(open -> !open.status().alive()).isPresent();
+    if (isStopped && region.target(log).contains(self)) {
+      // It was dismissed, and shall join again. A failure would have ended the process.
+      boolean unused = replicas.tryClose(log);
+    } else if (isHost && replica.isPresent() && !leaving.isEmpty()) {
       divide(region, log, replica.get().group(), leaving);
     } else if (isHost && replica.isEmpty()) {
       log(log, "opens on this node, which is about to store it");
@@ -202,11 +206,7 @@ public final class LogMover implements AutoCloseable {
       leave(region, log);
     } else if (isHost) {
       Group<?> group = replica.orElseThrow().group();
-      boolean isStaying = region.target(log).contains(self);
-      if (isStaying && !group.status().alive()) {
-        // It was removed, and shall join again. Another failure would have ended the process.
-        boolean unused = replicas.tryClose(log);
-      } else if (group.isLeader()
+      if (group.isLeader()
           && region.moves().containsKey(log)
           && !splits.mustKeepMembers(region, log)) {
         lead(region, log, group);

@@ -105,6 +105,11 @@ public final class ReplicaManager implements LocalReplicas {
   private final Map<Integer, OpenReplica> retiredReplicas = new ConcurrentHashMap<>();
 
   /**
+   * The partitions whose logs have dismissed this node, until {@link LogMover} opens them again.
+   */
+  private final Set<Integer> dismissed = ConcurrentHashMap.newKeySet();
+
+  /**
    * The directory whose routing rules the replicas use. After startup only {@link #tick} changes
    * it.
    */
@@ -302,6 +307,7 @@ public final class ReplicaManager implements LocalReplicas {
             new ChangeBatch.Source(self, layout.version(), layout.entries().size()),
             FeatureLevels.SUPPORTED);
     Directory known = directory;
+    dismissed.remove(partition.id());
     PartitionStore store = stores.open(partition.id(), replicaDirectory);
     limits.onOpened(planned(), store);
     StateArrival arrival =
@@ -356,6 +362,7 @@ public final class ReplicaManager implements LocalReplicas {
     }
     if (cause instanceof DismissedException) {
       // The directory is behind, or a new leader has undone the admission. LogMover opens it again.
+      partitions.forEach(partition -> dismissed.add(partition.id()));
       LOG.info("the log {} stopped, because its other members don't count this node", log);
     } else {
       context.onFailure().accept(cause);
@@ -558,6 +565,7 @@ public final class ReplicaManager implements LocalReplicas {
                 !lacksKey
                     || open.getValue().replica().status().role() instanceof MemberStatus.Leader)
         // The others stop a member that has left its group.
+        .filter(open -> !dismissed.contains(open.getKey()))
         .filter(
             open ->
                 region
