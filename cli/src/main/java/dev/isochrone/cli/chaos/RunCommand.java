@@ -67,7 +67,8 @@ final class RunCommand extends Subcommand {
 
   /**
    * Takes drills from the queue and runs them. A cluster that was created for the drills ends after
-   * the first drill that changes it, so that their order does not decide the results.
+   * the first drill that changes it, and before one that would replay its logs, so that their order
+   * does not decide the results.
    */
   private int runOn(DrillCluster cluster, Deque<Drill> waiting, DrillProgressView view)
       throws IOException, InterruptedException, RefusedException, InputException {
@@ -88,7 +89,8 @@ final class RunCommand extends Subcommand {
       cluster.prepareFor(drill, view);
       RunRecord run = runner.run(drill, seed, cluster, view, out());
       worst = worse(worst, DrillRunner.exitCode(run.result()));
-      isUsedUp = cluster.isOwn() && drill.changesCluster();
+      boolean isNextReplaying = !waiting.isEmpty() && waiting.getFirst().replaysLogs();
+      isUsedUp = cluster.isOwn() && (drill.changesCluster() || isNextReplaying);
     }
     return cluster.isOwn() && !runner.isStopped()
         ? worse(worst, DrillRunner.exitCode(runner.checkDisks(cluster, view)))

@@ -100,6 +100,14 @@ public record Drill(
                 fault -> fault instanceof Fault.ChangeCluster || fault instanceof Fault.Split);
   }
 
+  /**
+   * Returns whether servers lose their power. They then replay their logs since the last
+   * checkpoint, which would include all that earlier drills wrote.
+   */
+  public boolean replaysLogs() {
+    return faults.stream().anyMatch(timedFault -> timedFault.fault() instanceof Fault.LosePower);
+  }
+
   /** Returns the duration of one round. */
   public Duration roundDuration() {
     return faults.stream().map(TimedFault::end).max(Duration::compareTo).orElse(Duration.ZERO);

@@ -59,6 +59,14 @@ class DrillCatalogueTest {
   }
 
   @Test
+  void replaysLogs_catalogue_trueOnlyForTheLossOfPower() {
+    assertThat(DrillCatalogue.all())
+        .filteredOn(Drill::replaysLogs)
+        .extracting(Drill::name)
+        .containsExactly("empty-disk");
+  }
+
+  @Test
   void parse_invalidFault_namesFileAndFault() {
     String text = "drill: mine\nabout: x\nloads: [inserts]\nfaults:\n  - for 5s, kil A\n";
 
