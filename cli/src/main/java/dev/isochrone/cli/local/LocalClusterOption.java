@@ -8,14 +8,32 @@ import dev.isochrone.server.config.ByteSize;
 import dev.isochrone.zone.config.NodeFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The --dir option that names a local cluster. */
 public final class LocalClusterOption {
-  /** A dozen JVMs share a machine, so they get small heaps and only the fast compiler. */
+  /**
+   * A dozen JVMs share a machine, so they get small heaps and only the fast compiler. That
+   * compiler's default code cache is so small that it would cause full collections.
+   */
   private static final List<String> JVM_OPTIONS =
-      List.of("-Xmx320m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+      List.of(
+          "-Xmx320m",
+          "-XX:+UseSerialGC",
+          "-XX:TieredStopAtLevel=1",
+          "-XX:ReservedCodeCacheSize=240m");
+
+  /**
+   * Makes starts with an ahead-of-time cache cheaper: the JVM does not compile the trained methods
+   * in advance, and does not relocate the cache. Other versions may lack these flags.
+   */
+  private static final List<String> JAVA_25_OPTIONS =
+      List.of(
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-AOTReplayTraining",
+          "-XX:ArchiveRelocationMode=0");
 
   @Option(
       names = {"-d", "--dir"},
@@ -30,9 +48,13 @@ public final class LocalClusterOption {
 
   /** Returns the command line that starts servers which share this machine. */
   public static NodeCommandLine commandLine() {
+    List<String> options = new ArrayList<>(JVM_OPTIONS);
+    if (Runtime.version().feature() == 25) {
+      options.addAll(JAVA_25_OPTIONS);
+    }
     return NodeCommandLine.ofThisProcess(
         Program.MAIN_CLASS,
-        JVM_OPTIONS,
+        options,
         new NodeFile.Engine(ByteSize.parse("32MiB"), /* allowRamDisk= */ true));
   }
 
