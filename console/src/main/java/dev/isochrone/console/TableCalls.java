@@ -56,7 +56,7 @@ final class TableCalls {
   /**
    * The rows of a table, counted for the region that wrote them last.
    *
-   * @param unknown the homes that have not answered
+   * @param unknown the homes that have not answered, or have a partition without a leader
    */
   record Count(Map<Region, Long> rows, List<Region> unknown) {}
 

@@ -66,7 +66,8 @@ public final class TransactionsCommand extends ClientCommand {
             ? new CommandOutput().line("no transactions").json("transactions", rows)
             : new CommandOutput().table("transactions", COLUMNS, rows);
     missing.forEach((node, why) -> result.text("missing", node + " does not answer: " + why));
-    leaderless.forEach(partition -> result.text("missing", partition + " has no leader"));
+    leaderless.forEach(
+        partition -> result.text("missing", partition + " has no leader that answers"));
     output.print(result.json("missing", missing).json("leaderless", leaderless));
     return missing.isEmpty() && leaderless.isEmpty() ? ExitCode.DONE : ExitCode.LATER;
   }

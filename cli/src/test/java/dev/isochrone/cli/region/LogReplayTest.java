@@ -117,6 +117,9 @@ class LogReplayTest {
     var unused = WrappingKeys.createFile(dir.resolve("ann.key"));
     flush();
     done(cluster.run("put letters ann {\"text\":\"plain\"}"));
+    long written = cluster.now().millis();
+    // The command may miss the rows of the last 5 s.
+    eventually(() -> assertThat(cluster.now().millis()).isGreaterThan(written + 5_000));
     restart();
 
     cluster.assertRefused(

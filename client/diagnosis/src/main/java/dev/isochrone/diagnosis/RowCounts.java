@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Live rows of a table by home region, as counted by the nodes of that region. Nodes count a row
+ * Live rows of a table by home region, as counted by the leaders of that region. Nodes count a row
  * for the region that wrote it last, also if it has moved since.
  *
  * @param byRegion row counts by region; a region is missing if a partition has no leader that
@@ -96,18 +96,18 @@ public record RowCounts(
     return homes;
   }
 
-  /** Returns the number of rows with this home region; empty if the region did not respond. */
+  /** Returns the number of rows with this home region; empty if its count is missing. */
   public OptionalLong count(TableName table, Region home) {
     SortedMap<TableName, Long> rows = byRegion.get(home);
     return rows == null ? OptionalLong.empty() : OptionalLong.of(rows.getOrDefault(table, 0L));
   }
 
-  /** Returns the homes whose rows were not counted, because they did not respond. */
+  /** Returns the homes whose rows were not counted. */
   public List<Region> unknownHomes(TableSpec spec) {
     return homes(spec).stream().filter(home -> !byRegion.containsKey(home)).toList();
   }
 
-  /** Returns the sum over all home regions; {@code ?} if one did not respond. */
+  /** Returns the sum over all home regions; {@code ?} if the count of one is missing. */
   public String total(TableSpec spec) {
     TableName table = spec.name();
     long sum = inherited(table).values().stream().mapToLong(Long::longValue).sum();
@@ -137,7 +137,7 @@ public record RowCounts(
             .collect(Collectors.joining());
   }
 
-  /** Returns the counts of all regions that responded, and of removed ones. */
+  /** Returns the counts of all regions that have one, and of removed ones. */
   public SortedMap<Region, Long> counts(TableSpec spec) {
     TableName table = spec.name();
     SortedMap<Region, Long> counts = new TreeMap<>(inherited(table));

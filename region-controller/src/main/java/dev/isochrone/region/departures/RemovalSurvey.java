@@ -195,8 +195,8 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
   }
 
   /**
-   * The greatest count among the regions of which all partitions have a leader that answered. Until
-   * an election, no replica may have replayed its log.
+   * The greatest count among the regions of which all partitions have a leader that answered.
+   * Before an election, every replica may still lack entries.
    */
   private Optional<Long> count(
       List<RegionEntry> regions, TableSpec table, Predicate<Region> isWriter) {

@@ -10,6 +10,7 @@ import dev.isochrone.model.backup.RestoreMark;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.scan.ScanRange;
@@ -77,10 +78,12 @@ final class Marks {
   }
 
   private boolean hasRows(TableSpec table) throws RefusedException {
+    ReadLevel level =
+        table.placement().locality().isHomed() ? RECENT : ReadLevel.of(Consistency.REGION_STRONG);
     try (RowScan scan =
         client
             .table(table.name().toString())
-            .scan(ScanRange.ALL, ScanOptions.DEFAULT.withLevel(RECENT).withLimit(1))) {
+            .scan(ScanRange.ALL, ScanOptions.DEFAULT.withLevel(level).withLimit(1))) {
       return scan.next().isPresent();
     }
   }
