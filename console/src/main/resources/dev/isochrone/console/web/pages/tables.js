@@ -76,7 +76,8 @@ function Homes({ name }) {
       ['Home', (home) => home],
       [
         'Share',
-        (home) => (home in known.rows ? h('meter', { value: known.rows[home], max: total(known) || 1 }) : badge('warn', 'unknown')),
+        (home) =>
+          home in known.rows ? h('meter', { value: known.rows[home], max: total(known) || 1 }) : badge('warn', 'unknown'),
       ],
       ['#Rows', (home) => count(known.rows[home])],
     ]),
