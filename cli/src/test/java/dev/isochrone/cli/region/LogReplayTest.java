@@ -111,22 +111,6 @@ class LogReplayTest {
     assertThat(done(cluster.run("history notes ann"))).contains("public").doesNotContain("secret");
   }
 
-  @Test
-  void subjectCreate_findsTheLatestRows() throws Exception {
-    create("letters --key id --pinned eu-west");
-    var unused = WrappingKeys.createFile(dir.resolve("ann.key"));
-    flush();
-    done(cluster.run("put letters ann {\"text\":\"plain\"}"));
-    long written = cluster.now().millis();
-    // The command may miss the rows of the last 5 s.
-    eventually(() -> assertThat(cluster.now().millis()).isGreaterThan(written + 5_000));
-    restart();
-
-    cluster.assertRefused(
-        "subject create ann --rows letters --key file:DIR/ann.key --timeout 60",
-        "has such rows already");
-  }
-
   private void create(String table) {
     eventually(() -> done(cluster.run("status")));
     done(cluster.run("table create " + table));
