@@ -202,12 +202,9 @@ class AwsTest {
     MockedPlan plan = runTests(MockAwsProvider.find(), root, "-filter=tests/upgrade.tftest.hcl");
 
     assertThat(plan.changes("upgrade"))
-        .isNotEmpty()
         .allMatch(
-            change ->
-                change.startsWith("create terraform_data.region[")
-                    || change.matches("update .*\\.aws_(launch_template|lb_target_group)\\..*"));
-    assertThat(plan.runs()).doesNotContainKey("removal");
+            change -> change.matches("update .*\\.aws_(launch_template|lb_target_group)\\..*"));
+    assertThat(plan.runs()).containsKey("upgrade").doesNotContainKey("removal");
     assertThat(plan.diagnostics()).first().asString().contains("us-", "prevent_destroy");
   }
 

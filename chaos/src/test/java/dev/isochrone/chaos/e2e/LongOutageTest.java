@@ -15,6 +15,7 @@ import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.consensus.StateSource;
 import dev.isochrone.local.InProcessCluster;
 import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
@@ -180,7 +181,9 @@ class LongOutageTest {
     awaitEqualReplicas(cluster, 3);
     assertThat(table.get("FR/100", Consistency.STRONG).document())
         .contains(text("x".repeat(LARGE_ROW_BYTES)));
-    assertThat(data.resolve("identity.properties")).content().contains("format.level=3");
+    assertThat(data.resolve("identity.properties"))
+        .content()
+        .contains("format.level=" + FormatLevel.NEWEST);
     cluster.cluster.kill(follower);
     cluster.cluster.start(follower);
     awaitEqualReplicas(cluster, 3);

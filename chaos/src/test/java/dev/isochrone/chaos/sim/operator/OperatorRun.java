@@ -28,6 +28,9 @@ final class OperatorRun {
   /** From this seed on, clients also run transactions. */
   static final long TRANSACTIONS_FROM = Play.TRANSACTIONS.firstSeed();
 
+  /** Nodes and links behave the same at all later levels. */
+  private static final int UPGRADED_LEVEL = 2;
+
   private static final long SETUP_MILLIS_MAX = 30_000;
   private static final long ACTION_MILLIS = 20_000;
   private static final long PAUSE_MILLIS_MAX = 1_200;
@@ -138,7 +141,7 @@ final class OperatorRun {
     List<RegionSpec> regions = world.sites().stream().map(Site::spec).toList();
     commit(
         new GlobalDirectoryCommand.RaiseFormatLevel(
-            isUpgrading ? FormatLevel.NEWEST - 1 : FormatLevel.NEWEST));
+            isUpgrading ? UPGRADED_LEVEL : FormatLevel.NEWEST));
     commit(
         new GlobalDirectoryCommand.Init(new Directory.Cluster(World.CLUSTER, World.NAME), regions));
     TableSpec table =
