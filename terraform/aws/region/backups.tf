@@ -5,10 +5,10 @@ locals {
 
   backup_statements = flatten([
     for name, it in var.backups : [
-      { Effect = "Allow", Action = ["s3:ListBucket"], Resource = "arn:${var.account.partition}:s3:::${it.bucket}" },
+      { Effect = "Allow", Action = ["s3:ListBucket", "s3:ListBucketVersions"], Resource = "arn:${var.account.partition}:s3:::${it.bucket}" },
       {
         Effect   = "Allow"
-        Action   = ["s3:GetObject", "s3:PutObject", "s3:DeleteObject"]
+        Action   = ["s3:GetObject", "s3:PutObject", "s3:DeleteObject", "s3:DeleteObjectVersion"]
         Resource = "arn:${var.account.partition}:s3:::${it.bucket}/${name}/*"
       },
     ]

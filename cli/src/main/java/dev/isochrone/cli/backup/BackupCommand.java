@@ -167,6 +167,8 @@ public final class BackupCommand extends CommandGroup {
     ExitCode run(Archive archive) throws Exception {
       int deleted =
           Backup.read(archive).prune(Inputs.parse("--keep: ", () -> DurationText.parse(keep)));
+      archive.purge().ifPresent(problem -> err().println("warning: " + problem));
+      err().flush();
       output.print(
           new CommandOutput()
               .add("deleted files", "deleted_files", deleted)

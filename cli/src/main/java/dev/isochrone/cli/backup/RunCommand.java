@@ -226,6 +226,8 @@ final class RunCommand extends ClientCommand {
     if (kept.isPresent() && nextPrune.isExpired()) {
       nextPrune = TimeLimit.in(PRUNE_PAUSE, Ticker.system());
       int unusedFiles = Backup.read(writer.archive()).prune(kept.get());
+      writer.archive().purge().ifPresent(problem -> err().println("warning: " + problem));
+      err().flush();
     }
   }
 

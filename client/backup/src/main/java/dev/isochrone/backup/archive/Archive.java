@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -118,7 +119,7 @@ public final class Archive {
 
   /** Makes a manifest the newest. Returns false if another process has used its number first. */
   public boolean commit(Manifest manifest) throws IOException {
-    String name = String.format(Locale.ROOT, "%s/%012d", MANIFESTS, manifest.number());
+    String name = manifestName(manifest.number());
     if (!store.create(name, encode(name, ManifestCodec.encode(manifest)))) {
       return false;
     }
@@ -131,6 +132,10 @@ public final class Archive {
       store.delete(old);
     }
     return all.indexOf(name) == all.size() - 1; // Its number may have been used and deleted.
+  }
+
+  private static String manifestName(long number) {
+    return String.format(Locale.ROOT, "%s/%012d", MANIFESTS, number);
   }
 
   private Optional<String> newestManifest() throws IOException {
@@ -208,16 +213,32 @@ public final class Archive {
       Manifest newest = manifest();
       pruned = newest.prunedTo(floor).after(newest, newest.writer());
     } while (!commit(pruned));
-    Set<String> needed = Set.copyOf(pruned.fileNames());
-    int deleted = 0;
-    for (String name : listed) {
-      Optional<FileName> file = FileName.parse(name);
-      if (file.isPresent() && !needed.contains(name) && !pruned.mayAdd(file.get())) {
-        store.delete(name);
-        deleted++;
-      }
+    List<String> obsolete = listed.stream().filter(obsoleteFiles(pruned)).toList();
+    for (String name : obsolete) {
+      store.delete(name);
     }
-    return deleted;
+    return obsolete.size();
+  }
+
+  /** After a prune, destroys what the store keeps of the deleted files. Returns why some remain. */
+  public Optional<String> purge() throws IOException {
+    Manifest newest = manifest();
+    Predicate<String> isObsolete = obsoleteFiles(newest);
+    String oldestKept = manifestName(newest.number() - MANIFESTS_KEPT + 1);
+    return Stream.of(
+            store.purge(FileName.ROWS, isObsolete),
+            store.purge(FileName.CATALOGS, isObsolete),
+            store.purge(
+                MANIFESTS, MANIFEST.asMatchPredicate().and(name -> name.compareTo(oldestKept) < 0)))
+        .flatMap(Optional::stream)
+        .findFirst();
+  }
+
+  private static Predicate<String> obsoleteFiles(Manifest manifest) {
+    Set<String> needed = Set.copyOf(manifest.fileNames());
+    return name ->
+        !needed.contains(name)
+            && FileName.parse(name).filter(file -> !manifest.mayAdd(file)).isPresent();
   }
 
   private int write(String name, ByteWriter content) throws IOException {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Files that are written once, and appear whole or not at all. A name is {@code FILE} or {@code
@@ -25,7 +26,10 @@ public interface ObjectStore extends Closeable {
     return new DirectoryStore(Path.of(location));
   }
 
-  /** Writes a file durably. Returns false, and changes nothing, if it exists. */
+  /**
+   * Writes a file durably. Returns false, and changes nothing, if it exists. A file with this very
+   * content may count as written, because a store can repeat a request.
+   */
   boolean create(String name, byte[] content) throws IOException;
 
   /** Empty if there is no such file. */
@@ -36,6 +40,17 @@ public interface ObjectStore extends Closeable {
 
   /** Does nothing if there is no such file. */
   void delete(String name) throws IOException;
+
+  /**
+   * Destroys what the store still keeps of deleted files, as a bucket with versions does. Call it
+   * after a {@link #delete}, whose answer tells whether the store keeps anything.
+   *
+   * @param isObsolete by name; other files were deleted by mistake, and stay recoverable
+   * @return why some remain
+   */
+  default Optional<String> purge(String folder, Predicate<String> isObsolete) throws IOException {
+    return Optional.empty();
+  }
 
   @Override
   void close();

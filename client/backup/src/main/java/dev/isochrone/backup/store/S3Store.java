@@ -2,14 +2,18 @@ package dev.isochrone.backup.store;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
+import com.google.common.hash.Hashing;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -31,6 +35,7 @@ final class S3Store implements ObjectStore {
   /** The largest file over a link of 1 Mbit/s. */
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(5);
 
+  private static final int CONFLICT = 409;
   private static final int PRECONDITION_FAILED = 412;
   private static final String FORM =
       "write s3://BUCKET/PREFIX?region=REGION, and for another store than AWS ?endpoint=https://HOST:PORT";
@@ -38,6 +43,7 @@ final class S3Store implements ObjectStore {
   private final S3Client client;
   private final String bucket;
   private final String prefix;
+  private volatile boolean hasVersions;
 
   private S3Store(S3Client client, String bucket, String prefix) {
     this.client = client;
@@ -46,6 +52,10 @@ final class S3Store implements ObjectStore {
   }
 
   static S3Store at(String location) {
+    return at(location, S3Client.builder());
+  }
+
+  static S3Store at(String location, S3ClientBuilder builder) {
     URI uri = parse(location);
     Map<String, String> options =
         uri.getQuery() == null
@@ -57,15 +67,20 @@ final class S3Store implements ObjectStore {
         || !Set.of("region", "endpoint").containsAll(options.keySet())) {
       throw new IllegalArgumentException(FORM);
     }
-    S3ClientBuilder builder =
-        S3Client.builder()
-            .region(Region.of(options.getOrDefault("region", "us-east-1")))
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder().connectionTimeout(TIMEOUT).socketTimeout(TIMEOUT))
-            .overrideConfiguration(settings -> settings.apiCallTimeout(CALL_TIMEOUT))
-            // Not all stores know the newer checksums, and each file has its own.
-            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
+    builder
+        .region(Region.of(options.getOrDefault("region", "us-east-1")))
+        .httpClientBuilder(
+            UrlConnectionHttpClient.builder().connectionTimeout(TIMEOUT).socketTimeout(TIMEOUT))
+        .overrideConfiguration(
+            settings ->
+                settings
+                    .apiCallTimeout(CALL_TIMEOUT)
+                    // A conditional put has met another request for its file.
+                    .retryStrategy(
+                        retries -> retries.retryOnException(e -> hasStatus(e, CONFLICT))))
+        // Not all stores know the newer checksums, and each file has its own.
+        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+        .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
     String endpoint = options.get("endpoint");
     if (endpoint != null) {
       if (!endpoint.matches("https?://[^@/]+/?")) {
@@ -90,15 +105,26 @@ final class S3Store implements ObjectStore {
   public boolean create(String name, byte[] content) throws IOException {
     try {
       client.putObject(
-          put -> put.bucket(bucket).key(prefix + name).ifNoneMatch("*"),
+          put -> put.bucket(bucket).key(prefix + name).ifNoneMatch("*").contentMD5(md5(content)),
           RequestBody.fromBytes(content));
       return true;
     } catch (SdkException e) {
-      if (e instanceof S3Exception refused && refused.statusCode() == PRECONDITION_FAILED) {
-        return false;
+      if (hasStatus(e, PRECONDITION_FAILED)) {
+        // The SDK repeats a put whose answer is lost, and the repetition finds the file.
+        return read(name).filter(found -> Arrays.equals(found, content)).isPresent();
       }
       throw failure(e);
     }
+  }
+
+  /** A bucket with Object Lock takes no file without a checksum. */
+  @SuppressWarnings("deprecation") // MD5 is the checksum that all stores know.
+  private static String md5(byte[] content) {
+    return Base64.getEncoder().encodeToString(Hashing.md5().hashBytes(content).asBytes());
+  }
+
+  private static boolean hasStatus(Throwable failure, int status) {
+    return failure instanceof S3Exception refused && refused.statusCode() == status;
   }
 
   @Override
@@ -133,7 +159,24 @@ final class S3Store implements ObjectStore {
   @Override
   public void delete(String name) throws IOException {
     try {
-      client.deleteObject(delete -> delete.bucket(bucket).key(prefix + name));
+      var answer = client.deleteObject(delete -> delete.bucket(bucket).key(prefix + name));
+      if (Boolean.TRUE.equals(answer.deleteMarker())) {
+        hasVersions = true;
+      }
+    } catch (SdkException e) {
+      throw failure(e);
+    }
+  }
+
+  @Override
+  public Optional<String> purge(String folder, Predicate<String> isObsolete) throws IOException {
+    if (!hasVersions) {
+      return Optional.empty();
+    }
+    try {
+      return new S3Versions(client, bucket)
+          .purge(prefix + folder + "/", key -> isObsolete.test(key.substring(prefix.length())))
+          .map(reason -> "%s keeps versions of pruned files: %s".formatted(this, reason));
     } catch (SdkException e) {
       throw failure(e);
     }
