@@ -14,7 +14,7 @@ system=$target/release/system
 # Others are only loaded by name: SASL for Kafka, elliptic curves for TLS, and random generators, which later JDKs have in
 # java.base. jcmd and the flight recorder are for operators.
 modules=java.base,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml,jdk.management,jdk.unsupported
-modules+=,java.security.sasl,jdk.crypto.ec,jdk.jcmd,jdk.jfr
+modules+=,java.security.sasl,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.net
 case $("$java_home/bin/java" --list-modules) in
   *jdk.random@*) modules+=,jdk.random ;;
 esac

@@ -18,6 +18,14 @@ import java.util.stream.Stream;
 record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
   private static final Pattern HOST = Pattern.compile("[\\w.:\\[\\]-]+");
 
+  /**
+   * A node sees only the balancer, which must therefore find vanished clients: within 14 s by its
+   * probes, and within 13 s more if it has sent data meanwhile. HAProxy's {@code tcp-ut} could
+   * replace the setting of the machine, but it also ends clients that pause reading.
+   */
+  private static final String RETRIES_NOTE =
+      "# So that a vanished client of SQL always loses its locks in 30 s, run here: sysctl net.ipv4.tcp_retries2=5";
+
   BalancerFiles {
     Stream.concat(
             Stream.of(listen.host()),
@@ -33,7 +41,8 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
   /** HAProxy asks each node whether it shall get connections. */
   String haproxy() {
     return """
-        # The nodes of %s, for HAProxy 2.2 or newer.
+        # The nodes of %s, for HAProxy 2.3 or newer.
+        %s
         defaults
           mode tcp
           balance leastconn
@@ -41,6 +50,9 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
           option redispatch 1
           option httpchk GET /balancer
           option clitcpka
+          clitcpka-idle 5s
+          clitcpka-intvl 3s
+          clitcpka-cnt 3
           option srvtcpka
           timeout connect 2s
           timeout client 1d
@@ -51,6 +63,7 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
         %s"""
         .formatted(
             region.region(),
+            RETRIES_NOTE,
             hasTls ? " check-ssl verify none" : "",
             haproxyPort("grpc", 0),
             haproxyPort("sql", NodeFile.Sql.PORT_OFFSET));
@@ -62,6 +75,7 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
   String nginx() {
     return """
         # The nodes of %s, for the top level of nginx.conf, with the module stream.
+        %s
         stream {
           proxy_connect_timeout 2s;
           proxy_timeout 1d;
@@ -72,6 +86,7 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
         """
         .formatted(
             region.region(),
+            RETRIES_NOTE,
             nginxPort("grpc", 0).indent(2),
             nginxPort("sql", NodeFile.Sql.PORT_OFFSET).indent(2));
   }
@@ -95,7 +110,7 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
           least_conn;
         %s}
         server {
-          listen %s;
+          listen %s so_keepalive=5s:3s:3;
           proxy_pass isochrone_%s;
         }
         """

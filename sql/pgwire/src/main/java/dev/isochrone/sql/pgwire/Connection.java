@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSession;
@@ -48,22 +48,19 @@ final class Connection {
       Semaphore sessions,
       Semaphore messageBytes,
       StatementCounts counts,
-      LongConsumer cancel) {}
+      Consumer<CancelKey> cancel) {}
 
   private final Socket socket;
-  private final long key;
+  private final CancelKey key;
+  private final Liveness liveness = new Liveness();
   private final long acceptedNanos;
   private final Shared server;
   private final CompletableFuture<Session> session = new CompletableFuture<>();
   private volatile BooleanSupplier isRevoked = () -> false;
   private volatile boolean isStopping;
 
-  /**
-   * Wraps a socket that was just accepted.
-   *
-   * @param key the process id and the secret with which the client can cancel
-   */
-  Connection(Socket socket, long key, Shared server) {
+  /** Wraps a socket that was just accepted. */
+  Connection(Socket socket, CancelKey key, Shared server) {
     this.socket = socket;
     this.key = key;
     this.server = server;
@@ -77,7 +74,7 @@ final class Connection {
   void run() {
     try (socket) {
       socket.setTcpNoDelay(true);
-      socket.setKeepAlive(true);
+      Liveness.enableProbes(socket);
       Startup startup = new Startup(socket, server.tls());
       Optional<SqlException> error = converse(startup);
       error.ifPresent(present -> startup.out().report('E', "FATAL", present, ""));
@@ -142,11 +139,10 @@ final class Connection {
     MessageReader in = new MessageReader(startup.socket().getInputStream(), server.messageBytes());
     Answers answers = new Answers(in, startup.out());
     try (Session opened =
-        new Session(
-            login.store(), server.engine(), (int) (key >> 32), login.user(), parameters, answers)) {
+        new Session(login.store(), server.engine(), key.pid(), login.user(), parameters, answers)) {
       session.complete(opened);
       startup.out().begin('R').int32(0).end();
-      startup.out().begin('K').int32((int) (key >> 32)).int32((int) key).end();
+      startup.out().begin('K').int32(key.pid()).int32(key.secret()).end();
       new Requests(answers, opened, server.counts())
           .serve(
               () -> {
@@ -166,8 +162,21 @@ final class Connection {
     }
   }
 
-  void cancel() {
+  /** Cancels the running statement. Returns false, and does nothing, if the key is wrong. */
+  boolean cancel(CancelKey given) {
+    if (!given.equals(key)) {
+      return false;
+    }
     interrupt(SqlState.QUERY_CANCELED.error("canceling statement due to user request"));
+    return true;
+  }
+
+  /** Closes the connection if its client is gone. Call it once a second. */
+  synchronized void closeIfGone(TcpTable table) {
+    if (liveness.isGoneAfter(
+        table.get(socket.getLocalSocketAddress(), socket.getRemoteSocketAddress()))) {
+      close();
+    }
   }
 
   /** Closes the connection if its login takes too long, or its certificate is revoked. */

@@ -17,12 +17,14 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,11 +46,21 @@ public final class SqlServer implements AutoCloseable {
 
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
+  /**
+   * The server's place in its cluster.
+   *
+   * @param forwardCancel passes a request to cancel to other nodes, and waits for them
+   */
+  public record Node(String name, Consumer<CancelKey> forwardCancel) {
+    static final Node ALONE = new Node("", key -> {});
+  }
+
   private final ServerSocket listener;
+  private final Node node;
   private final Duration closeGrace;
   private final ConnectionLimit limit;
   private final Connection.Shared shared;
-  private final Map<Long, Running> connections = new ConcurrentHashMap<>();
+  private final Map<Integer, Running> connections = new ConcurrentHashMap<>();
   private final ScheduledExecutorService sweeper = Threads.scheduler("sql-sweeper");
   private final Thread acceptor = Threads.daemon("sql-acceptor", this::acceptAll);
 
@@ -59,12 +71,14 @@ public final class SqlServer implements AutoCloseable {
       ListenConfig config,
       int sessionsMax,
       Engine engine,
-      Authenticator authenticator) {
+      Authenticator authenticator,
+      Node node) {
     long messageBytes =
         Math.max(
             MessageReader.MESSAGE_BYTES_MAX,
             Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_MESSAGE_BYTE);
     this.listener = listener;
+    this.node = node;
     this.closeGrace = config.closeGrace();
     this.limit = new ConnectionLimit("sql", sessionsMax + SPARE_CONNECTIONS);
     this.shared =
@@ -77,7 +91,7 @@ public final class SqlServer implements AutoCloseable {
             new Semaphore(sessionsMax),
             new Semaphore(Ints.saturatedCast(messageBytes)),
             new StatementCounts(),
-            this::cancel);
+            this::onCancelRequest);
   }
 
   /**
@@ -88,7 +102,7 @@ public final class SqlServer implements AutoCloseable {
    *     port can't be bound
    */
   public static SqlServer listen(
-      ListenConfig config, int sessionsMax, Engine engine, Authenticator authenticator)
+      ListenConfig config, int sessionsMax, Engine engine, Authenticator authenticator, Node node)
       throws CannotListenException {
     InetSocketAddress address = config.socketAddress();
     ServerSocket listener;
@@ -97,7 +111,12 @@ public final class SqlServer implements AutoCloseable {
     } catch (IOException e) {
       throw CannotListenException.cannotBind(config, e);
     }
-    SqlServer server = new SqlServer(listener, config, sessionsMax, engine, authenticator);
+    SqlServer server = new SqlServer(listener, config, sessionsMax, engine, authenticator, node);
+    if (TcpTable.read(TcpTable.FILES, server.port()).isEmpty()) {
+      LOG.warn(
+          "the SQL port is not in {}, so only idle connections notice that their client is gone",
+          TcpTable.FILES);
+    }
     server.acceptor.start();
     Threads.every(server.sweeper, SWEEP_INTERVAL, server::sweep);
     return server;
@@ -114,9 +133,12 @@ public final class SqlServer implements AutoCloseable {
   }
 
   private void acceptAll() {
-    for (int number = 1; !listener.isClosed(); number = number % Integer.MAX_VALUE + 1) {
+    for (int number = 1; !listener.isClosed(); number = number % CancelKey.NUMBER_MAX + 1) {
+      int pid = CancelKey.pidOf(node.name(), number);
       try {
-        start(listener.accept(), number);
+        if (!connections.containsKey(pid)) {
+          start(listener.accept(), pid);
+        }
       } catch (IOException e) {
         if (!listener.isClosed()) {
           LOG.warn("the SQL port can't accept a connection: {}", e.getMessage());
@@ -126,8 +148,8 @@ public final class SqlServer implements AutoCloseable {
     }
   }
 
-  private void start(Socket socket, int number) {
-    long key = (long) number << 32 | shared.engine().random().getAsLong() >>> 32;
+  private void start(Socket socket, int pid) {
+    CancelKey key = new CancelKey(pid, (int) shared.engine().random().getAsLong());
     Connection connection = new Connection(socket, key, shared);
     CompletableFuture<Void> closed = new CompletableFuture<>();
     if (!limit.admit(connection.loggedIn(), closed, connection::close)) {
@@ -141,25 +163,36 @@ public final class SqlServer implements AutoCloseable {
           } catch (RuntimeException e) { // It must not end the process.
             LOG.error("a SQL connection failed unexpectedly", e);
           } finally {
-            connections.remove(key);
+            connections.remove(pid);
             closed.complete(null);
           }
         };
-    Thread thread = new Thread(null, task, "sql-" + number, STACK_BYTES);
+    Thread thread = new Thread(null, task, "sql-" + pid, STACK_BYTES);
     thread.setDaemon(true);
-    connections.put(key, new Running(connection, thread));
+    connections.put(pid, new Running(connection, thread));
     thread.start();
   }
 
-  private void cancel(long key) {
-    Running running = connections.get(key);
-    if (running != null) {
-      running.connection().cancel();
+  /** The client waits until this ends, so the cancel does not hit its next statement. */
+  private void onCancelRequest(CancelKey key) {
+    if (!cancel(key)) {
+      node.forwardCancel().accept(key);
     }
   }
 
+  /** Cancels a statement without waiting. Returns whether a connection here has the key. */
+  public boolean cancel(CancelKey key) {
+    Running running = connections.get(key.pid());
+    return running != null && running.connection().cancel(key);
+  }
+
   void sweep() {
-    connections.values().forEach(running -> running.connection().closeIfExpired(LOGIN_MAX));
+    List<Connection> all = connections.values().stream().map(Running::connection).toList();
+    all.forEach(connection -> connection.closeIfExpired(LOGIN_MAX));
+    if (!all.isEmpty()) {
+      TcpTable.read(TcpTable.FILES, port())
+          .ifPresent(table -> all.forEach(connection -> connection.closeIfGone(table)));
+    }
   }
 
   /** Ends all connections with 57P01, and waits for their transactions to roll back. */

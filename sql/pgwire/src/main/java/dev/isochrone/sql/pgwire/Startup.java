@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
@@ -68,13 +68,13 @@ final class Startup {
    *
    * @param onCancel gets the key if the connection is a request to cancel; the result is then empty
    */
-  Optional<Map<String, String>> read(LongConsumer onCancel) throws IOException {
+  Optional<Map<String, String>> read(Consumer<CancelKey> onCancel) throws IOException {
     Set<Integer> requests = new HashSet<>();
     while (true) {
       Message message = readUntyped();
       int code = message.int32();
       if (code == CANCEL_REQUEST) {
-        onCancel.accept((long) message.int32() << 32 | Integer.toUnsignedLong(message.int32()));
+        onCancel.accept(new CancelKey(message.int32(), message.int32()));
         return Optional.empty();
       } else if ((code != SSL_REQUEST && code != GSS_REQUEST)
           || socket instanceof SSLSocket

@@ -179,6 +179,16 @@ class SqlServerTest {
   }
 
   @Test
+  void disconnect_whileAStatementRuns_rollsTheTransactionBack() throws IOException {
+    List<RawClient> pair = holderAndWaiter("");
+    pair.get(0).message('Q', "SELECT count(*) FROM generate_series(1, 1000000000000)").send();
+
+    pair.get(0).close();
+
+    assertThat(pair.get(1).answers()).isEqualTo("T D(2) C(UPDATE 1) Z(I)");
+  }
+
+  @Test
   void close_tellsIdleAndRunningSessions() throws IOException {
     RawClient idle = session();
     RawClient running = session();

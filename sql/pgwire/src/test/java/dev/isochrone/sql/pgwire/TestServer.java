@@ -44,7 +44,12 @@ public final class TestServer implements AutoCloseable {
             new SpillSpace(Path.of(System.getProperty("java.io.tmpdir"))));
     try {
       return new TestServer(
-          SqlServer.listen(ListenConfig.loopback(port), sessionsMax, engine, authenticator));
+          SqlServer.listen(
+              ListenConfig.loopback(port),
+              sessionsMax,
+              engine,
+              authenticator,
+              SqlServer.Node.ALONE));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -61,7 +61,8 @@ class TlsPortTest {
                 () -> 1,
                 new SpillSpace(Path.of(System.getProperty("java.io.tmpdir")))),
             (user, peer, tls, password) ->
-                new Authenticator.Login(user, new MemoryStore(), () -> {}));
+                new Authenticator.Login(user, new MemoryStore(), () -> {}),
+            SqlServer.Node.ALONE);
   }
 
   private Credentials issue(String authority, Subject subject) throws IOException {

@@ -1,0 +1,41 @@
+"""vanishing-client.py PORT KEY STATEMENT
+
+Locks a row of the table t, and sends the statement. Then its socket drops all packets, as if the machine had lost its power. It prints
+a line, and stays until its input ends.
+"""
+
+import ctypes
+import socket
+import struct
+import sys
+
+SO_ATTACH_FILTER = 26
+BPF_RETURN = 6
+
+port, key, statement = sys.argv[1:]
+connection = socket.create_connection(("127.0.0.1", int(port)))
+answers = connection.makefile("rb")
+
+
+def send(kind, text):
+    connection.sendall(kind + struct.pack("!i", len(text) + 5) + text.encode() + b"\0")
+
+
+def read_until(wanted):
+    kind = None
+    while kind != wanted:
+        kind, length = struct.unpack("!ci", answers.read(5))
+        body = answers.read(length - 4)
+        assert kind != b"E", body
+
+
+send(b"", "\0\3\0\0user\0postgres\0")
+read_until(b"Z")
+# The server sends the wide row at once, and so acknowledges the query. This end then has nothing to repeat.
+send(b"Q", f"BEGIN; UPDATE t SET n = 1 WHERE k = {key}; SELECT repeat('x', 20000); {statement}")
+read_until(b"D" if statement else b"Z")
+connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_QUICKACK, 1)
+keep_nothing = ctypes.create_string_buffer(struct.pack("HBBI", BPF_RETURN, 0, 0, 0))
+connection.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack("HP", 1, ctypes.addressof(keep_nothing)))
+print("vanished", flush=True)
+sys.stdin.read()
