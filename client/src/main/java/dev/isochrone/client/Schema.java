@@ -31,6 +31,7 @@ import dev.isochrone.wire.cluster.TableWire;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -203,13 +204,21 @@ public final class Schema {
    * @throws RefusedException {@code NO_SUCH_TABLE} if it was purged; or another table has the name
    */
   public TableSpec undropTable(TableSpec dropped) throws RefusedException {
+    return undropTable(dropped, note -> {});
+  }
+
+  /** The same. For a table of SQL, the notes say what else came back, and what did not. */
+  public TableSpec undropTable(TableSpec dropped, Consumer<String> notes) throws RefusedException {
     return client.askAnyNode(
         TablesGrpc.getUndropTableMethod(),
         UndropTableRequest.newBuilder()
             .setTable(dropped.undropped().name().toString())
             .setTableId(dropped.id())
             .build(),
-        Schema::table);
+        answer -> {
+          answer.getNoteList().forEach(notes);
+          return table(answer);
+        });
   }
 
   /**

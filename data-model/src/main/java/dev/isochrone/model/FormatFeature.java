@@ -73,7 +73,11 @@ public enum FormatFeature {
   /** The nodes of a large cluster merge and relay their idle notices. */
   MERGED_IDLE_NOTICES(3),
   /** The global directory has room for ten times as many tables, and more moved homes. */
-  LARGE_DIRECTORIES(3);
+  LARGE_DIRECTORIES(3),
+  /** Every table that a statement or a load removes is kept, and SQL can bring it back. */
+  ALL_DROPS_KEPT(4),
+  /** Definitions of SQL have the ids of the objects that their texts name. */
+  REFERENCES_BY_ID(4);
 
   private final int level;
 

@@ -9,6 +9,8 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,11 +34,13 @@ final class UndropCommand extends ClientCommand {
   @Override
   protected ExitCode run() throws Exception {
     IsochroneClient client = connect();
-    TableSpec table = client.schema().undropTable(find(client, name, id));
+    List<String> notes = new ArrayList<>();
+    TableSpec table = client.schema().undropTable(find(client, name, id), notes::add);
     CommandOutput result =
         new CommandOutput().add("undropped", "table", table.name()).json("id", table.id());
     SchemaPropagation.await(client, directory -> !directory.wasDropped(table.id())).addTo(result);
-    output.print(result);
+    notes.forEach(note -> result.text("note", note));
+    output.print(result.json("notes", notes));
     return ExitCode.DONE;
   }
 

@@ -13,7 +13,7 @@ public record Dropped(TableName name, HlcTimestamp at) {
   /** Tables are kept in this namespace, which the directories of clients lack. */
   public static final String NAMESPACE = "isochrone_dropped";
 
-  /** A further drop purges the oldest table, so that scratch tables can't fill the directory. */
+  /** The number of tables that a cluster keeps at format level 3. */
   public static final int TABLES_MAX = 100;
 
   /** The name under which the table with this id is kept. */

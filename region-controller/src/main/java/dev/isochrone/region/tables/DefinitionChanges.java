@@ -4,6 +4,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableName;
@@ -37,7 +38,7 @@ record DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) 
     }
     try {
       require(checkBasis(state, command.basis()));
-      GlobalDirectoryState next = create(change(drop()));
+      GlobalDirectoryState next = create(revive(change(drop())));
       checkLinks(next);
       return state.validated(finish(next));
     } catch (RefusedException e) {
@@ -61,7 +62,7 @@ record DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) 
 
   private GlobalDirectoryState change(GlobalDirectoryState before) throws RefusedException {
     Map<TableName, TableSpec> byOldName = new TreeMap<>();
-    for (TableSpec wanted : command.changed()) {
+    for (TableSpec wanted : changedInUse()) {
       TableSpec old = findChangeable(wanted.id());
       checkChange(before, old, wanted);
       byOldName.put(
@@ -72,6 +73,34 @@ record DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) 
           byOldName.forEach((name, table) -> replace(next, name, table));
           next.tables.replaceAll((name, table) -> relink(table, byOldName));
         });
+  }
+
+  private List<TableSpec> changedInUse() {
+    return command.changed().stream().filter(table -> findKept(table).isEmpty()).toList();
+  }
+
+  private Optional<TableSpec> findKept(TableSpec wanted) {
+    return Optional.ofNullable(state.tables().get(Dropped.keptName(wanted.id())))
+        .filter(table -> table.dropped().isPresent() && new DroppedTables(state).keepsAll());
+  }
+
+  private GlobalDirectoryState revive(GlobalDirectoryState before) throws RefusedException {
+    GlobalDirectoryState next = before;
+    for (TableSpec wanted : command.changed()) {
+      Optional<TableSpec> kept = findKept(wanted);
+      if (kept.isPresent()) {
+        requireFree(next, wanted.name());
+        next = new DroppedTables(next).revive(kept.get(), wanted);
+      }
+    }
+    return next;
+  }
+
+  private static void requireFree(GlobalDirectoryState state, TableName name)
+      throws RefusedException {
+    if (state.tables().containsKey(name)) {
+      throw invalid("table " + name + " exists");
+    }
   }
 
   private static void checkChange(GlobalDirectoryState before, TableSpec old, TableSpec wanted)
@@ -110,9 +139,7 @@ record DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) 
   private GlobalDirectoryState create(GlobalDirectoryState before) throws RefusedException {
     GlobalDirectoryState next = before;
     for (TableSpec table : command.created()) {
-      if (next.tables().containsKey(table.name())) {
-        throw invalid("table " + table.name() + " exists");
-      }
+      requireFree(next, table.name());
       // Only the statement is remembered, or its tables would displace other requests.
       GlobalDirectoryState created =
           new TableChanges(next)
@@ -163,7 +190,7 @@ record DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) 
 
   private GlobalDirectoryState finish(GlobalDirectoryState changed) {
     boolean isFenced =
-        command.changed().stream()
+        changedInUse().stream()
             .anyMatch(table -> table.attributes().links().kind() != Links.Kind.NO_ROWS);
     return changed.copy(
         next -> {

@@ -14,7 +14,8 @@ import java.util.Optional;
  *
  * @param basis refused unless this is the {@linkplain SqlTables#digest digest} of the tables
  * @param created their ids and versions are ignored
- * @param changed by their ids; only their names, columns and attributes count
+ * @param changed by their ids; only their names, columns and attributes count. A dropped table
+ *     among them is undropped
  * @param at the time of the drops
  */
 public record DefinitionCommand(

@@ -4,6 +4,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -14,12 +15,25 @@ import dev.isochrone.region.directory.Overlaps;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Keeps dropped tables for their window of history: docs/adr/0086. Pure functions. */
+/**
+ * Keeps dropped and replaced tables for their window of history: docs/adr/0086 and 0111. Pure
+ * functions.
+ *
+ * <p>All tables of one drop have the same time, and later drops have later times. A <b>group</b> is
+ * a table with the indexes and sequences of its drop. It is purged as a whole.
+ */
 public record DroppedTables(GlobalDirectoryState state) {
+  /** Further drops purge earlier ones, so that scratch tables can't fill the directory. */
+  static final int KEPT_MAX = 1_000;
+
   /** The command that drops a table: it keeps the table if that is possible and wanted. */
   public TableCommand drop(TableName name, int id, boolean isPurge, HlcTimestamp now) {
     return isPurge || !FormatFeature.KEPT_DROPS.isOn(state.formatLevel())
@@ -27,12 +41,29 @@ public record DroppedTables(GlobalDirectoryState state) {
         : new TableCommand.KeepDropped(name, id, now);
   }
 
-  /** The commands that purge the tables whose window has ended. None can hit a table in use. */
+  /**
+   * The commands that purge the tables whose window has ended. None can hit a table in use. An
+   * index waits for its table. A sequence, type, view or schema waits for all tables that were
+   * dropped until then, because their definitions may need it.
+   */
   public List<TableCommand.DropTable> expired(Instant now) {
+    Predicate<TableSpec> hasEnded =
+        table ->
+            table.dropped().orElseThrow().keptUntil(table.attributes().history()).isBefore(now);
+    NavigableSet<HlcTimestamp> open =
+        all()
+            .filter(table -> !table.attributes().links().isInternal() && !hasEnded.test(table))
+            .map(DroppedTables::timeOf)
+            .collect(Collectors.toCollection(TreeSet::new));
     return all()
+        .filter(hasEnded)
         .filter(
             table ->
-                table.dropped().orElseThrow().keptUntil(table.attributes().history()).isBefore(now))
+                switch (table.attributes().links().kind()) {
+                  case TABLE -> true;
+                  case INDEX -> !open.contains(timeOf(table));
+                  case SEQUENCE, NO_ROWS -> open.floor(timeOf(table)) == null;
+                })
         .map(table -> new TableCommand.DropTable(table.name(), table.id()))
         .toList();
   }
@@ -48,17 +79,31 @@ public record DroppedTables(GlobalDirectoryState state) {
       return changes.drop(drop.table(), drop.id());
     }
     TableSpec table = found.orElseThrow();
-    GlobalDirectoryState room =
-        all().count() < Dropped.TABLES_MAX ? state : withoutOldest().orElseThrow();
-    return rename(
-        room, table, table.with(table.load().with(Optional.empty())).droppedAt(drop.at()));
+    return rename(withRoomFor(1), table, closed(table, drop.at()));
   }
 
-  /**
-   * The same version without tables that SQL drops. A table is kept with its indexes and sequences,
-   * unless it has taken part in a foreign key, whose other side goes on changing.
-   */
+  /** The same version without the tables that a statement drops. */
   GlobalDirectoryState dropTogether(List<TableSpec> dropped, HlcTimestamp now) {
+    return (keepsAll() ? keepAll(dropped, now) : keepUnlinked(dropped, now))
+        .copy(
+            draft -> {
+              dropped.forEach(table -> draft.tables.remove(table.name()));
+              draft.forgetDroppedTables();
+            });
+  }
+
+  boolean keepsAll() {
+    return FormatFeature.ALL_DROPS_KEPT.isOn(state.formatLevel());
+  }
+
+  /** The same version, in which those of the tables that have history are kept. */
+  GlobalDirectoryState keepAll(List<TableSpec> tables, HlcTimestamp now) {
+    List<TableSpec> kept = tables.stream().filter(DroppedTables::canBeKept).toList();
+    return kept.isEmpty() ? state : keepTogether(kept, now);
+  }
+
+  /** Format level 3 keeps only groups that have no part in a foreign key. */
+  private GlobalDirectoryState keepUnlinked(List<TableSpec> dropped, HlcTimestamp now) {
     GlobalDirectoryState next = state;
     for (TableSpec table : dropped) {
       List<TableSpec> group =
@@ -73,11 +118,7 @@ public record DroppedTables(GlobalDirectoryState state) {
         next = new DroppedTables(next).keepTogether(group, now);
       }
     }
-    return next.copy(
-        draft -> {
-          dropped.forEach(table -> draft.tables.remove(table.name()));
-          draft.forgetDroppedTables();
-        });
+    return next;
   }
 
   private boolean hasForeignKey(TableSpec table) {
@@ -88,27 +129,36 @@ public record DroppedTables(GlobalDirectoryState state) {
             .anyMatch(other -> other.attributes().links().parents().contains(table.name()));
   }
 
-  /** A time of its own tells the group from that of a namesake. */
-  private GlobalDirectoryState keepTogether(List<TableSpec> group, HlcTimestamp now) {
-    if (all().count() + group.size() > Dropped.TABLES_MAX) {
-      return new DroppedTables(withoutOldest().orElseThrow()).keepTogether(group, now);
-    }
+  private GlobalDirectoryState keepTogether(List<TableSpec> tables, HlcTimestamp now) {
+    GlobalDirectoryState room = withRoomFor(tables.size());
     HlcTimestamp at =
-        all()
-            .map(kept -> new HlcTimestamp(kept.dropped().orElseThrow().at().packed() + 1))
+        new DroppedTables(room)
+            .all()
+            .map(kept -> new HlcTimestamp(timeOf(kept).packed() + 1))
             .reduce(now, HlcTimestamp::max);
-    return state.copy(next -> group.forEach(table -> rename(next, table, table.droppedAt(at))));
+    return room.copy(next -> tables.forEach(table -> rename(next, table, closed(table, at))));
+  }
+
+  private static TableSpec closed(TableSpec table, HlcTimestamp at) {
+    return table.with(table.load().with(Optional.empty())).droppedAt(at);
+  }
+
+  /** One drop is kept whole, even if it has more tables than the limit. */
+  private GlobalDirectoryState withRoomFor(int count) {
+    int othersMax = Math.max(0, (keepsAll() ? KEPT_MAX : Dropped.TABLES_MAX) - count);
+    DroppedTables rest = this;
+    while (rest.all().count() > othersMax) {
+      rest = new DroppedTables(rest.withoutOne().orElseThrow());
+    }
+    return rest.state;
   }
 
   /** A kept table with the indexes and sequences of its drop, given any of them. */
   private List<TableSpec> group(TableSpec kept) {
-    HlcTimestamp at = kept.dropped().orElseThrow().at();
+    HlcTimestamp at = timeOf(kept);
     TableName owner = kept.undropped().visibleName();
     return all()
-        .filter(
-            other ->
-                other.dropped().orElseThrow().at().equals(at)
-                    && other.undropped().visibleName().equals(owner))
+        .filter(other -> timeOf(other).equals(at) && other.undropped().visibleName().equals(owner))
         .toList();
   }
 
@@ -130,6 +180,9 @@ public record DroppedTables(GlobalDirectoryState state) {
       return state.refused(
           RefusalCode.NO_SUCH_TABLE,
           "no dropped table " + name + " with id " + id + " is kept; restore it from a backup");
+    } else if (keepsAll() && kept.get().attributes().hasDefinition()) {
+      // Only the node's engine can fit a definition to the other tables.
+      return state.refused(RefusalCode.NOT_READY, "the node has not heard of the drop yet");
     }
     GlobalDirectoryState next = state;
     for (TableSpec table : group(kept.get())) {
@@ -146,6 +199,17 @@ public record DroppedTables(GlobalDirectoryState state) {
       next = result.state();
     }
     return CommandResult.done(next);
+  }
+
+  /** The same version, in which a kept table has a new name and definition. */
+  GlobalDirectoryState revive(TableSpec kept, TableSpec wanted) throws RefusedException {
+    Optional<Refusal> overlap = Overlaps.Operation.DROP.checkRelocation(state, kept);
+    if (overlap.isPresent()) {
+      throw overlap.get().asException();
+    }
+    TableSpec table =
+        kept.undropped().redefined(wanted.name(), kept.columns(), wanted.attributes());
+    return state.copy(next -> rename(next, kept, table));
   }
 
   /** A relocation knows its table by name. */
@@ -175,11 +239,28 @@ public record DroppedTables(GlobalDirectoryState state) {
         .filter(table -> table.dropped().isPresent() && table.undropped().name().equals(name));
   }
 
-  /** The same version without the table that was dropped first; empty if none is kept. */
-  Optional<GlobalDirectoryState> withoutOldest() {
+  /**
+   * The same version without one group; empty if none is kept. It is the oldest of the name that
+   * was dropped most often, so a job that replaces one table again and again displaces no other.
+   */
+  Optional<GlobalDirectoryState> withoutOne() {
+    Map<TableName, Long> drops =
+        all().collect(Collectors.groupingBy(DroppedTables::formerName, Collectors.counting()));
     return all()
-        .min(Comparator.comparing(table -> table.dropped().orElseThrow().at()))
-        .map(oldest -> without(oldest::equals));
+        .min(
+            Comparator.comparing(
+                    (TableSpec table) ->
+                        keepsAll() ? -drops.getOrDefault(formerName(table), 1L) : -1)
+                .thenComparing(DroppedTables::timeOf))
+        .map(chosen -> without(chosen::equals));
+  }
+
+  private static TableName formerName(TableSpec kept) {
+    return kept.dropped().orElseThrow().name();
+  }
+
+  private static HlcTimestamp timeOf(TableSpec kept) {
+    return kept.dropped().orElseThrow().at();
   }
 
   /** The same version without these kept tables and the others of their drops. */

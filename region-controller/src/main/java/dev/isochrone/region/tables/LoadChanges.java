@@ -30,7 +30,7 @@ import java.util.function.BiConsumer;
  *   after      old table               hidden table
  *   BEGIN      no writes               takes writes
  *   PREPARE    no writes, no strong reads of either
- *   COMMIT     dropped                 has the old table's name
+ *   COMMIT     dropped, and kept       has the old table's name
  *   ROLL_BACK  as before               dropped
  * </pre>
  *
@@ -248,7 +248,15 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
   }
 
   private GlobalDirectoryState commit() throws RefusedException {
-    return change(allPrepared().orThrow(), this::replace);
+    List<Open> all = allPrepared().orThrow();
+    List<TableSpec> old = all.stream().map(open -> get(state.tables(), open.table())).toList();
+    DroppedTables drops = new DroppedTables(state);
+    return (drops.keepsAll() ? drops.keepAll(old, command.loadedAt()) : state)
+        .change(
+            next -> {
+              all.forEach(open -> replace(next, open));
+              next.forgetDroppedTables();
+            });
   }
 
   Outcome<List<Open>> allPrepared() {
@@ -263,7 +271,7 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
   }
 
   private void replace(GlobalDraft next, Open open) {
-    TableSpec old = get(next.tables, open.table());
+    TableSpec old = get(state.tables(), open.table());
     TableSpec hidden = get(next.tables, open.hiddenName());
     // The moved homes go with the old table, because their tokens depend on its id.
     next.tables.remove(old.name());

@@ -98,7 +98,7 @@ record TableChanges(GlobalDirectoryState state) {
   private CommandResult<GlobalDirectoryState> createInPlaceOfDropped(
       String request, TableSpec definition, String bound) {
     return new DroppedTables(state)
-        .withoutOldest()
+        .withoutOne()
         .map(room -> new TableChanges(room).create(request, definition))
         .filter(result -> result.refusal().isEmpty())
         .orElseGet(() -> tooMany(bound));

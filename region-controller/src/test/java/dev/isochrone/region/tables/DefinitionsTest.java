@@ -27,10 +27,12 @@ import dev.isochrone.region.homes.HomeFixture;
 import dev.isochrone.region.relocation.RelocationCommand;
 import dev.isochrone.wire.relocation.RelocationOrder;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -121,7 +123,75 @@ class DefinitionsTest {
   }
 
   @Test
-  void drop_ofATableWithAForeignKey_keepsNothing() {
+  void drop_atLevel4_keepsLinkedTables_untilAStatementBringsThemBack() {
+    directory.apply(new GlobalDirectoryCommand.RaiseFormatLevel(4));
+    directory.apply(create(table("orders", Links.table(List.of(USERS)))));
+    List<TableSpec> all = List.copyOf(directory.state.tables().values());
+    TableSpec orders = directory.table("orders");
+    directory.apply(drop("users", "emails", "orders"));
+
+    directory.assertRefused(change(orders), INVALID_REQUEST, "needs the table");
+    directory.apply(command(List.of(), all, List.of()));
+
+    assertThat(directory.state.sqlTables().inUse().map(TableSpec::id))
+        .containsExactlyElementsOf(all.stream().map(TableSpec::id).toList());
+  }
+
+  @Test
+  void expired_tableWithALongWindow_keepsItsSequenceIndexAndType() {
+    directory.apply(new GlobalDirectoryCommand.RaiseFormatLevel(4));
+    TableSpec users = directory.table("users");
+    directory.apply(change(users.with(users.attributes().withHistory(Duration.ofDays(5)))));
+    directory.apply(
+        create(table("ids", Links.sequence(Optional.of(USERS))), table("type", Links.NO_ROWS)));
+    directory.apply(drop("users", "emails", "ids"));
+    directory.apply(drop("type"));
+
+    DroppedTables drops = new DroppedTables(directory.state);
+    assertThat(drops.expired(Instant.EPOCH.plus(Duration.ofDays(4)))).isEmpty();
+    assertThat(drops.expired(Instant.EPOCH.plus(Duration.ofDays(6)))).hasSize(4);
+  }
+
+  @Test
+  void drop_atTheLimit_purgesTheNameThatWasDroppedMostOften() {
+    directory.apply(new GlobalDirectoryCommand.RaiseFormatLevel(4));
+    int users = directory.table("users").id();
+    directory.apply(drop("users", "emails"));
+    String[] scratch =
+        IntStream.range(0, DroppedTables.KEPT_MAX / 3 + 1)
+            .mapToObj(i -> "s" + i)
+            .toArray(String[]::new);
+    for (int round = 0; round < 3; round++) {
+      directory.apply(
+          create(
+              Stream.of(scratch).map(name -> table(name, Links.NONE)).toArray(TableSpec[]::new)));
+      directory.apply(drop(scratch));
+    }
+
+    assertThat(directory.state.tables())
+        .hasSize(DroppedTables.KEPT_MAX)
+        .containsKey(Dropped.keptName(users));
+  }
+
+  @Test
+  void load_atLevel4_keepsTheReplacedTableWithItsMovedHomes() {
+    directory.apply(new GlobalDirectoryCommand.RaiseFormatLevel(4));
+    directory.apply(directory.move("users", HomeScope.value("NL"), Places.EU));
+    TableSpec users = directory.table("users");
+    HlcTimestamp at = HlcTimestamp.of(5_000, 0);
+    LoadCommand begin =
+        new LoadCommand("load", new LoadCommand.Successors(basis(), List.of(users)));
+    directory.apply(begin);
+    directory.apply(new LoadCommand(LoadCommand.Step.PREPARE, "load", begin.tables()));
+    directory.apply(new LoadCommand(LoadCommand.Step.COMMIT, "load", begin.tables(), at));
+
+    assertThat(directory.state.tables()).containsValue(users.droppedAt(at));
+    assertThat(directory.state.homes().of(Dropped.keptName(users.id()))).hasSize(1);
+    assertThat(directory.state.homes().of(USERS)).isEmpty();
+  }
+
+  @Test
+  void drop_atLevel3_ofATableWithAForeignKey_keepsNothing() {
     directory.apply(create(table("orders", Links.table(List.of(USERS)))));
     int id = directory.table("users").id();
 

@@ -8,6 +8,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.StoredValues;
@@ -292,7 +293,7 @@ final class Columns {
         table.parts(Part.ForeignKey.class).stream().anyMatch(key -> key.columns().contains(number))
             || edit.schema().referencesTo(table).stream()
                 .anyMatch(each -> each.key().parentColumns().contains(number));
-    if (isInForeignKey && !(isKept && Constraints.canCompare(column.type(), type))) {
+    if (isInForeignKey && !(isKept && Reference.canCompare(column.type(), type))) {
       throw SqlException.notSupported("converting the values of a column in a foreign key")
           .withHint("Drop the foreign key, change the types, and add it again.");
     } else if (column.field().isEmpty()) {

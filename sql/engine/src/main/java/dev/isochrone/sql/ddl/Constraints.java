@@ -12,12 +12,9 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.type.Casts;
-import dev.isochrone.sql.type.Type;
-import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Adds checks and foreign keys. */
 final class Constraints {
@@ -147,7 +144,7 @@ final class Constraints {
     for (int i = 0; i < reference.childColumns().size(); i++) {
       Column child = reference.child().columns().get(reference.childColumns().get(i));
       Column parent = reference.parent().columns().get(reference.parentColumns().get(i));
-      if (canCompare(child.type(), parent.type())) {
+      if (Reference.canCompare(child.type(), parent.type())) {
         continue;
       } else if (Casts.find(child.type(), parent.type().withoutModifier(), Casts.Use.IMPLICIT)
           .isPresent()) {
@@ -160,16 +157,6 @@ final class Constraints {
               "Key columns \"%s\" and \"%s\" are of incompatible types: %s and %s."
                   .formatted(child.name(), parent.name(), child.type(), parent.type()));
     }
-  }
-
-  /** Whether the values of two types are compared and stored alike. */
-  static boolean canCompare(Type left, Type right) {
-    return left.is(right)
-        || Stream.of(
-                List.of(Types.INT2, Types.INT4, Types.INT8), List.of(Types.TEXT, Types.VARCHAR))
-            .anyMatch(
-                family ->
-                    family.stream().anyMatch(left::is) && family.stream().anyMatch(right::is));
   }
 
   /** A check sends the values of one table to the homes of the other. */

@@ -48,6 +48,10 @@ final class Edit {
     this.draft = draft;
   }
 
+  Editor editor() {
+    return editor;
+  }
+
   Draft draft() {
     return draft;
   }
@@ -183,7 +187,7 @@ final class Edit {
       checkTransactional(spec);
       body = isCopy ? withoutLinks(table) : table;
     }
-    draft.put(spec, new ObjectDefinition(id, spec.name(), name, definition.comments(), body));
+    draft.put(spec, definition.withId(id).named(spec.name(), name).with(body));
   }
 
   /** The indexes and foreign keys in a copied definition belong to the original. */

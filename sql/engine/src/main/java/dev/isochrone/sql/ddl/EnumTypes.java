@@ -3,6 +3,7 @@ package dev.isochrone.sql.ddl;
 import dev.isochrone.model.bytes.Utf8;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Dependency;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.StoredNames;
@@ -84,12 +85,11 @@ final class EnumTypes {
         add.label());
     edit.put(type.object(), new ObjectDefinition.Labels(labels));
     // No node may meet the label in a row before it knows the label.
-    for (Table table : edit.schema().tables()) {
-      if (table.columns().stream()
-          .anyMatch(column -> column.type().element().orElse(column.type()).is(type.type()))) {
-        edit.change(table, TableDefinition::revised);
-      }
-    }
+    edit.schema().dependencies().on(type.object().oid()).stream()
+        .filter(edge -> edge.kind() == Dependency.Kind.COLUMN)
+        .flatMap(edge -> edit.draft().basis().asTable(edge.dependent()).stream())
+        .distinct()
+        .forEach(table -> edit.change(table, TableDefinition::revised));
   }
 
   private static void checkLabel(String label) {

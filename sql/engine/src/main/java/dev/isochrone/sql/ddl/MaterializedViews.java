@@ -1,5 +1,7 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.collect.Lists;
+import com.google.common.graph.Traverser;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -8,10 +10,13 @@ import dev.isochrone.sql.bind.Queries;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Names;
@@ -117,7 +122,25 @@ final class MaterializedViews {
     }
   }
 
+  /** Links the materialized views that read a relation, also through views, to their sources. */
+  static void relink(Edit edit, Relation relation) {
+    Dependencies graph = edit.schema().dependencies();
+    for (int oid :
+        Traverser.<Integer>forGraph(each -> Lists.transform(graph.viewsOn(each), View::oid))
+            .breadthFirst(relation.oid())) {
+      if (edit.schema().relation(oid).orElseThrow() instanceof Table view
+          && !view.spec()
+              .attributes()
+              .links()
+              .parents()
+              .containsAll(graph.linksOf(view.object()).parents())) {
+        edit.change(view, same -> same);
+      }
+    }
+  }
+
   static void refresh(Editor editor, QualifiedName name) {
+    editor.run(edit -> relink(edit, find(edit, name))); // 0.3.0 may have missed a source.
     boolean wasPopulated = viewOf(editor.view(), name).definition().isPopulated();
     if (!wasPopulated) {
       editor.run(edit -> setPopulated(edit, name, /* isPopulated= */ true));

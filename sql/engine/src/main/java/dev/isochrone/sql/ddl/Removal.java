@@ -1,30 +1,36 @@
 package dev.isochrone.sql.ddl;
 
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Dependencies;
+import dev.isochrone.sql.schema.Dependency;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Definition.Kind;
 import dev.isochrone.sql.syntax.QualifiedName;
-import dev.isochrone.sql.write.StoredContext;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /** Drops objects. It refuses if others depend on them, or with {@code CASCADE} drops those too. */
 final class Removal {
   private final Edit edit;
   private final boolean isCascade;
+
+  /** As it was before this removal. */
+  private final Dependencies graph;
 
   /** The OIDs of the objects that the statement names, or is dropping already. */
   private final Set<Integer> doomed = new HashSet<>();
@@ -35,6 +41,7 @@ final class Removal {
   Removal(Edit edit, boolean isCascade) {
     this.edit = edit;
     this.isCascade = isCascade;
+    this.graph = edit.schema().dependencies();
   }
 
   static void drop(Edit edit, Definition.Drop drop) {
@@ -51,13 +58,6 @@ final class Removal {
         removal.subject = describe(relation);
         removal.dropRelation(relation.oid());
       }
-    }
-    if (drop.kind() == Kind.TYPE || drop.kind() == Kind.SEQUENCE || drop.kind() == Kind.SCHEMA) {
-      StoredTexts.findBroken(edit)
-          .ifPresent(
-              user -> {
-                throw removal.blocked(user, removal.subject);
-              });
     }
   }
 
@@ -81,22 +81,18 @@ final class Removal {
   private static String describe(Relation relation) {
     return Edit.word(Edit.kindOf(relation))
         + " "
-        + StoredContext.nameOf(relation.schema(), relation.name());
+        + SqlObject.textOf(relation.schema(), relation.name());
   }
 
   /** Allows dropping something that the statement does not name. */
   private void cascade(String dependent, String cause) {
     if (!isCascade) {
-      throw blocked(dependent, cause)
+      throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST
+          .error("cannot drop %s because other objects depend on it", subject)
+          .withDetail(dependent + " depends on " + cause)
           .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
     }
     edit.notice("drop cascades to " + dependent);
-  }
-
-  private SqlException blocked(String dependent, String cause) {
-    return SqlState.DEPENDENT_OBJECTS_STILL_EXIST
-        .error("cannot drop %s because other objects depend on it", subject)
-        .withDetail(dependent + " depends on " + cause);
   }
 
   private void dropDependent(Relation dependent, String cause) {
@@ -117,24 +113,70 @@ final class Removal {
       dropReferencesTo(index.table(), index.definition());
       remove(edit, edit.current(index.table()), index.definition());
     } else if (relation != null) {
-      Views.using(edit, relation).forEach(view -> dropDependent(view, describe(relation)));
-      if (relation instanceof Table table) {
-        dropParts(table);
-      } else if (relation instanceof Sequence sequence) {
-        dropDefaults(sequence);
-      }
-      edit.draft().drop(relation.spec());
+      dropObject(oid, describe(relation));
     }
   }
 
-  private void dropParts(Table table) {
-    for (Reference reference : edit.schema().referencesTo(edit.current(table))) {
-      if (!doomed.contains(reference.child().oid())) {
-        dropReference(reference, describe(table));
+  private void dropObject(int oid, String cause) {
+    doomed.add(oid);
+    for (Dependency edge : graph.on(oid)) {
+      if (edge.kind() == Dependency.Kind.OWNED
+          && edit.schema().relation(edge.dependent().oid()).isEmpty()) {
+        edit.draft().drop(edge.dependent().spec());
+      } else if (!doomed.contains(edge.dependent().oid())) {
+        edit.schema()
+            .relation(edge.dependent().oid())
+            .ifPresent(user -> release(user, edge, cause));
       }
     }
-    edit.schema().sequencesOf(table).forEach(sequence -> dropRelation(sequence.oid()));
-    table.specs().stream().skip(1).forEach(edit.draft()::drop);
+    TableSpec dropped = edit.schema().objectWithOid(oid).orElseThrow().spec();
+    edit.draft().drop(dropped);
+    // A materialized view stays linked to its former sources as long as they exist.
+    for (Table table : edit.schema().tables()) {
+      if (!doomed.contains(table.oid())
+          && table.spec().attributes().links().parents().contains(dropped.name())) {
+        edit.put(table.object(), table.definition());
+      }
+    }
+  }
+
+  /** Drops as much of a relation as needs the edge's target, unless that is gone already. */
+  private void release(Relation user, Dependency edge, String cause) {
+    if (edge.kind() == Dependency.Kind.OWNED) {
+      dropRelation(user.oid());
+    } else if (!(user instanceof Table table) || table.materialization().isPresent()) {
+      dropDependent(user, cause);
+    } else if (edge.kind() == Dependency.Kind.COLUMN) {
+      table
+          .definition()
+          .column(edge.number())
+          .ifPresent(
+              column -> {
+                cascade("column " + column.name() + " of " + describe(table), cause);
+                dropColumn(table, column.name());
+              });
+    } else if (edge.kind() == Dependency.Kind.DEFAULT) {
+      table
+          .definition()
+          .column(edge.number())
+          .filter(column -> column.defaultText().isPresent())
+          .ifPresent(column -> dropDefault(table, column, cause));
+    } else {
+      table.definition().part(edge.number()).ifPresent(part -> sever(table, part, cause));
+    }
+  }
+
+  /** The table remembers the last foreign key of each name, for an undrop of its parent. */
+  private void sever(Table table, Part part, String cause) {
+    cascade("constraint " + part.name() + " on " + describe(table), cause);
+    if (part instanceof Part.ForeignKey key) {
+      ObjectDefinition definition = table.object().definition();
+      List<Part.ForeignKey> severed = new ArrayList<>(definition.severed());
+      severed.removeIf(earlier -> earlier.name().equals(key.name()));
+      severed.add(key);
+      edit.put(table.spec(), definition.withSevered(severed));
+    }
+    remove(edit, edit.current(table), part);
   }
 
   private void dropReference(Reference reference, String cause) {
@@ -150,21 +192,14 @@ final class Removal {
     }
   }
 
-  private void dropDefaults(Sequence sequence) {
-    String literal = StoredTexts.regclass(sequence.schema(), sequence.name());
-    for (Table table : edit.schema().tables()) {
-      for (Column column : doomed.contains(table.oid()) ? List.<Column>of() : table.columns()) {
-        if (column.defaultText().orElse("").contains(literal)) {
-          String where = "column " + column.name() + " of " + describe(table);
-          if (column.identity() != Column.Identity.NONE) {
-            throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST.error(
-                "cannot drop %s because %s requires it", describe(sequence), where);
-          }
-          cascade("default value for " + where, describe(sequence));
-          edit.change(table, each -> each.with(column.withDefault(Optional.empty())));
-        }
-      }
+  private void dropDefault(Table table, Column column, String cause) {
+    String where = "column " + column.name() + " of " + describe(table);
+    if (column.identity() != Column.Identity.NONE) {
+      throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST.error(
+          "cannot drop %s because %s requires it", cause, where);
     }
+    cascade("default value for " + where, cause);
+    edit.change(table, each -> each.with(column.withDefault(Optional.empty())));
   }
 
   /** The caller removes a stored key, which needs a rewrite. */
@@ -251,26 +286,7 @@ final class Removal {
   }
 
   private void dropType(Schema.Enumeration dropped) {
-    String cause = "type " + dropped.type().name();
-    Predicate<Column> hasType =
-        column -> column.type().element().orElse(column.type()).is(dropped.type());
-    for (View view : edit.schema().relations(View.class)) {
-      if (view.columns().stream().anyMatch(hasType)) {
-        dropDependent(view, cause);
-      }
-    }
-    for (Table table : edit.schema().tables()) {
-      if (table.materialization().isPresent() && table.columns().stream().anyMatch(hasType)) {
-        dropDependent(table, cause);
-      }
-    }
-    for (Table table : edit.schema().tables()) {
-      for (Column column : table.columns().stream().filter(hasType).toList()) {
-        cascade("column " + column.name() + " of " + describe(table), cause);
-        dropColumn(edit.current(table), column.name());
-      }
-    }
-    edit.draft().drop(dropped.object().spec());
+    dropObject(dropped.object().oid(), "type " + dropped.type().name());
   }
 
   /** The schema {@code public} loses its objects, but stays. */

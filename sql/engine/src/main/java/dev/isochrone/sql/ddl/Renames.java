@@ -29,7 +29,7 @@ final class Renames {
       Schema.Enumeration type = EnumTypes.get(edit, name);
       EnumTypes.checkFree(edit, type.object().schema(), newName);
       rename(edit, type.object(), newName, StoredNames.TYPE_PREFIX + newName);
-      StoredTexts.renameType(edit, type, newName);
+
     } else {
       // ALTER TABLE and ALTER INDEX rename any relation.
       Relation relation =
@@ -41,18 +41,13 @@ final class Renames {
         part(edit, index.table(), index.definition(), newName);
         return;
       }
-      checkUnused(Views.using(edit, relation), "\"" + relation.name() + "\"");
+
       rename(edit, edit.schema().object(relation.spec().name()).orElseThrow(), newName, newName);
-      StoredTexts.renameRelation(edit, relation, newName);
     }
-    StoredTexts.findBroken(edit)
-        .ifPresent(
-            user -> {
-              throw refusal("\"" + name + "\"", user);
-            });
   }
 
   private static void rename(Edit edit, SqlObject object, String newName, String wanted) {
+    checkUnused(edit.schema().dependencies().viewsOn(object.oid()), "\"" + object.name() + "\"");
     TableSpec old = object.spec();
     TableSpec spec = old.as(old.id(), edit.storedName(object.schema(), wanted), old.load());
 
@@ -60,6 +55,7 @@ final class Renames {
     edit.put(
         spec,
         edit.schema().object(old.name()).orElseThrow().definition().named(spec.name(), newName));
+    StoredTexts.rename(edit, object, newName);
   }
 
   static void column(Edit edit, Relation relation, Alteration.RenameColumn rename) {
@@ -93,11 +89,7 @@ final class Renames {
           edit, edit.change(table, each -> each.with(renamed)), column, rename.newName());
     }
     // The new name may also make a name in a view ambiguous.
-    StoredTexts.findBroken(edit)
-        .ifPresent(
-            user -> {
-              throw refusal(what, user);
-            });
+    checkUnused(StoredTexts.findBroken(edit, relation.oid()).stream().toList(), what);
   }
 
   static void constraint(Edit edit, Table table, Alteration.RenameConstraint rename) {
@@ -117,12 +109,9 @@ final class Renames {
 
   private static void checkUnused(List<View> views, String what) {
     if (!views.isEmpty()) {
-      throw refusal(what, "view " + views.get(0).name());
+      throw SqlException.notSupported(
+              "renaming " + what + " while view " + views.get(0).name() + " uses the name")
+          .withHint("Drop that, and create it again afterwards.");
     }
-  }
-
-  private static SqlException refusal(String what, String user) {
-    return SqlException.notSupported("renaming " + what + " while " + user + " uses the name")
-        .withHint("Drop that, and create it again afterwards.");
   }
 }

@@ -1,20 +1,20 @@
 package dev.isochrone.sql.ddl;
 
 import dev.isochrone.sql.bind.Expressions;
-import dev.isochrone.sql.bind.Queries;
 import dev.isochrone.sql.bind.RowExpression;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Part;
-import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.schema.View;
-import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.type.Type;
@@ -24,26 +24,17 @@ import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.StoredContext;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Keeps the texts of defaults and checks such that they bind to what their author meant. */
 final class StoredTexts {
-  private static final String NAME = "(?:(?:\"[^\"]*\")+|[A-Za-z_][A-Za-z0-9_]*)";
-
-  /**
-   * A string, or a name with its schema and with the cast before it or the parenthesis after it.
-   */
-  private static final Pattern TOKEN =
-      Pattern.compile("'[^']*'|(?:::)?" + NAME + "(?:\\." + NAME + ")?\\(?");
-
   private StoredTexts() {}
 
   /** How a stored text names a relation. */
   static String regclass(String schema, String name) {
-    return "'" + StoredContext.nameOf(schema, name).replace("'", "''") + "'::regclass";
+    return SqlObject.textOf(Mention.Kind.RELATION, schema, name) + "::regclass";
   }
 
   static Optional<String> ofDefault(Edit edit, Table table, Column column, Expr expr) {
@@ -104,97 +95,52 @@ final class StoredTexts {
   }
 
   static void renameColumn(Edit edit, Table table, Column old, String newName) {
-    for (Part.Check check : table.parts(Part.Check.class)) {
-      if (check.columns().contains(old.number())) {
-        edit.change(
-            table,
-            each ->
-                each.with(
-                    check.withText(
-                        replace(check.text(), Names.quote(old.name()), Names.quote(newName)))));
-      }
-    }
+    respell(
+        edit,
+        table,
+        mention ->
+            mention.kind() == Mention.Kind.COLUMN && mention.name().name().equals(old.name()),
+        mention -> Names.quote(newName));
   }
 
-  static void renameType(Edit edit, Schema.Enumeration type, String newName) {
-    String schema = type.object().schema();
-    String old = "::" + StoredContext.nameOf(schema, type.type().name());
-    String cast = "::" + StoredContext.nameOf(schema, newName);
-    edit.schema().tables().forEach(table -> rewrite(edit, table, text -> replace(text, old, cast)));
-  }
-
-  static void renameRelation(Edit edit, Relation relation, String newName) {
-    String old = regclass(relation.schema(), relation.name());
-    edit.schema()
-        .tables()
+  /** Follows the rename of a type or relation. The object is as it was before this edit. */
+  static void rename(Edit edit, SqlObject object, String newName) {
+    Schema before = edit.draft().basis();
+    Dependencies graph = before.dependencies();
+    graph.on(object.oid()).stream()
+        .flatMap(edge -> before.asTable(edge.dependent()).stream())
+        .distinct()
         .forEach(
             table ->
-                rewrite(
-                    edit, table, text -> text.replace(old, regclass(relation.schema(), newName))));
+                respell(
+                    edit,
+                    edit.current(table),
+                    mention -> graph.meaningOf(table.object(), mention).equals(Optional.of(object)),
+                    mention -> SqlObject.textOf(mention.kind(), object.schema(), newName)));
   }
 
-  private static void rewrite(Edit edit, Table table, UnaryOperator<String> change) {
-    TableDefinition definition = table.definition();
-    for (Column column : table.columns()) {
-      definition = definition.with(column.withDefault(column.defaultText().map(change)));
-    }
-    for (Part.Check check : table.parts(Part.Check.class)) {
-      definition = definition.with(check.withText(change.apply(check.text())));
-    }
-    if (!definition.equals(table.definition())) {
-      edit.put(table.object(), definition);
+  private static void respell(
+      Edit edit, Table table, Predicate<Mention> isRenamed, Function<Mention, String> spelling) {
+    TableDefinition next =
+        table
+            .definition()
+            .respelled(mention -> Optional.of(mention).filter(isRenamed).map(spelling));
+    if (!next.equals(table.definition())) {
+      edit.put(table.object(), next);
     }
   }
 
-  /**
-   * Stored texts are printed, not typed, so each name has one spelling and there are no comments.
-   */
-  private static String replace(String text, String old, String replacement) {
-    return TOKEN
-        .matcher(text)
-        .replaceAll(
-            token ->
-                Matcher.quoteReplacement(token.group().equals(old) ? replacement : token.group()));
-  }
-
-  /** Describes a table or view whose texts could be bound before this edit, but can't now. */
-  static Optional<String> findBroken(Edit edit) {
-    Schema basis = edit.draft().basis();
-    return edit.schema().relations().stream()
-        .filter(relation -> !binds(edit, edit.schema(), relation))
+  /** A view on an object whose query could be bound before this edit, but can't now. */
+  static Optional<View> findBroken(Edit edit, int oid) {
+    Schema before = edit.draft().basis();
+    return before.dependencies().viewsOn(oid).stream()
         .filter(
-            relation ->
-                basis.relation(relation.oid()).filter(old -> binds(edit, basis, old)).isPresent())
-        .map(
-            relation ->
-                (Edit.kindOf(relation) == Definition.Kind.TABLE
-                        ? "a default or check of table "
-                        : "view ")
-                    + relation.name())
+            view ->
+                !Views.isIntact(edit, edit.schema(), view) && Views.isIntact(edit, before, view))
         .findFirst();
   }
 
-  private static boolean binds(Edit edit, Schema schema, Relation relation) {
-    if (relation instanceof View view) {
-      return succeeds(() -> Views.plan(edit, schema, view));
-    } else if (relation instanceof Table table) {
-      Context context = new StoredContext(edit.context(), schema, List.of());
-      if (table.materialization().isPresent()) {
-        return succeeds(
-            () -> Queries.plan(edit.library(), context, table.materialization().get().query()));
-      }
-      return table.parts(Part.Check.class).stream()
-              .allMatch(
-                  check -> succeeds(() -> RowChecks.bind(edit.library(), context, table, check)))
-          && table.columns().stream()
-              .filter(column -> column.defaultText().isPresent())
-              .allMatch(
-                  column -> succeeds(() -> Defaults.bind(edit.library(), context, table, column)));
-    }
-    return true;
-  }
-
-  private static boolean succeeds(Supplier<?> binding) {
+  static boolean succeeds(Supplier<?> binding) {
     try {
       return binding.get() != null;
     } catch (SqlException e) {

@@ -36,14 +36,19 @@ record Validation(Table table, Part part, Optional<Column> notNull) {
 
   void run(Editor editor) {
     try {
-      checkRows(editor);
-      editor.run(this::finish);
+      attempt(editor);
     } catch (RuntimeException e) {
       editor.undo(
           e,
           edit -> find(edit).ifPresent(found -> Removal.remove(edit, edit.current(table), found)));
       throw e;
     }
+  }
+
+  /** Like {@link #run}, but a failure leaves the part enforced and not valid. */
+  void attempt(Editor editor) {
+    checkRows(editor);
+    editor.run(this::finish);
   }
 
   private void checkRows(Editor editor) {

@@ -2,6 +2,7 @@ package dev.isochrone.sql.ddl;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.bind.Queries;
@@ -16,10 +17,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Definition;
-import dev.isochrone.sql.syntax.Names;
-import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.QualifiedName;
-import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.write.StoredContext;
 import java.util.ArrayList;
@@ -62,6 +60,7 @@ final class Views {
         throw SqlState.INVALID_OBJECT_DEFINITION.error("view \"%s\" would refer to itself", name);
       }
       edit.put(old.object(), body);
+      MaterializedViews.relink(edit, old);
     } else {
       edit.checkFree(schema, name);
       edit.createWithoutRows(edit.storedName(schema, name), name, body);
@@ -127,10 +126,9 @@ final class Views {
                         && reaches(schema, view.widths().keySet(), target));
   }
 
-  /** The views that name a relation. */
-  static List<View> using(Edit edit, Relation relation) {
-    return edit.schema()
-        .queries()
+  /** The views that read a relation. */
+  private static List<View> using(Edit edit, Relation relation) {
+    return edit.schema().dependencies().viewsOn(relation.oid()).stream()
         .filter(view -> view.widths().containsKey(relation.oid()))
         .toList();
   }
@@ -146,11 +144,25 @@ final class Views {
     return requireNonNull(view.definition().uses().get(relation.spec().name()));
   }
 
-  /** Plans a query of all columns of a view. */
-  static PlannedQuery plan(Edit edit, Schema schema, View view) {
-    String text = "TABLE " + Names.quote(view.schema()) + "." + Names.quote(view.name());
+  /** Whether the query of a view still finds the columns that it used, and has the same types. */
+  static boolean isIntact(Edit edit, Schema schema, View view) {
     Context context = new StoredContext(edit.context(), schema, view.searchPath());
-    return Queries.plan(edit.library(), context, (Query) Parser.parse(text).get(0), List.of());
+    List<ResultColumn> result = new ArrayList<>();
+    List<Column> columns = schema.asTable(view.object()).map(Table::columns).orElse(view.columns());
+    return StoredTexts.succeeds(
+            () -> result.addAll(Queries.plan(edit.library(), context, view).resultColumns()))
+        && Lists.transform(result, column -> column.type().oid())
+            .equals(Lists.transform(columns, column -> column.type().oid()))
+        && view.definition().uses().entrySet().stream()
+            .allMatch(
+                use ->
+                    schema
+                        .table(use.getKey())
+                        .map(
+                            table ->
+                                Lists.transform(table.columns(), Column::number)
+                                    .containsAll(use.getValue().columns()))
+                        .orElse(true));
   }
 
   /** Tells the views of a table that it loses a column that they don't use. */

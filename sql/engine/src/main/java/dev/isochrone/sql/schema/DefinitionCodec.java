@@ -6,6 +6,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -18,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
 
 /** Encodes definitions: docs/formats.md, "SQL definitions". */
@@ -26,6 +28,7 @@ final class DefinitionCodec {
   static final int PASSES = 3;
 
   private static final int FORMAT = 1;
+  private static final int FORMAT_WITH_IDS = 2;
 
   private static final int TABLE = 1;
   private static final int ENTRIES = 2;
@@ -62,10 +65,33 @@ final class DefinitionCodec {
     return kind == SCHEMA ? 0 : kind == ENUM ? 1 : 2;
   }
 
+  /** The id by which definitions refer to a table; 0 if it has no definition, or a copied one. */
+  static long idOf(TableSpec table) {
+    try {
+      ObjectDefinition definition = decode(table.attributes().definition(), id -> Types.TEXT);
+      return definition.storedName().equals(table.name()) ? definition.id() : 0;
+    } catch (FormatException | IllegalArgumentException unreadable) {
+      return 0;
+    }
+  }
+
   static Bytes encode(ObjectDefinition definition, ToLongFunction<Type> enumIds) {
-    Writer body = new Writer(new ByteWriter(), enumIds);
+    return encode(definition, enumIds, LongUnaryOperator.identity());
+  }
+
+  /** Writes what {@code ids} makes of each id. Uses the first format if that loses nothing. */
+  static Bytes encode(
+      ObjectDefinition definition, ToLongFunction<Type> enumIds, LongUnaryOperator ids) {
+    Writer body = new Writer(new ByteWriter(), enumIds, ids);
     int kind = body.body(definition.body());
-    ByteWriter out = new ByteWriter().u8(FORMAT).u8(kind).u64(definition.id());
+    int format =
+        definition.namedIds().isEmpty() && definition.severed().isEmpty()
+            ? FORMAT
+            : FORMAT_WITH_IDS;
+    if (format == FORMAT_WITH_IDS) {
+      body.references(definition);
+    }
+    ByteWriter out = new ByteWriter().u8(format).u8(kind).u64(ids.applyAsLong(definition.id()));
     out.string(definition.storedName().toString()).string(definition.name());
     out.varint(definition.comments().size());
     definition.comments().forEach((subject, text) -> out.u32(subject).string(text));
@@ -74,7 +100,8 @@ final class DefinitionCodec {
 
   static ObjectDefinition decode(Bytes bytes, LongFunction<Type> enums) throws FormatException {
     ByteReader in = new ByteReader(bytes);
-    in.checkFormat(FORMAT, "SQL definition");
+    int format = !bytes.isEmpty() && bytes.at(0) == FORMAT ? FORMAT : FORMAT_WITH_IDS;
+    in.checkFormat(format, "SQL definition");
     int kind = in.u8();
     long id = in.u64();
     TableName storedName = TableName.parse(in.string());
@@ -83,12 +110,20 @@ final class DefinitionCodec {
     for (int left = in.count(1); left > 0; left--) {
       comments.put(in.u32(), in.string());
     }
-    ObjectDefinition.Body body = new Reader(in, enums).body(kind);
+    Reader reader = new Reader(in, enums);
+    ObjectDefinition definition =
+        new ObjectDefinition(id, storedName, name, comments, reader.body(kind));
+    if (format == FORMAT_WITH_IDS) {
+      definition =
+          definition
+              .withNamedIds(reader.namedIds())
+              .withSevered(in.list(1, same -> reader.foreignKey()));
+    }
     in.checkEnd("SQL definition");
-    return new ObjectDefinition(id, storedName, name, comments, body);
+    return definition;
   }
 
-  private record Writer(ByteWriter out, ToLongFunction<Type> enumIds) {
+  private record Writer(ByteWriter out, ToLongFunction<Type> enumIds, LongUnaryOperator ids) {
     /** Returns the kind. */
     int body(ObjectDefinition.Body body) {
       if (body instanceof TableDefinition table) {
@@ -98,7 +133,7 @@ final class DefinitionCodec {
         out.u32(table.revision());
         return TABLE;
       } else if (body instanceof ObjectDefinition.Entries entries) {
-        out.u64(entries.owner());
+        out.u64(id(entries.owner()));
         flag(entries.isFilled());
         return ENTRIES;
       } else if (body instanceof SequenceDefinition sequence) {
@@ -108,7 +143,7 @@ final class DefinitionCodec {
         view(view);
         return VIEW;
       } else if (body instanceof ObjectDefinition.Materialized stored) {
-        out.u64(stored.owner());
+        out.u64(id(stored.owner()));
         view(stored.query());
         out.string(stored.continuousIn().map(ZoneId::getId).orElse(""));
         flag(stored.isPopulated());
@@ -118,6 +153,17 @@ final class DefinitionCodec {
         return ENUM;
       }
       return SCHEMA;
+    }
+
+    void references(ObjectDefinition definition) {
+      list(
+          definition.namedIds().entrySet(),
+          named -> out.string(named.getKey()).u64(id(named.getValue())));
+      list(definition.severed(), this::part);
+    }
+
+    private long id(long given) {
+      return ids.applyAsLong(given);
     }
 
     private void view(ObjectDefinition.Query view) {
@@ -139,7 +185,7 @@ final class DefinitionCodec {
       out.u64(sequence.restart().generation()).u64(sequence.restart().value());
       flag(sequence.restart().isCalled());
       flag(sequence.owner().isPresent());
-      sequence.owner().ifPresent(owner -> out.u64(owner.table()).u16(owner.column()));
+      sequence.owner().ifPresent(owner -> out.u64(id(owner.table())).u16(owner.column()));
     }
 
     private void column(Column column) {
@@ -159,7 +205,7 @@ final class DefinitionCodec {
     private void type(Type type) {
       Type base = type.element().orElse(type);
       if (base.category() == 'E') {
-        out.u32(0).u64(enumIds.applyAsLong(base));
+        out.u32(0).u64(id(enumIds.applyAsLong(base)));
         flag(type.element().isPresent());
       } else {
         out.u32(type.oid()).u32(type.modifier());
@@ -173,11 +219,11 @@ final class DefinitionCodec {
       if (part instanceof Part.Indexed index) {
         out.u8(INDEX).u8(KINDS.indexOf(index.kind()));
         list(index.orders(), out::u8);
-        out.u64(index.entries());
+        out.u64(id(index.entries()));
       } else if (part instanceof Part.Check check) {
         out.u8(CHECK).string(check.text());
       } else if (part instanceof Part.ForeignKey key) {
-        out.u8(FOREIGN_KEY).u64(key.parent());
+        out.u8(FOREIGN_KEY).u64(id(key.parent()));
         list(key.parentColumns(), out::u16);
         flag(key.isMatchFull());
         out.u8(ACTIONS.indexOf(key.onDelete())).u8(ACTIONS.indexOf(key.onUpdate()));
@@ -211,6 +257,21 @@ final class DefinitionCodec {
         case SCHEMA -> new ObjectDefinition.Namespace();
         default -> throw unknown(kind);
       };
+    }
+
+    SortedMap<String, Long> namedIds() throws FormatException {
+      SortedMap<String, Long> ids = new TreeMap<>();
+      for (int left = in.count(1); left > 0; left--) {
+        ids.put(in.string(), in.u64());
+      }
+      return ids;
+    }
+
+    Part.ForeignKey foreignKey() throws FormatException {
+      if (part() instanceof Part.ForeignKey key) {
+        return key;
+      }
+      throw FormatException.malformed("only foreign keys can be severed");
     }
 
     private TableDefinition table() throws FormatException {

@@ -1,8 +1,11 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -11,14 +14,17 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,21 +36,19 @@ public final class Draft {
   private final Schema basis;
   private final Map<Integer, TableSpec> specs = new TreeMap<>();
   private final Set<Integer> touched = new TreeSet<>();
-  private final int firstNewId;
-  private int nextId;
+  private final Set<Integer> created = new HashSet<>();
+  private int lastId;
   private @Nullable Schema schema;
+
+  /** Has every type that a column may have, including those that this draft drops. */
+  private Schema types;
 
   public Draft(Schema basis) {
     this.basis = basis;
     this.schema = basis;
+    this.types = basis;
     basis.stored().all().forEach(spec -> specs.put(spec.id(), spec));
-    this.firstNewId =
-        1
-            + specs.values().stream()
-                .mapToInt(spec -> Math.max(spec.id(), spec.firstId()))
-                .max()
-                .orElse(0);
-    this.nextId = firstNewId;
+    this.lastId = specs.keySet().stream().reduce(0, Math::max);
   }
 
   /** Edits the newest tables and stores the result. It edits again if they change meanwhile. */
@@ -56,7 +60,7 @@ public final class Draft {
       T result = edit.apply(draft);
       try {
         if (!draft.touched.isEmpty()) {
-          store.change(draft.toChange(), checkCancelled);
+          store.change(draft.toChange(store.isOn(FormatFeature.REFERENCES_BY_ID)), checkCancelled);
         }
         return result;
       } catch (SqlException e) {
@@ -81,11 +85,12 @@ public final class Draft {
 
   /** An id for a new table. The store gives it another one. */
   public int newTableId() {
-    return nextId++;
+    created.add(++lastId);
+    return lastId;
   }
 
   public boolean isNew(TableSpec spec) {
-    return spec.id() >= firstNewId;
+    return created.contains(spec.id());
   }
 
   /** Whether a table has this name, or had it before this draft. */
@@ -101,13 +106,34 @@ public final class Draft {
 
   /** Creates a table, or changes the one that has its id. */
   public void put(TableSpec spec, ObjectDefinition definition) {
-    Bytes bytes = basis.encode(definition);
+    add(define(spec, definition));
+  }
+
+  private TableSpec define(TableSpec spec, ObjectDefinition definition) {
+    Bytes bytes = types.encode(definition, LongUnaryOperator.identity());
     if (bytes.length() > TableAttributes.DEFINITION_BYTES_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
           "the definition of \"%s\" has more than %s bytes",
           definition.name(), TableAttributes.DEFINITION_BYTES_MAX);
     }
-    specs.put(spec.id(), spec.with(spec.attributes().withDefinition(bytes)));
+    return spec.with(spec.attributes().withDefinition(bytes));
+  }
+
+  /**
+   * Adds the tables that {@link Arrivals} has fitted. Those that don't keep their rows become new
+   * tables, with ids above that of the last kept one.
+   */
+  public void bringBack(
+      Collection<TableSpec> tables, Predicate<TableSpec> keepsRows, int lastKeptId) {
+    lastId = Math.max(lastId, lastKeptId);
+    for (TableSpec table : tables) {
+      add(keepsRows.test(table) ? table : table.as(newTableId(), table.name(), LoadState.NONE));
+    }
+    types = schema();
+  }
+
+  private void add(TableSpec spec) {
+    specs.put(spec.id(), spec);
     touch(spec);
   }
 
@@ -130,9 +156,13 @@ public final class Draft {
     schema = null;
   }
 
-  private TableChange toChange() {
+  private TableChange toChange(boolean storesIds) {
     List<TableSpec> kept =
-        touched.stream().map(specs::get).filter(Objects::nonNull).map(this::withLinks).toList();
+        touched.stream()
+            .map(specs::get)
+            .filter(Objects::nonNull)
+            .map(spec -> withReferences(spec, storesIds))
+            .toList();
     return new TableChange(
         basis.stored(),
         kept.stream().filter(this::isNew).toList(),
@@ -140,29 +170,24 @@ public final class Draft {
         affected().stream().filter(spec -> !specs.containsKey(spec.id())).toList());
   }
 
-  /** Repeats a definition's references for the servers, which can't read it. */
-  private TableSpec withLinks(TableSpec spec) {
-    ObjectDefinition.Body body = schema().object(spec.name()).orElseThrow().definition().body();
-    Links links = Links.NO_ROWS;
-    if (body instanceof TableDefinition) {
-      Table table = schema().table(spec.name()).orElseThrow();
-      Stream<Table> parents =
-          Stream.concat(
-              schema().referencesFrom(table).stream().map(Reference::parent),
-              table.materialization().stream()
-                  .flatMap(view -> schema().sourcesOf(view.query()).stream()));
-      links = Links.table(parents.map(parent -> parent.spec().name()).toList());
-    } else if (body instanceof ObjectDefinition.Materialized view) {
-      links = Links.index(storedName(view.owner()).orElseThrow());
-    } else if (body instanceof ObjectDefinition.Entries entries) {
-      links = Links.index(storedName(entries.owner()).orElseThrow());
-    } else if (body instanceof SequenceDefinition sequence) {
-      links = Links.sequence(sequence.owner().flatMap(owner -> storedName(owner.table())));
+  private TableSpec withReferences(TableSpec spec, boolean storesIds) {
+    if (!spec.attributes().hasDefinition()) {
+      return spec;
     }
-    return spec.with(spec.attributes().with(links));
-  }
-
-  private Optional<TableName> storedName(long id) {
-    return schema().object(id).map(object -> object.spec().name());
+    SqlObject object = schema().object(spec.name()).orElseThrow();
+    Dependencies graph = schema().dependencies();
+    Links links = graph.linksOf(object);
+    if (!links.isInternal() && graph.queryOf(object).isPresent()) {
+      // A materialized view may still have rows of a source that it no longer reads.
+      Set<TableName> former =
+          Sets.filter(
+              spec.attributes().links().parents(), name -> schema().object(name).isPresent());
+      links = Links.table(Sets.union(links.parents(), former));
+    }
+    return define(
+        spec.with(spec.attributes().with(links)),
+        storesIds
+            ? object.definition().withNamedIds(graph.idsOfNames(object))
+            : object.definition().withSevered(List.of()));
   }
 }

@@ -16,11 +16,27 @@ import java.util.TreeMap;
  * @param storedName the name of the table for which the definition was written
  * @param name the SQL name, without its schema
  * @param comments by subject: 0 for the object, a column's number, or the negated number of a part
+ * @param namedIds the id of each object that the body has by name, when it was stored; see {@link
+ *     Dependencies}. Definitions of 0.3.0 have none
+ * @param severed the foreign keys that the drops of their parents have removed, for an undrop
  */
 public record ObjectDefinition(
-    long id, TableName storedName, String name, SortedMap<Integer, String> comments, Body body) {
+    long id,
+    TableName storedName,
+    String name,
+    SortedMap<Integer, String> comments,
+    Body body,
+    SortedMap<String, Long> namedIds,
+    List<Part.ForeignKey> severed) {
   public ObjectDefinition {
     comments = ImmutableSortedMap.copyOf(comments);
+    namedIds = ImmutableSortedMap.copyOf(namedIds);
+    severed = List.copyOf(severed);
+  }
+
+  public ObjectDefinition(
+      long id, TableName storedName, String name, SortedMap<Integer, String> comments, Body body) {
+    this(id, storedName, name, comments, body, ImmutableSortedMap.of(), List.of());
   }
 
   /** The kind of the object, with its properties. */
@@ -84,16 +100,40 @@ public record ObjectDefinition(
   public record Namespace() implements Body {}
 
   public ObjectDefinition with(Body other) {
-    return new ObjectDefinition(id, storedName, name, comments, other);
+    return new ObjectDefinition(id, storedName, name, comments, other, namedIds, severed);
+  }
+
+  public ObjectDefinition withId(long other) {
+    return new ObjectDefinition(other, storedName, name, comments, body, namedIds, severed);
+  }
+
+  ObjectDefinition withNamedIds(SortedMap<String, Long> other) {
+    return new ObjectDefinition(id, storedName, name, comments, body, other, severed);
+  }
+
+  public ObjectDefinition withSevered(List<Part.ForeignKey> other) {
+    return new ObjectDefinition(id, storedName, name, comments, body, namedIds, other);
+  }
+
+  /** The id of the table with which this object is dropped. */
+  public Optional<Long> owner() {
+    if (body instanceof Entries entries) {
+      return Optional.of(entries.owner());
+    } else if (body instanceof Materialized view) {
+      return Optional.of(view.owner());
+    }
+    return body instanceof SequenceDefinition sequence
+        ? sequence.owner().map(SequenceDefinition.Owner::table)
+        : Optional.empty();
   }
 
   public ObjectDefinition named(TableName otherStoredName, String otherName) {
-    return new ObjectDefinition(id, otherStoredName, otherName, comments, body);
+    return new ObjectDefinition(id, otherStoredName, otherName, comments, body, namedIds, severed);
   }
 
   public ObjectDefinition withComment(int subject, Optional<String> text) {
     SortedMap<Integer, String> changed = new TreeMap<>(comments);
     changed.compute(subject, (unused, before) -> text.orElse(null));
-    return new ObjectDefinition(id, storedName, name, changed, body);
+    return new ObjectDefinition(id, storedName, name, changed, body, namedIds, severed);
   }
 }

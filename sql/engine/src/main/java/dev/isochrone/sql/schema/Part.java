@@ -81,5 +81,10 @@ public sealed interface Part {
       return new ForeignKey(
           number, name, columns, isValid, parent, parentColumns, isMatchFull, onDelete, onUpdate);
     }
+
+    public ForeignKey withNumber(int other) {
+      return new ForeignKey(
+          other, name, columns, isValid, parent, parentColumns, isMatchFull, onDelete, onUpdate);
+    }
   }
 }

@@ -1,6 +1,10 @@
 package dev.isochrone.sql.schema;
 
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A foreign key with both of its tables. */
 public record Reference(Table child, Part.ForeignKey key, Table parent) {
@@ -12,6 +16,34 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
   /** Positions in the parent's columns, in the same order. */
   public List<Integer> parentColumns() {
     return parent.positions(key.parentColumns());
+  }
+
+  /**
+   * Whether the tables, which may have changed apart, still have what the key needs: its columns
+   * with matching types, a unique index, and the same residency. The tables may be of two schemas.
+   */
+  public boolean isEnforceable() {
+    return key.columns().stream().allMatch(number -> child.definition().column(number).isPresent())
+        && parent.uniqueIndex(key.parentColumns()).isPresent()
+        && child.spec().placement().domains().equals(parent.spec().placement().domains())
+        && Stream.of(child, parent).allMatch(table -> table.spec().attributes().ttl().isNone())
+        && IntStream.range(0, key.columns().size()).allMatch(this::hasMatchingTypes);
+  }
+
+  private boolean hasMatchingTypes(int i) {
+    Type from = child.columns().get(childColumns().get(i)).type();
+    Type to = parent.columns().get(parentColumns().get(i)).type();
+    return from.category() == 'E' ? to.labels().containsAll(from.labels()) : canCompare(from, to);
+  }
+
+  /** Whether the values of two types are compared and stored alike. */
+  public static boolean canCompare(Type left, Type right) {
+    return left.is(right)
+        || Stream.of(
+                List.of(Types.INT2, Types.INT4, Types.INT8), List.of(Types.TEXT, Types.VARCHAR))
+            .anyMatch(
+                family ->
+                    family.stream().anyMatch(left::is) && family.stream().anyMatch(right::is));
   }
 
   /** The unique index of the parent that has these columns, in any order. */

@@ -3,10 +3,7 @@ package dev.isochrone.sql.schema;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ListMultimap;
-import com.google.common.collect.Streams;
-import com.google.common.graph.Traverser;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.table.TableName;
@@ -22,10 +19,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.function.LongUnaryOperator;
 
 /**
  * All SQL objects at one moment. Immutable; callers cache it while the stored tables are the same.
@@ -48,7 +44,8 @@ public final class Schema {
 
   private final StoredTables stored;
   private final Map<String, Namespace> namespaces = new TreeMap<>();
-  private final Map<TableName, SqlObject> objects = new LinkedHashMap<>();
+  private final Map<Integer, SqlObject> objects = new LinkedHashMap<>();
+  private final Map<TableName, SqlObject> objectsByName = new HashMap<>();
   private final Map<Long, SqlObject> objectsById = new HashMap<>();
 
   /** The hidden tables of materialized views, by the ids of their owners. */
@@ -59,6 +56,7 @@ public final class Schema {
   private final List<Enumeration> enumerations = new ArrayList<>();
   private final ListMultimap<Integer, Reference> parents = ArrayListMultimap.create();
   private final ListMultimap<Integer, Reference> children = ArrayListMultimap.create();
+  private final Dependencies dependencies;
 
   /** Never fails: it leaves out a table whose definition is damaged or from a newer release. */
   public static Schema of(StoredTables stored) {
@@ -68,7 +66,9 @@ public final class Schema {
   private Schema(StoredTables stored) {
     this.stored = stored;
     List<TableSpec> specs =
-        stored.all().stream().sorted(Comparator.comparing(TableSpec::firstId)).toList();
+        stored.all().stream()
+            .sorted(Comparator.comparing(TableSpec::firstId).thenComparing(TableSpec::id))
+            .toList();
     Map<String, String> names = new HashMap<>();
     addNamespace(names, PUBLIC_OID, PUBLIC, TableName.DEFAULT_NAMESPACE, Optional.empty());
     // Schemas name the other objects, and columns need their enum types.
@@ -81,6 +81,7 @@ public final class Schema {
     }
     objects.values().forEach(this::addRelation);
     tables().forEach(this::addReferences);
+    this.dependencies = new Dependencies(this);
   }
 
   private Optional<ObjectDefinition> decode(TableSpec spec) {
@@ -119,14 +120,17 @@ public final class Schema {
 
   private void addObject(Map<String, String> names, TableSpec spec, ObjectDefinition definition) {
     String namespace = spec.name().namespace();
-    int oid = SqlObject.oidOf(spec);
+    // A restored table that has subjects shares the first id of its original.
+    boolean isShared = objects.containsKey(SqlObject.oidOf(spec.firstId()));
+    int oid = SqlObject.oidOf(isShared ? spec.id() : spec.firstId());
     if (definition.body() instanceof ObjectDefinition.Namespace) {
-      SqlObject object = new SqlObject(spec, definition.name(), definition);
+      SqlObject object = new SqlObject(spec, oid, definition.name(), definition);
       addNamespace(names, oid, definition.name(), namespace, Optional.of(object));
     }
     addNamespace(names, oid, namespace, namespace, Optional.empty());
-    SqlObject object = new SqlObject(spec, requireNonNull(names.get(namespace)), definition);
-    objects.put(spec.name(), object);
+    SqlObject object = new SqlObject(spec, oid, requireNonNull(names.get(namespace)), definition);
+    objects.put(oid, object);
+    objectsByName.put(spec.name(), object);
     if (definition.id() != 0 && !object.isCopy()) {
       objectsById.put(definition.id(), object);
       if (definition.body() instanceof ObjectDefinition.Materialized view) {
@@ -202,6 +206,10 @@ public final class Schema {
     return stored;
   }
 
+  public Dependencies dependencies() {
+    return dependencies;
+  }
+
   public boolean hasSchema(String name) {
     return namespaces.containsKey(name);
   }
@@ -220,12 +228,19 @@ public final class Schema {
   }
 
   public Optional<SqlObject> object(TableName storedName) {
-    return Optional.ofNullable(objects.get(storedName));
+    return Optional.ofNullable(objectsByName.get(storedName));
   }
 
   /** See {@link ObjectDefinition#id}. */
   public Optional<SqlObject> object(long id) {
     return Optional.ofNullable(objectsById.get(id));
+  }
+
+  /** The object that defines a relation or an enum type. For an index, that is its table. */
+  public Optional<SqlObject> objectWithOid(int oid) {
+    return oid < SqlObject.FIRST_OID
+        ? Optional.empty()
+        : Optional.ofNullable(objects.get(SqlObject.oidOfOwner(oid)));
   }
 
   public Optional<Relation> relation(String schema, String name) {
@@ -258,7 +273,7 @@ public final class Schema {
     return object(storedName).flatMap(this::asTable);
   }
 
-  private Optional<Table> asTable(SqlObject object) {
+  public Optional<Table> asTable(SqlObject object) {
     return relation(object.oid()).filter(Table.class::isInstance).map(Table.class::cast);
   }
 
@@ -296,29 +311,6 @@ public final class Schema {
         .toList();
   }
 
-  /** The views, and the queries of the materialized ones. */
-  public Stream<View> queries() {
-    return Stream.concat(
-        relations(View.class).stream(),
-        tables().stream()
-            .flatMap(table -> table.materialization().stream())
-            .map(Materialization::query));
-  }
-
-  /** The tables that a query reads, also through views. */
-  public Set<Table> sourcesOf(View query) {
-    return Streams.stream(Traverser.<Relation>forGraph(this::namedBy).breadthFirst(query))
-        .filter(Table.class::isInstance)
-        .map(Table.class::cast)
-        .collect(ImmutableSet.toImmutableSet());
-  }
-
-  private List<Relation> namedBy(Relation relation) {
-    return relation instanceof View view
-        ? view.widths().keySet().stream().flatMap(oid -> relation(oid).stream()).toList()
-        : List.of();
-  }
-
   /** The foreign keys of a table, without those whose parent is gone. */
   public List<Reference> referencesFrom(Table child) {
     return Collections.unmodifiableList(parents.get(child.oid()));
@@ -352,10 +344,12 @@ public final class Schema {
     return Optional.empty();
   }
 
-  /** The bytes of a definition whose enum types are in this schema. */
-  Bytes encode(ObjectDefinition definition) {
-    Map<Integer, Long> ids = new HashMap<>();
-    enumerations.forEach(each -> ids.put(each.type().oid(), each.object().definition().id()));
-    return DefinitionCodec.encode(definition, type -> requireNonNull(ids.get(type.oid())));
+  /**
+   * The bytes of a definition whose enum types are in this schema, with these ids in place of its
+   * own.
+   */
+  Bytes encode(ObjectDefinition definition, LongUnaryOperator ids) {
+    return DefinitionCodec.encode(
+        definition, type -> objectWithOid(type.oid()).orElseThrow().id(), ids);
   }
 }

@@ -1,27 +1,25 @@
 package dev.isochrone.sql.schema;
 
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.syntax.Mention;
+import dev.isochrone.sql.syntax.Names;
 import java.util.Optional;
 
 /**
  * A stored table with its decoded definition.
  *
  * @param schema the SQL name of its namespace
+ * @param oid derived from the table's first id, so loads and renames keep it
  */
-public record SqlObject(TableSpec spec, String schema, ObjectDefinition definition) {
+public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition definition) {
   /** PostgreSQL's lowest OID for objects of users. */
   public static final int FIRST_OID = 16_384;
 
   /** An object has this many OIDs: its own, and those of its parts. */
   static final int OIDS = 256;
 
-  /** Derived from the table's first id, so loads and renames keep it. */
-  public int oid() {
-    return oidOf(spec);
-  }
-
-  static int oidOf(TableSpec spec) {
-    return FIRST_OID + spec.firstId() % ((Integer.MAX_VALUE - FIRST_OID) / OIDS) * OIDS;
+  static int oidOf(int tableId) {
+    return FIRST_OID + tableId % ((Integer.MAX_VALUE - FIRST_OID) / OIDS) * OIDS;
   }
 
   /** The OID of the object to which a part with this OID belongs. */
@@ -34,8 +32,24 @@ public record SqlObject(TableSpec spec, String schema, ObjectDefinition definiti
     return isCopy() ? spec.name().table() : definition.name();
   }
 
-  boolean isCopy() {
+  /** See {@link ObjectDefinition#id}. */
+  public long id() {
+    return definition.id();
+  }
+
+  public boolean isCopy() {
     return !definition.storedName().equals(spec.name());
+  }
+
+  /** A quoted name, with its schema unless that is {@code public}. */
+  public static String textOf(String schema, String name) {
+    return (schema.equals(Schema.PUBLIC) ? "" : Names.quote(schema) + ".") + Names.quote(name);
+  }
+
+  /** How a default or check mentions the type or relation with this name. */
+  public static String textOf(Mention.Kind kind, String schema, String name) {
+    String text = textOf(schema, name);
+    return kind == Mention.Kind.RELATION ? "'" + text.replace("'", "''") + "'" : text;
   }
 
   /** See {@link ObjectDefinition#comments}. */

@@ -1,8 +1,12 @@
 package dev.isochrone.sql.schema;
 
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.syntax.Mention;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -53,6 +57,33 @@ public record TableDefinition(
   public TableDefinition without(Part part) {
     List<Part> rest = parts.stream().filter(old -> old.number() != part.number()).toList();
     return new TableDefinition(columns, lastNumber, knownFields, rest, revision);
+  }
+
+  /** A copy with other spellings of names in the defaults and checks. */
+  public TableDefinition respelled(Function<Mention, Optional<String>> spelling) {
+    UnaryOperator<String> change = text -> Mention.replace(text, spelling);
+    return new TableDefinition(
+        columns.stream()
+            .map(column -> column.withDefault(column.defaultText().map(change)))
+            .toList(),
+        lastNumber,
+        knownFields,
+        parts.stream()
+            .map(
+                part ->
+                    part instanceof Part.Check check
+                        ? check.withText(change.apply(check.text()))
+                        : part)
+            .toList(),
+        revision);
+  }
+
+  public Optional<Column> column(int number) {
+    return columns.stream().filter(column -> column.number() == number).findAny();
+  }
+
+  public Optional<Part> part(int number) {
+    return parts.stream().filter(part -> part.number() == number).findAny();
   }
 
   public TableDefinition withKnownFields(int count) {

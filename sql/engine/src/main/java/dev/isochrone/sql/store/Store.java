@@ -1,5 +1,6 @@
 package dev.isochrone.sql.store;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedStart;
@@ -17,6 +18,12 @@ import java.util.SortedSet;
 public interface Store {
   /** The tables as this node knows them. It is the same object until one changes. */
   StoredTables tables();
+
+  /** The dropped and replaced tables that the cluster keeps. */
+  List<TableSpec> keptTables();
+
+  /** Whether the cluster's format level has a feature. */
+  boolean isOn(FormatFeature feature);
 
   /** Whether the caller has any right to a table. The catalog leaves out the others. */
   boolean canSee(TableSpec table);

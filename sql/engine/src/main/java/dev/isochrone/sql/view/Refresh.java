@@ -84,7 +84,11 @@ public final class Refresh {
   /** The sources can change after the view's creation, when a view between them is replaced. */
   public static void checkSources(Context context, Table table) {
     List<Table> sources =
-        List.copyOf(context.schema().sourcesOf(table.materialization().orElseThrow().query()));
+        List.copyOf(
+            context
+                .schema()
+                .dependencies()
+                .sourcesOf(table.materialization().orElseThrow().query()));
     Residency.requireKept(sources, table);
     for (Table source : sources) {
       if (!source.spec().attributes().ttl().isNone()

@@ -9,10 +9,10 @@ import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
-import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Types;
@@ -74,19 +74,14 @@ public class StoredContext implements Context {
     for (Schema.Enumeration each : schema.enumerations()) {
       boolean isArray = oid == each.type().arrayOid();
       if (regTypeOid == Types.REGTYPE.oid() && (isArray || oid == each.type().oid())) {
-        return nameOf(each.object().schema(), each.type().name()) + (isArray ? "[]" : "");
+        return SqlObject.textOf(each.object().schema(), each.type().name()) + (isArray ? "[]" : "");
       }
     }
     return schema
         .relation((int) oid)
         .filter(relation -> regTypeOid == Types.REGCLASS.oid())
-        .map(relation -> nameOf(relation.schema(), relation.name()))
+        .map(relation -> SqlObject.textOf(relation.schema(), relation.name()))
         .orElseGet(() -> session.nameOf(regTypeOid, oid));
-  }
-
-  /** A quoted name, with its schema unless that is {@code public}. */
-  public static String nameOf(String schema, String name) {
-    return (schema.equals(Schema.PUBLIC) ? "" : Names.quote(schema) + ".") + Names.quote(name);
   }
 
   @Override

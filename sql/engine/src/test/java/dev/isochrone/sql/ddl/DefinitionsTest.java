@@ -11,8 +11,10 @@ import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.schema.Arrivals;
 import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
@@ -198,6 +200,52 @@ class DefinitionsTest {
 
     assertThat(session.stateOf("INSERT INTO t VALUES (2, 'a')")).isEqualTo("23505");
     assertThat(session.stateOf("INSERT INTO c VALUES (2)")).isEqualTo("23503");
+  }
+
+  @Test
+  void replaceView_belowAMaterializedOne_linksThatToItsOldAndNewSources() {
+    session.run(
+        """
+        CREATE TABLE a (n int); CREATE TABLE b (n int);
+        CREATE VIEW v AS TABLE a; CREATE VIEW w AS TABLE v; CREATE MATERIALIZED VIEW m AS TABLE w;
+        CREATE OR REPLACE VIEW v AS TABLE b
+        """);
+    assertThat(table("m").spec().attributes().links().parents())
+        .map(TableName::table)
+        .containsExactly("a", "b");
+
+    session.run("DROP TABLE a");
+    assertThat(table("m").spec().attributes().links().parents())
+        .map(TableName::table)
+        .containsExactly("b");
+  }
+
+  @Test
+  void ddl_atFormatLevel3_writesOnlyTheFirstFormat() {
+    store.setFormatLevel(3);
+    session.run(
+        "CREATE TABLE p (id serial PRIMARY KEY); CREATE TABLE c (id serial, p int REFERENCES p); DROP TABLE p CASCADE");
+
+    assertThat(store.tables().all())
+        .isNotEmpty()
+        .allMatch(table -> table.attributes().definition().at(0) == 1);
+  }
+
+  @Test
+  void arrivals_besideTheRenamedOriginal_takeNothingFromIt() {
+    session.run(
+        "CREATE TABLE t (id serial PRIMARY KEY, a int UNIQUE); CREATE TABLE c (t int REFERENCES t ON DELETE CASCADE)");
+    Schema saved = Schema.of(store.tables());
+    SqlObject wanted = table("t").object();
+    session.run(
+        "INSERT INTO t (a) VALUES (5); INSERT INTO c VALUES (1); ALTER TABLE t RENAME TO damaged");
+
+    Arrivals arrivals = new Arrivals(saved, Schema.of(store.tables()), 7);
+    arrivals.fit(arrivals.withNeeds(List.of(wanted))).tables().values().forEach(this::create);
+
+    assertThat(session.run("INSERT INTO t (a) VALUES (5) RETURNING id")).containsExactly("1");
+    assertThat(session.run("DELETE FROM t; DROP TABLE t; TABLE c")).containsExactly("1");
+    assertThat(session.stateOf("INSERT INTO damaged (a) VALUES (5)")).isEqualTo("23505");
   }
 
   private void create(TableSpec spec) {

@@ -6,6 +6,8 @@ import com.google.common.base.Preconditions;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
@@ -74,6 +76,11 @@ public final class MemoryStore implements Store {
   private final Map<Integer, TableSpec> specs = new TreeMap<>();
   private volatile StoredTables tables = new StoredTables(1, List.of());
   private int lastId;
+  private final Map<Integer, Kept> kept = new TreeMap<>();
+  private volatile int formatLevel = FormatLevel.NEWEST;
+
+  private record Kept(TableSpec table, NavigableMap<Bytes, Version> rows) {}
+
   private int waiting;
   private int failovers;
   private volatile double sampledShare = 1;
@@ -106,10 +113,33 @@ public final class MemoryStore implements Store {
   }
 
   @Override
+  public synchronized List<TableSpec> keptTables() {
+    return kept.values().stream().map(Kept::table).toList();
+  }
+
+  @Override
+  public boolean isOn(FormatFeature feature) {
+    return feature.isOn(formatLevel);
+  }
+
+  public void setFormatLevel(int level) {
+    formatLevel = level;
+  }
+
+  public synchronized void purge(int id) {
+    kept.remove(id);
+  }
+
+  @Override
   public synchronized void change(TableChange change, Runnable checkCancelled) {
     checkBasis(change.basis(), Stream.concat(change.changed().stream(), change.dropped().stream()));
     change.dropped().forEach(spec -> remove(spec.id()));
     for (TableSpec spec : change.changed()) {
+      Kept back = kept.remove(spec.id());
+      if (back != null) {
+        specs.put(spec.id(), back.table().undropped());
+        rows.put(spec.id(), back.rows());
+      }
       TableSpec old = requireNonNull(specs.get(spec.id()));
       Preconditions.checkArgument(
           spec.key().equals(old.key())
@@ -137,8 +167,9 @@ public final class MemoryStore implements Store {
   }
 
   private void remove(int id) {
-    specs.remove(id);
-    rows.remove(id);
+    TableSpec table =
+        requireNonNull(specs.remove(id)).droppedAt(HlcTimestamp.of(tables.version(), 0));
+    kept.put(id, new Kept(table, requireNonNull(rows.remove(id))));
   }
 
   private void publish() {

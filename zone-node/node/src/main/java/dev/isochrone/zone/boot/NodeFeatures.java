@@ -150,7 +150,7 @@ final class NodeFeatures {
             new MembershipFeature(node, security.audit()),
             new ClusterService(
                 view, new LoadSamples(view, node.stats(), stores.engine().activity()), requestIds),
-            new TablesFeature(node),
+            new TablesFeature(node, stores.undrops()),
             new LoadsFeature(node, replicas::all),
             new HomesFeature(node),
             new RelocationsFeature(node, replicas::relocatedSlots),

@@ -282,11 +282,11 @@ public final class DefinedTables implements AutoCloseable {
   }
 
   @FunctionalInterface
-  private interface Work<T> {
+  interface Work<T> {
     T run() throws RefusedException;
   }
 
-  private static <T> CompletableFuture<Outcome<T>> on(Executor pool, Work<T> work) {
+  static <T> CompletableFuture<Outcome<T>> on(Executor pool, Work<T> work) {
     try {
       return CompletableFuture.supplyAsync(() -> outcomeOf(work), pool);
     } catch (RejectedExecutionException e) {

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.sql;
 
 import com.google.common.collect.Streams;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.access.Target;
@@ -80,6 +81,18 @@ final class NodeStore implements Store {
   @Override
   public StoredTables tables() {
     return tables.get();
+  }
+
+  @Override
+  public List<TableSpec> keptTables() {
+    return context.directory().tables().values().stream()
+        .filter(table -> table.dropped().isPresent())
+        .toList();
+  }
+
+  @Override
+  public boolean isOn(FormatFeature feature) {
+    return feature.isOn(context.node().formatLevel());
   }
 
   @Override
@@ -188,8 +201,11 @@ final class NodeStore implements Store {
     List<Need> needs = new ArrayList<>();
     change.created().forEach(table -> needs.add(onNew("Tables/CreateTable", table)));
     for (TableSpec table : change.changed()) {
-      TableSpec old = find(change.basis(), table.id());
-      needs.add(need("Tables/SetAttributes", old, grants.demands().table(old)));
+      Optional<TableSpec> before = change.before(table);
+      TableSpec old =
+          before.or(() -> context.directory().table(table.id())).orElse(table).undropped();
+      String call = before.isPresent() ? "Tables/SetAttributes" : "Tables/UndropTable";
+      needs.add(need(call, old, grants.demands().table(old)));
       if (!table.visibleName().equals(old.visibleName())) {
         needs.add(onNew("Tables/CreateTable", table));
       }

@@ -76,7 +76,9 @@ record Homes(LocalNode self, Gateway gateway) {
   }
 
   private Optional<Refusal> checkHome(LocatedRow row, PartitionReplica leader) {
-    if (row.directory().departure(gateway.localRegion()).isPresent()) {
+    if (row.table().dropped().isPresent()) {
+      return Optional.of(Refusals.TABLE_GONE); // Its successor may have other rows by now.
+    } else if (row.directory().departure(gateway.localRegion()).isPresent()) {
       return Optional.of(DepartureRefusals.HOME_MOVING);
     } else if (!leader.isReadyForWrites()
         || DepartingHomes.mayLackRows(row.table(), row.directory(), leader)) {

@@ -18,24 +18,37 @@ import dev.isochrone.api.v1.ListDroppedTablesAnswer;
 import dev.isochrone.api.v1.TableAnswer;
 import dev.isochrone.api.v1.TableAttributes;
 import dev.isochrone.api.v1.TablesGrpc;
+import dev.isochrone.api.v1.UndropTableRequest;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.access.Demand;
+import dev.isochrone.server.directory.Relays;
+import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.cluster.TableWire;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.grpc.Relay;
 import dev.isochrone.zone.grpc.RowDemands;
+import dev.isochrone.zone.security.grpc.AccessInterceptor;
+import dev.isochrone.zone.sql.Undrops;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** {@code isochrone.v1.Tables}: passes changes of tables and domains on to the controllers. */
-public record TablesFeature(NodeParts node) implements NodeFeature {
+public record TablesFeature(NodeParts node, Undrops undrops) implements NodeFeature {
+  private static final String WITHOUT_CONTROLLERS =
+      "this cluster has no controllers; its tables and domains are defined in the cluster file of its nodes";
+
   @Override
   public void declare(Permissions permissions) {
     permissions.declare(
@@ -83,11 +96,7 @@ public record TablesFeature(NodeParts node) implements NodeFeature {
   @Override
   public void serve(Services clients, Services servers) {
     String cluster = node.cluster().hex();
-    Relay relay =
-        node.relay(
-            clients,
-            "this cluster has no controllers; its tables and domains are defined in the cluster file"
-                + " of its nodes");
+    Relay relay = node.relay(clients, WITHOUT_CONTROLLERS);
     relay.translate(
         TablesGrpc.getCreateTableMethod(),
         DirectoriesGrpc.getCreateTableMethod(),
@@ -117,7 +126,7 @@ public record TablesFeature(NodeParts node) implements NodeFeature {
                 .setPurge(request.getPurge())
                 .build(),
         done -> DropTableAnswer.getDefaultInstance());
-    relay.forward(TablesGrpc.getUndropTableMethod());
+    clients.add(TablesGrpc.getUndropTableMethod(), this::undrop, answer -> answer);
     clients.add(
         TablesGrpc.getListDroppedTablesMethod(),
         request -> completedFuture(Outcome.done(listDropped())),
@@ -140,6 +149,35 @@ public record TablesFeature(NodeParts node) implements NodeFeature {
                 .setDomain(request.getDomain())
                 .build(),
         done -> DropDomainAnswer.getDefaultInstance());
+  }
+
+  private CompletableFuture<Outcome<TableAnswer>> undrop(UndropTableRequest request)
+      throws RefusedException {
+    TableName name = FieldPath.of("table").construct(() -> TableName.parse(request.getTable()));
+    Optional<TableSpec> kept =
+        undrops.find(request.getTableId()).filter(table -> table.undropped().name().equals(name));
+    if (kept.isEmpty()) {
+      return node.controllers()
+          .callLeader(
+              Relays.methodFor(TablesGrpc.getUndropTableMethod()),
+              Relays.wrap(node.cluster(), request),
+              WITHOUT_CONTROLLERS);
+    }
+    return undrops
+        .run(AccessInterceptor.CALLER.get(), kept.get())
+        .thenApply(outcome -> outcome.map(notes -> undropped(kept.get(), notes)));
+  }
+
+  /** A materialized view returns as a new table. */
+  private TableAnswer undropped(TableSpec kept, List<String> notes) {
+    Directory directory = node.directory().get();
+    TableSpec table =
+        directory
+            .table(kept.id())
+            .filter(found -> found.dropped().isEmpty())
+            .or(() -> directory.table(kept.undropped().name()))
+            .orElse(kept.undropped());
+    return TableAnswer.newBuilder().setTable(TableWire.toProto(table)).addAllNote(notes).build();
   }
 
   private ListDroppedTablesAnswer listDropped() {

@@ -91,6 +91,7 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
             .addAllTableId(
                 change.changed().stream()
                     .filter(table -> table.attributes().links().kind() != Links.Kind.NO_ROWS)
+                    .filter(table -> change.before(table).isPresent())
                     .map(TableSpec::id)
                     .toList())
             .build();

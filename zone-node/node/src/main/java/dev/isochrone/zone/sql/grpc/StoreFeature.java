@@ -19,6 +19,7 @@ import dev.isochrone.zone.sql.ContinuousViews;
 import dev.isochrone.zone.sql.DefinedTables;
 import dev.isochrone.zone.sql.NodeStores;
 import dev.isochrone.zone.sql.StoreContext;
+import dev.isochrone.zone.sql.Undrops;
 import dev.isochrone.zone.transaction.Transactions;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,6 +34,7 @@ public final class StoreFeature implements NodeFeature {
   private final NodeStores stores;
   private final Engine engine;
   private final DefinedTables defined;
+  private final Undrops undrops;
   private final ContinuousViews views;
 
   public StoreFeature(
@@ -61,6 +63,7 @@ public final class StoreFeature implements NodeFeature {
         new Engine(
             node.physicalClock(), node.ticker(), node.random(), new SpillSpace(node.data().root()));
     this.defined = new DefinedTables(stores, engine);
+    this.undrops = new Undrops(stores, engine);
     this.views = new ContinuousViews(stores, engine, access.callerOfNode());
   }
 
@@ -70,6 +73,10 @@ public final class StoreFeature implements NodeFeature {
 
   public DefinedTables definedTables() {
     return defined;
+  }
+
+  public Undrops undrops() {
+    return undrops;
   }
 
   /** The store of one connection. */
@@ -95,12 +102,14 @@ public final class StoreFeature implements NodeFeature {
 
   @Override
   public void close() {
+    undrops.close();
     views.close();
     defined.close();
   }
 
   @Override
   public void kill() {
+    undrops.close();
     views.close();
     defined.close();
   }

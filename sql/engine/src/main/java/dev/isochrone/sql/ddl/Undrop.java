@@ -1,0 +1,273 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.graph.Traverser;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.schema.Arrivals;
+import dev.isochrone.sql.schema.Dependencies;
+import dev.isochrone.sql.schema.Draft;
+import dev.isochrone.sql.schema.KeptSchema;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.store.StoredTables;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Brings a dropped object back, with what it needs and with the views and foreign keys that its
+ * drop has taken: docs/adr/0111.
+ *
+ * <p>{@link #run} is one change of the directory. A foreign key between tables that have changed
+ * apart is enforced from then on, and valid after {@link #validate}.
+ */
+public final class Undrop {
+  private final Edit edit;
+  private final Map<Integer, TableSpec> kept;
+  private final Schema saved;
+  private final SqlObject wanted;
+  private final List<String> notes = new ArrayList<>();
+  private final List<Validation> validations = new ArrayList<>();
+
+  private Undrop(Edit edit, TableSpec dropped) {
+    List<TableSpec> all = edit.store().keptTables();
+    this.edit = edit;
+    this.kept = Maps.uniqueIndex(all, TableSpec::id);
+    this.saved = KeptSchema.around(dropped, all, edit.schema());
+    // An index or sequence stands for the table with which it was dropped.
+    this.wanted =
+        saved.objects().stream()
+            .filter(object -> object.spec().id() == dropped.id() && kept.containsKey(dropped.id()))
+            .findAny()
+            .map(
+                object ->
+                    object
+                        .definition()
+                        .owner()
+                        .flatMap(saved::object)
+                        .filter(owner -> isSameDrop(owner, object))
+                        .orElse(object))
+            .orElseThrow(
+                () ->
+                    SqlState.UNDEFINED_TABLE.error(
+                        "%s can't be undropped: it is not kept any more, or it is an index, which you must create again",
+                        dropped.undropped().name()));
+  }
+
+  /** Undrops one of the store's kept tables. */
+  public static Undrop run(Library library, Context context, TableSpec dropped) {
+    Editor editor = new Editor(library, context);
+    return Draft.apply(
+        context.store(),
+        context::checkCancelled,
+        draft -> {
+          Undrop undrop = new Undrop(new Edit(editor, draft), dropped);
+          undrop.bringTables();
+          undrop.bringViews();
+          undrop.bringForeignKeys();
+          return undrop;
+        });
+  }
+
+  /** What else came back, and what did not, for people. */
+  public List<String> notes() {
+    return List.copyOf(notes);
+  }
+
+  /** Checks the rows of the foreign keys. Returns a note on each key that stays not valid. */
+  public List<String> validate() {
+    List<String> failures = new ArrayList<>();
+    for (Validation validation : validations) {
+      try {
+        validation.attempt(edit.editor());
+      } catch (SqlException e) {
+        failures.add(
+            "the foreign key %s of %s holds for new rows, but is not valid: %s. Mend that, drop the key and add it again"
+                .formatted(
+                    validation.part().name(),
+                    validation.table().name(),
+                    e.state() == SqlState.FOREIGN_KEY_VIOLATION
+                        ? "some rows have no parent"
+                        : e.getMessage()));
+      }
+    }
+    return failures;
+  }
+
+  private void bringTables() {
+    Optional<SqlObject> successor =
+        edit.schema()
+            .object(wanted.id())
+            .filter(live -> live.spec().firstId() == wanted.spec().firstId());
+    if (successor.isPresent()) {
+      throw SqlState.DUPLICATE_TABLE.error(
+          "a TRUNCATE or rewrite has replaced this table by %s; drop that first, and then undrop with --id %s",
+          successor.get().spec().name(), wanted.spec().id());
+    }
+    Arrivals arrivals = arrivals();
+    bring(arrivals, arrivals.withNeeds(List.of(wanted)));
+  }
+
+  /**
+   * A view returns if it was dropped with any form of the table, and needs no other dropped one.
+   */
+  private void bringViews() {
+    Set<HlcTimestamp> drops =
+        kept.values().stream()
+            .filter(table -> table.firstId() == wanted.spec().firstId())
+            .map(KeptSchema::timeOf)
+            .collect(Collectors.toSet());
+    Dependencies graph = saved.dependencies();
+    for (SqlObject view :
+        Traverser.<SqlObject>forGraph(
+                each -> Lists.transform(graph.viewsOn(each.oid()), View::object))
+            .breadthFirst(wanted)) {
+      Arrivals arrivals = arrivals();
+      if (dropOf(view).filter(drops::contains).isPresent()
+          && !view.equals(wanted)
+          && !arrivals.isLive(view)) {
+        List<SqlObject> objects = arrivals.withNeeds(List.of(view));
+        try {
+          bring(
+              arrivals,
+              objects.stream()
+                  .filter(each -> graph.queryOf(each).isPresent() || isMaterialized(each))
+                  .toList());
+        } catch (SqlException e) {
+          notes.add("the view %s stays dropped: %s".formatted(view.name(), e.getMessage()));
+        }
+      }
+    }
+  }
+
+  private Arrivals arrivals() {
+    return new Arrivals(saved, edit.schema(), edit.context().random());
+  }
+
+  /** Changes nothing if it throws. */
+  private void bring(Arrivals arrivals, List<SqlObject> objects) {
+    Arrivals.Fitted fitted = arrivals.fit(objects);
+    checkViews(fitted.tables().values());
+    Set<Integer> emptied =
+        objects.stream()
+            .filter(this::isMaterialized)
+            .map(each -> each.spec().id())
+            .collect(Collectors.toSet());
+    edit.draft()
+        .bringBack(
+            fitted.tables().values(),
+            table -> !emptied.contains(table.id()),
+            Collections.max(kept.keySet()));
+    notes.addAll(fitted.notes());
+    for (TableSpec table : fitted.tables().values()) {
+      SqlObject object = edit.schema().object(table.name()).orElseThrow();
+      if (object.definition().body() instanceof ObjectDefinition.Materialized view) {
+        edit.put(object, view.populated(false));
+        notes.add(
+            "the materialized view %s is empty until you refresh it"
+                .formatted(table.visibleName()));
+      } else if (table.id() != wanted.spec().id() && object.definition().owner().isEmpty()) {
+        notes.add("also undropped: " + object.name());
+      }
+    }
+  }
+
+  /** The rows of a materialized view stay away, because their sources may have been erased. */
+  private boolean isMaterialized(SqlObject object) {
+    return saved
+        .table(object.definition().owner().orElse(object.id()))
+        .flatMap(Table::materialization)
+        .isPresent();
+  }
+
+  /** The tables of a view may have other columns by now. */
+  private void checkViews(Collection<TableSpec> tables) {
+    Schema after =
+        Schema.of(
+            new StoredTables(
+                0, Stream.concat(edit.schema().stored().all().stream(), tables.stream()).toList()));
+    for (TableSpec table : tables) {
+      Optional<View> view = after.object(table.name()).flatMap(after.dependencies()::queryOf);
+      if (view.isPresent() && !Views.isIntact(edit, after, view.get())) {
+        throw SqlState.INVALID_OBJECT_DEFINITION.error(
+            "the tables of the view %s have changed; create the view again", view.get().name());
+      }
+    }
+  }
+
+  private void bringForeignKeys() {
+    Schema schema = edit.schema();
+    for (Table child : schema.tables()) {
+      for (Reference reference : schema.referencesFrom(child)) {
+        if (isBack(child) && !isSameDrop(child.object(), reference.parent().object())) {
+          enforce(reference);
+        }
+      }
+      for (Part.ForeignKey key : child.object().definition().severed()) {
+        schema
+            .table(key.parent())
+            .filter(parent -> (isBack(parent) || isBack(child)) && !child.object().isCopy())
+            .ifPresent(parent -> rejoin(edit.current(child), key, parent));
+      }
+    }
+  }
+
+  /** A severed key stays away if another one has taken its place. */
+  private void rejoin(Table child, Part.ForeignKey key, Table parent) {
+    Reference reference =
+        new Reference(child, key.withNumber(child.definition().freePartNumber()), parent);
+    if (reference.isEnforceable()
+        && Constraints.find(child, key.name()).isEmpty()
+        && child.parts(Part.ForeignKey.class).stream()
+            .noneMatch(other -> other.columns().equals(key.columns()))) {
+      ObjectDefinition definition = child.object().definition();
+      edit.put(
+          child.spec(),
+          definition.withSevered(
+              definition.severed().stream().filter(other -> !other.equals(key)).toList()));
+      enforce(reference);
+    } else {
+      notes.add(
+          "%s lacks the foreign key %s, because the table has changed"
+              .formatted(child.name(), key.name()));
+    }
+  }
+
+  private void enforce(Reference reference) {
+    Part.ForeignKey key = reference.key().with(reference.key().name(), /* isValid= */ false);
+    edit.change(reference.parent(), TableDefinition::revised);
+    validations.add(
+        new Validation(
+            edit.change(reference.child(), each -> each.with(key)), key, Optional.empty()));
+  }
+
+  private boolean isBack(Table table) {
+    return kept.containsKey(table.spec().id());
+  }
+
+  private boolean isSameDrop(SqlObject first, SqlObject second) {
+    return dropOf(first).equals(dropOf(second));
+  }
+
+  private Optional<HlcTimestamp> dropOf(SqlObject object) {
+    return Optional.ofNullable(kept.get(object.spec().id())).map(KeptSchema::timeOf);
+  }
+}

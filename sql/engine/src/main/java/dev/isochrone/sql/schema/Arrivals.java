@@ -1,0 +1,337 @@
+package dev.isochrone.sql.schema;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Murmur3;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.StoredTables;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Fits definitions from a backup or from a drop into a live schema. Pure.
+ *
+ * <p>An arriving object takes nothing from a live one. If its id is in use, it gets a new one,
+ * which only the other arrivals refer to. Indexes, sequences and types also give way if their names
+ * are in use. For example, {@code users} returns beside its renamed original with {@code
+ * users_id_seq_2}.
+ */
+public final class Arrivals {
+  private final Schema saved;
+  private final Schema live;
+  private final long salt;
+
+  /**
+   * The stored tables of the arriving objects, with their names, definitions and links.
+   *
+   * @param tables by the ids of the saved tables
+   * @param notes what differs from the saved objects, for people
+   */
+  public record Fitted(SortedMap<Integer, TableSpec> tables, List<String> notes) {}
+
+  /** New ids follow from the salt, so an interrupted restore finds the same ones again. */
+  public Arrivals(Schema saved, Schema live, long salt) {
+    this.saved = saved;
+    this.live = live;
+    this.salt = salt;
+  }
+
+  /** The wanted objects, with what they own, and with all that they need and the cluster lacks. */
+  public List<SqlObject> withNeeds(Collection<SqlObject> wanted) {
+    return ImmutableList.copyOf(Traverser.forGraph(this::needsOf).breadthFirst(wanted));
+  }
+
+  private List<SqlObject> needsOf(SqlObject object) {
+    Dependencies graph = saved.dependencies();
+    return Stream.concat(
+            graph.ownedBy(object).stream().filter(owned -> hasColumn(object, owned)),
+            graph.of(object).stream().map(Dependency::target).filter(target -> !isLive(target)))
+        .toList();
+  }
+
+  /** An earlier form of a table lacks the columns of later sequences. */
+  private static boolean hasColumn(SqlObject owner, SqlObject owned) {
+    return !(owned.definition().body() instanceof SequenceDefinition sequence)
+        || (owner.definition().body() instanceof TableDefinition table
+            && table.column(sequence.owner().orElseThrow().column()).isPresent());
+  }
+
+  /** Whether the live schema has this very object, under any name. */
+  public boolean isLive(SqlObject object) {
+    return object.definition().body() instanceof ObjectDefinition.Namespace
+        ? live.hasSchema(object.schema())
+        : liveFormOf(object).isPresent();
+  }
+
+  /** A type that an earlier restore has brought may lack labels. */
+  private Optional<SqlObject> liveFormOf(SqlObject object) {
+    return object.id() == 0 || object.isCopy()
+        ? live.object(object.spec().name()).filter(found -> found.oid() == object.oid())
+        : live.object(object.id()).filter(found -> labelsOf(found).containsAll(labelsOf(object)));
+  }
+
+  private static List<String> labelsOf(SqlObject object) {
+    return object.definition().body() instanceof ObjectDefinition.Labels type
+        ? type.labels()
+        : List.of();
+  }
+
+  /**
+   * Fits objects of the saved schema. A foreign key to a live table arrives as not valid. A
+   * default, check or foreign key that lacks its target is left out.
+   *
+   * @throws SqlException the name of a table or view is in use, or a name in a view has another
+   *     meaning now
+   */
+  public Fitted fit(Collection<SqlObject> objects) {
+    return fit(objects, Map.of());
+  }
+
+  /**
+   * The same for a restore that is resumed.
+   *
+   * @param begun the tables that it has created, by the ids of the saved ones. They keep their
+   *     names and ids, and must not be in the live schema
+   */
+  public Fitted fit(Collection<SqlObject> objects, Map<Integer, TableSpec> begun) {
+    return new Fitting(objects, begun).result();
+  }
+
+  private final class Fitting {
+    private final List<SqlObject> objects;
+    private final Map<Integer, TableSpec> begun;
+    private final Map<Long, Long> ids = new HashMap<>();
+
+    /** The definitions with their new names, by their saved OIDs. */
+    private final Map<Integer, ObjectDefinition> renamed = new HashMap<>();
+
+    private final Set<List<String>> names = new HashSet<>();
+    private final Set<TableName> storedNames = new HashSet<>();
+    private final List<String> notes = new ArrayList<>();
+
+    Fitting(Collection<SqlObject> arriving, Map<Integer, TableSpec> begun) {
+      this.begun = begun;
+      begun.values().forEach(table -> storedNames.add(table.name()));
+      // Objects that can't give way choose their names first.
+      objects =
+          arriving.stream()
+              .sorted(Comparator.comparing(Arrivals::canGiveWay).thenComparing(SqlObject::oid))
+              .toList();
+      live.stored().all().forEach(table -> storedNames.add(table.name()));
+      live.relations().forEach(relation -> names.add(List.of(relation.schema(), relation.name())));
+      live.enumerations()
+          .forEach(type -> names.add(List.of(type.object().schema(), type.object().name())));
+    }
+
+    Fitted result() {
+      objects.forEach(this::chooseNames);
+      List<TableSpec> unlinked = objects.stream().map(this::define).toList();
+      Schema after = besideLive(unlinked);
+      SortedMap<Integer, TableSpec> tables = new TreeMap<>();
+      Streams.forEachPair(
+          objects.stream(),
+          unlinked.stream(),
+          (object, table) -> tables.put(table.id(), link(object, table, after)));
+      return new Fitted(tables, List.copyOf(notes));
+    }
+
+    private void chooseNames(SqlObject object) {
+      TableName old = object.spec().name();
+      Optional<TableSpec> created = Optional.ofNullable(begun.get(object.spec().id()));
+      TableName stored = created.map(TableSpec::name).orElseGet(() -> freeName(old));
+      boolean hasName =
+          saved.relation(object.oid()).isPresent() || saved.type(object.oid()).isPresent();
+      String name = hasName ? freeName(object.schema(), object.name()) : object.name();
+      if (!canGiveWay(object) && !name.equals(object.name())) {
+        throw SqlState.DUPLICATE_TABLE.error(
+            "another table is called %s now; rename or drop that first", old);
+      }
+      renamed.put(object.oid(), object.definition().named(stored, name));
+      if (!object.isCopy()) {
+        ids.put(
+            object.id(),
+            created
+                .map(DefinitionCodec::idOf)
+                .filter(id -> id != 0)
+                .orElseGet(() -> freeId(object.id())));
+      }
+    }
+
+    private TableName freeName(TableName wanted) {
+      String namespace = wanted.namespace();
+      return new TableName(
+          namespace,
+          StoredNames.unused(
+              wanted.table(), each -> !storedNames.add(new TableName(namespace, each))));
+    }
+
+    private String freeName(String schema, String wanted) {
+      String name = StoredNames.unused(wanted, each -> !names.add(List.of(schema, each)));
+      if (!name.equals(wanted)) {
+        notes.add("%s is now called %s, because its name is in use".formatted(wanted, name));
+      }
+      return name;
+    }
+
+    private long freeId(long wanted) {
+      long id = wanted;
+      while (live.object(id).isPresent()) {
+        id = Murmur3.of(new ByteWriter().u64(id).u64(salt).toBytes()).high() | 1;
+      }
+      return id;
+    }
+
+    private long newId(long id) {
+      return ids.getOrDefault(id, id);
+    }
+
+    private TableSpec define(SqlObject object) {
+      ObjectDefinition definition = Objects.requireNonNull(renamed.get(object.oid()));
+      TableSpec table =
+          object.spec().as(object.spec().id(), definition.storedName(), object.spec().load());
+      if (!table.attributes().hasDefinition()) {
+        return table;
+      } else if (definition.body() instanceof TableDefinition body) {
+        definition = definition.with(fitParts(object, fitTexts(object, body)));
+      }
+      if (object.isCopy()) { // It stays one.
+        definition = definition.named(object.definition().storedName(), object.definition().name());
+      }
+      return table.with(table.attributes().withDefinition(saved.encode(definition, this::newId)));
+    }
+
+    private TableDefinition fitTexts(SqlObject object, TableDefinition body) {
+      Dependencies graph = saved.dependencies();
+      TableDefinition next = body;
+      for (Dependencies.Name name : graph.namesIn(object)) {
+        if (!isOfUser(object, name)
+            || graph.meaningOf(object, name).flatMap(this::nameOf).isPresent()) {
+          continue;
+        } else if (name.kind() == Dependency.Kind.DEFAULT) {
+          Column column = body.column(name.number()).orElseThrow();
+          next = next.with(column.withDefault(Optional.empty()).withIdentity(Column.Identity.NONE));
+          noteLoss(object, "the default of " + column.name());
+        } else if (name.kind() == Dependency.Kind.CHECK) {
+          Part check = body.part(name.number()).orElseThrow();
+          next = next.without(check);
+          noteLoss(object, "the check " + check.name());
+        }
+      }
+      return next.respelled(
+          mention ->
+              graph
+                  .meaningOf(object, mention)
+                  .flatMap(
+                      target ->
+                          nameOf(target)
+                              .map(
+                                  name ->
+                                      SqlObject.textOf(mention.kind(), target.schema(), name))));
+    }
+
+    /** The name that a saved object has afterwards; empty if it will not exist. */
+    private Optional<String> nameOf(SqlObject object) {
+      return Optional.ofNullable(renamed.get(object.oid()))
+          .map(ObjectDefinition::name)
+          .or(() -> liveFormOf(object).map(SqlObject::name));
+    }
+
+    private TableDefinition fitParts(SqlObject object, TableDefinition body) {
+      TableDefinition next = body;
+      for (Part part : object.isCopy() ? List.<Part>of() : body.parts()) {
+        if (part instanceof Part.Indexed) {
+          next = next.with(part.with(freeName(object.schema(), part.name()), part.isValid()));
+        } else if (part instanceof Part.ForeignKey key) {
+          boolean isArriving = ids.containsKey(key.parent());
+          Table child = saved.asTable(object).orElseThrow();
+          if ((isArriving ? saved : live)
+              .table(key.parent())
+              .filter(parent -> new Reference(child, key, parent).isEnforceable())
+              .isPresent()) {
+            next = next.with(key.with(key.name(), isArriving && key.isValid()));
+          } else {
+            next = next.without(key);
+            noteLoss(object, "the foreign key " + key.name());
+          }
+        }
+      }
+      return next;
+    }
+
+    private void noteLoss(SqlObject table, String what) {
+      notes.add(
+          "%s lacks %s, because its target is gone or has changed".formatted(table.name(), what));
+    }
+
+    private Schema besideLive(List<TableSpec> tables) {
+      List<TableSpec> all = new ArrayList<>(live.stored().all());
+      int lastId = all.stream().mapToInt(TableSpec::id).max().orElse(0);
+      for (TableSpec table : tables) {
+        all.add(table.as(++lastId, table.name(), LoadState.NONE));
+      }
+      return Schema.of(new StoredTables(0, all));
+    }
+
+    private TableSpec link(SqlObject object, TableSpec table, Schema after) {
+      if (!table.attributes().hasDefinition()) {
+        return table;
+      }
+      SqlObject arrived = after.object(table.name()).orElseThrow();
+      SortedMap<String, Long> named = after.dependencies().idsOfNames(arrived);
+      checkQuery(object, named);
+      // A definition of 0.3.0 keeps its format, so a cluster at that level can read it.
+      ObjectDefinition definition =
+          object.definition().namedIds().isEmpty()
+              ? arrived.definition()
+              : arrived.definition().withNamedIds(named);
+      return table.with(
+          table
+              .attributes()
+              .withDefinition(after.encode(definition, LongUnaryOperator.identity()))
+              .with(after.dependencies().linksOf(arrived)));
+    }
+
+    /** The text of a view stays as it was written, so its names must keep their meanings. */
+    private void checkQuery(SqlObject view, Map<String, Long> named) {
+      Map<String, Long> meant = new HashMap<>(saved.dependencies().idsOfNames(view));
+      meant.putAll(view.definition().namedIds());
+      for (Dependencies.Name name : saved.dependencies().namesIn(view)) {
+        Long id = meant.get(name.key());
+        if (name.kind() == Dependency.Kind.QUERY
+            && id != null
+            && !Objects.equals(named.get(name.key()), newId(id))) {
+          throw SqlState.UNDEFINED_OBJECT.error(
+              "the view %s uses an object that is gone or has another name now (%s); create the view again",
+              view.name(), name.key());
+        }
+      }
+    }
+  }
+
+  /** Other names are those of built-in types. */
+  private static boolean isOfUser(SqlObject object, Dependencies.Name name) {
+    return name.holder().isPresent() || object.definition().namedIds().containsKey(name.key());
+  }
+
+  private static boolean canGiveWay(SqlObject object) {
+    ObjectDefinition.Body body = object.definition().body();
+    return !(body instanceof TableDefinition || body instanceof ObjectDefinition.Query);
+  }
+}

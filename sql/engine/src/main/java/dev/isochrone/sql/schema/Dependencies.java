@@ -1,0 +1,238 @@
+package dev.isochrone.sql.schema;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.sql.schema.Dependency.Kind;
+import dev.isochrone.sql.syntax.Mention;
+import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The graph of what the objects of a schema need: docs/adr/0110. Drops, renames, undrops, restores
+ * and the {@link Links} of the servers all follow it. Thread-safe; it is computed on demand.
+ *
+ * <p>Definitions refer to types, parents and owners by id. Their texts have names, so a definition
+ * also stores {@linkplain ObjectDefinition#namedIds the id of each name}. That matters once it has
+ * missed renames: a dropped table with the default {@code nextval('ids')} still means the same
+ * sequence after another one has taken the name.
+ */
+public final class Dependencies {
+  /** The search path of defaults and checks. */
+  private static final List<String> PUBLIC = List.of(Schema.PUBLIC);
+
+  private final Schema schema;
+  private final Supplier<ListMultimap<Integer, Dependency>> byTarget;
+
+  /**
+   * A name in a text.
+   *
+   * @param key tells it from the other names of its definition
+   * @param holder the object that has the name now
+   */
+  record Name(Kind kind, int number, String key, Optional<SqlObject> holder) {}
+
+  Dependencies(Schema schema) {
+    this.schema = schema;
+    this.byTarget =
+        Suppliers.memoize(
+            () ->
+                Multimaps.index(
+                    schema.objects().stream()
+                        .flatMap(object -> of(object).stream())
+                        .sorted(Comparator.comparing(Dependency::kind))
+                        .iterator(),
+                    edge -> edge.target().oid()));
+  }
+
+  /** What depends on the object with this OID, in the order of the kinds. */
+  public List<Dependency> on(int oid) {
+    return byTarget.get().get(oid);
+  }
+
+  /** What an object depends on, without objects that are gone. */
+  public List<Dependency> of(SqlObject object) {
+    List<Dependency> edges = new ArrayList<>();
+    Edges add =
+        (kind, number, target) ->
+            target.ifPresent(found -> edges.add(new Dependency(object, kind, number, found)));
+    add.to(
+        Kind.MEMBER,
+        0,
+        schema
+            .namespace(object.schema())
+            .flatMap(Schema.Namespace::object)
+            .filter(own -> own.oid() != object.oid()));
+    add.to(
+        Kind.OWNED,
+        0,
+        object.definition().owner().filter(any -> !object.isCopy()).flatMap(schema::object));
+    for (Name name : namesIn(object)) {
+      add.to(name.kind(), name.number(), meaningOf(object, name));
+    }
+    Optional<Table> table = schema.asTable(object);
+    Optional<View> query = queryOf(object);
+    for (Column column :
+        table.map(Table::columns).or(() -> query.map(View::columns)).orElse(List.of())) {
+      add.to(Kind.COLUMN, column.number(), schema.objectWithOid(column.type().oid()));
+    }
+    for (Reference reference : table.map(schema::referencesFrom).orElse(List.of())) {
+      add.to(Kind.FOREIGN_KEY, reference.key().number(), Optional.of(reference.parent().object()));
+    }
+    return edges;
+  }
+
+  private interface Edges {
+    void to(Kind kind, int number, Optional<SqlObject> target);
+  }
+
+  /** The hidden tables and sequences of a table. */
+  public List<SqlObject> ownedBy(SqlObject table) {
+    return on(table.oid()).stream()
+        .filter(edge -> edge.kind() == Kind.OWNED)
+        .map(Dependency::dependent)
+        .toList();
+  }
+
+  /** The views and materialized views whose texts name the object with this OID. */
+  public List<View> viewsOn(int oid) {
+    return on(oid).stream()
+        .filter(edge -> edge.kind() == Kind.QUERY)
+        .flatMap(edge -> queryOf(edge.dependent()).stream())
+        .distinct()
+        .toList();
+  }
+
+  /** The tables that a query reads, also through views. */
+  public Set<Table> sourcesOf(View query) {
+    return Streams.stream(Traverser.<Relation>forGraph(this::readBy).breadthFirst(query))
+        .filter(Table.class::isInstance)
+        .map(Table.class::cast)
+        .collect(ImmutableSet.toImmutableSet());
+  }
+
+  private List<Relation> readBy(Relation relation) {
+    return relation instanceof View view
+        ? view.widths().keySet().stream().flatMap(oid -> schema.relation(oid).stream()).toList()
+        : List.of();
+  }
+
+  /** What the servers, which can't read a definition, must know of an object's dependencies. */
+  public Links linksOf(SqlObject object) {
+    Optional<TableName> owner =
+        object.definition().owner().flatMap(schema::object).map(table -> table.spec().name());
+    Optional<Table> table = schema.asTable(object);
+    if (table.isPresent()) {
+      return Links.table(
+          Stream.concat(
+                  schema.referencesFrom(table.get()).stream().map(Reference::parent),
+                  queryOf(object).stream().flatMap(query -> sourcesOf(query).stream()))
+              .map(parent -> parent.spec().name())
+              .toList());
+    }
+    return object.definition().body() instanceof SequenceDefinition
+        ? Links.sequence(owner)
+        : owner.map(Links::index).orElse(Links.NO_ROWS);
+  }
+
+  /** The object that a mention in a default or check of a table means. */
+  public Optional<SqlObject> meaningOf(SqlObject table, Mention mention) {
+    return meaningOf(table, name(Kind.CHECK, 0, mention, PUBLIC));
+  }
+
+  Optional<SqlObject> meaningOf(SqlObject object, Name name) {
+    Long id = object.definition().namedIds().get(name.key());
+    return id == null ? name.holder() : schema.object(id);
+  }
+
+  /** The ids of the objects that now have the names in an object's texts. */
+  SortedMap<String, Long> idsOfNames(SqlObject object) {
+    SortedMap<String, Long> ids = new TreeMap<>();
+    for (Name name : namesIn(object)) {
+      name.holder()
+          .filter(holder -> holder.id() != 0 && !holder.isCopy())
+          .ifPresent(holder -> ids.put(name.key(), holder.id()));
+    }
+    return ids;
+  }
+
+  List<Name> namesIn(SqlObject object) {
+    List<Name> names = new ArrayList<>();
+    if (object.definition().body() instanceof TableDefinition table) {
+      for (Column column : table.columns()) {
+        column
+            .defaultText()
+            .ifPresent(text -> names.addAll(namesIn(text, Kind.DEFAULT, column.number(), PUBLIC)));
+      }
+      for (Part.Check check : Iterables.filter(table.parts(), Part.Check.class)) {
+        names.addAll(namesIn(check.text(), Kind.CHECK, check.number(), PUBLIC));
+      }
+    }
+    queryOf(object)
+        .ifPresent(
+            query -> {
+              names.addAll(namesIn(query.text(), Kind.QUERY, 0, query.searchPath()));
+              for (TableName used : query.definition().uses().keySet()) {
+                names.add(new Name(Kind.QUERY, 0, "FROM " + used, schema.object(used)));
+              }
+            });
+    return names;
+  }
+
+  private List<Name> namesIn(String text, Kind kind, int number, List<String> path) {
+    return Mention.in(text).stream()
+        .filter(mention -> mention.kind() != Mention.Kind.COLUMN)
+        .map(mention -> name(kind, number, mention, path))
+        .toList();
+  }
+
+  private Name name(Kind kind, int number, Mention mention, List<String> path) {
+    QualifiedName name = mention.name();
+    Optional<SqlObject> holder =
+        name.schema().map(List::of).orElse(path).stream()
+            .flatMap(candidate -> oidOf(mention, candidate).stream())
+            .findFirst()
+            .flatMap(schema::objectWithOid);
+    return new Name(kind, number, mention.kind() + " " + name, holder);
+  }
+
+  private Optional<Integer> oidOf(Mention mention, String inSchema) {
+    String name = mention.name().name();
+    return switch (mention.kind()) {
+      case TYPE ->
+          Types.named(name)
+              .filter(builtIn -> mention.name().schema().isEmpty())
+              .or(() -> schema.type(inSchema, name))
+              .map(Type::oid);
+      case RELATION ->
+          schema
+              .relation(inSchema, name)
+              .filter(found -> !(found instanceof Index))
+              .map(Relation::oid);
+      case COLUMN -> Optional.empty();
+    };
+  }
+
+  /** The query of a view or materialized view. */
+  public Optional<View> queryOf(SqlObject object) {
+    return schema.relation(object.oid()).orElse(null) instanceof View view
+        ? Optional.of(view)
+        : schema.asTable(object).flatMap(Table::materialization).map(Materialization::query);
+  }
+}

@@ -1,0 +1,26 @@
+package dev.isochrone.sql.schema;
+
+/**
+ * An edge of {@link Dependencies}: one object needs another.
+ *
+ * @param number that of the dependent's column or part, as the kind says; otherwise 0
+ */
+public record Dependency(SqlObject dependent, Kind kind, int number, SqlObject target) {
+  /** What needs the target. */
+  public enum Kind {
+    /** The query of a view or materialized view. */
+    QUERY,
+    /** A column, which has the target as its type. */
+    COLUMN,
+    /** The default of a column. */
+    DEFAULT,
+    /** A part that is a check. */
+    CHECK,
+    /** A part that is a foreign key. */
+    FOREIGN_KEY,
+    /** A hidden table, or the sequence of a column: it belongs to the target. */
+    OWNED,
+    /** An object in the target, which is a schema. */
+    MEMBER
+  }
+}

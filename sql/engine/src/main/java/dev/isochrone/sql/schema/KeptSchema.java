@@ -1,0 +1,65 @@
+package dev.isochrone.sql.schema;
+
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multimaps;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.StoredTables;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The schema in which the definition of a dropped table is read.
+ *
+ * <p>Loads leave several forms of one object. This schema has one of each: that of the same drop,
+ * or else the live one, or else the last that is kept. Its names need not be unique.
+ */
+public final class KeptSchema {
+  private final List<TableSpec> chosen = new ArrayList<>();
+  private final Set<Long> ids = new HashSet<>();
+
+  private KeptSchema() {}
+
+  public static Schema around(TableSpec dropped, List<TableSpec> kept, Schema live) {
+    ListMultimap<HlcTimestamp, TableSpec> drops = Multimaps.index(kept, KeptSchema::timeOf);
+    KeptSchema all = new KeptSchema();
+    all.add(drops.get(timeOf(dropped)));
+    all.add(live.stored().all());
+    drops.keySet().stream()
+        .filter(time -> !time.equals(timeOf(dropped)))
+        .sorted(Comparator.reverseOrder())
+        .forEach(time -> all.add(drops.get(time)));
+    return Schema.of(new StoredTables(0, all.chosen));
+  }
+
+  /** Equal for all tables of one drop, and for no others. */
+  public static HlcTimestamp timeOf(TableSpec kept) {
+    return kept.dropped().orElseThrow().at();
+  }
+
+  /** The entries of an index fit only the rows of the same drop. */
+  private void add(List<TableSpec> together) {
+    List<TableSpec> tables = Lists.transform(together, TableSpec::undropped);
+    Set<TableName> added = new HashSet<>();
+    for (TableSpec table : tables) {
+      long id = DefinitionCodec.idOf(table);
+      if (!isIndex(table) && (id == 0 || ids.add(id))) {
+        chosen.add(table);
+        added.add(table.name());
+      }
+    }
+    tables.stream()
+        .filter(table -> isIndex(table) && added.contains(table.visibleName()))
+        .forEach(chosen::add);
+  }
+
+  private static boolean isIndex(TableSpec table) {
+    return table.attributes().links().kind() == Links.Kind.INDEX;
+  }
+}

@@ -1,0 +1,162 @@
+package dev.isochrone.sql.ddl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.store.MemoryStore;
+import dev.isochrone.sql.write.SessionTransaction;
+import dev.isochrone.sql.write.TestSession;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class UndropTest {
+  private static final String KEYS =
+      "SELECT conrelid::regclass, confrelid::regclass, convalidated FROM pg_constraint WHERE contype = 'f'";
+
+  private final MemoryStore store = new MemoryStore();
+  private final Engine engine = TestSession.node(1);
+  private final TestSession session = new TestSession(store, engine);
+
+  UndropTest() {
+    session.run(
+        """
+        CREATE TYPE state AS ENUM ('new', 'done');
+        CREATE TABLE users (id serial PRIMARY KEY, mail text UNIQUE, s state DEFAULT 'new');
+        CREATE TABLE orders (id serial PRIMARY KEY, buyer int REFERENCES users ON DELETE CASCADE);
+        INSERT INTO users (mail) VALUES ('a'), ('b');
+        INSERT INTO orders (buyer) VALUES (1), (2)
+        """);
+  }
+
+  @Test
+  void run_childOfADroppedSchema_bringsItsParentAndType() {
+    session.run("DROP SCHEMA public CASCADE");
+
+    assertThat(undrop("orders")).containsExactly("also undropped: state", "also undropped: users");
+
+    assertThat(session.run(KEYS)).containsExactly("orders|users|t");
+    assertThat(session.run("INSERT INTO users (mail) VALUES ('c') RETURNING id > 2, pg_typeof(s)"))
+        .containsExactly("t|state");
+    assertThat(session.stateOf("INSERT INTO users (mail) VALUES ('a')")).isEqualTo("23505");
+  }
+
+  @Test
+  void run_afterACascade_bringsTheForeignKeysAndViews() {
+    session.run(
+        """
+        CREATE VIEW mails AS SELECT mail FROM users WHERE s = 'new'::state;
+        CREATE MATERIALIZED VIEW total AS SELECT count(*) FROM mails;
+        CREATE VIEW unwanted AS TABLE users;
+        DROP VIEW unwanted;
+        DROP TABLE users CASCADE
+        """);
+
+    undrop("users");
+
+    assertThat(session.run(KEYS)).containsExactly("orders|users|t");
+    assertThat(session.run("DELETE FROM users WHERE id = 1; SELECT buyer FROM orders"))
+        .containsExactly("2");
+    assertThat(session.stateOf("TABLE total")).isEqualTo("55000");
+    assertThat(session.run("REFRESH MATERIALIZED VIEW total; TABLE total")).containsExactly("1");
+    assertThat(session.stateOf("TABLE unwanted")).isEqualTo("42P01");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "DROP TABLE users"})
+  void run_parentHasLostARow_keepsTheOrphanAndSaysSo(String afterwards) {
+    session.run("DROP TABLE orders; DELETE FROM users WHERE id = 1;" + afterwards);
+
+    assertThat(undrop("orders")).anyMatch(note -> note.contains("some rows have no parent"));
+
+    assertThat(session.run(KEYS)).containsExactly("orders|users|f");
+    assertThat(session.run("TABLE orders")).hasSize(2);
+    assertThat(session.stateOf("INSERT INTO orders (buyer) VALUES (1)")).isEqualTo("23503");
+  }
+
+  @Test
+  void run_parentHasAnotherKeyType_leavesTheForeignKeyOut() {
+    session.run("DROP TABLE orders; ALTER TABLE users ALTER id TYPE text");
+
+    assertThat(undrop("orders")).singleElement().asString().contains("lacks the foreign key");
+    assertThat(session.stateOf("INSERT INTO orders (buyer) VALUES (9)")).isEqualTo("00000");
+  }
+
+  @Test
+  void run_othersHaveTheNamesOfItsNeeds_findsThemById() {
+    session.run(
+        """
+        CREATE SEQUENCE shared START 70;
+        CREATE TABLE t (id serial, n int DEFAULT nextval('shared'), s state DEFAULT 'done', u int REFERENCES users);
+        DROP TABLE t;
+        ALTER SEQUENCE shared RENAME TO common;  CREATE SEQUENCE shared;
+        ALTER TYPE state RENAME TO phase;        CREATE TYPE state AS ENUM ('other');
+        ALTER TABLE users RENAME TO people;      CREATE TABLE users (id int PRIMARY KEY);
+        CREATE SEQUENCE t_id_seq START 500
+        """);
+
+    undrop("t");
+
+    assertThat(session.run("INSERT INTO t (u) VALUES (2) RETURNING *, pg_typeof(s)"))
+        .containsExactly("1|70|done|2|phase");
+  }
+
+  @Test
+  void run_typeIsPurged_showsTheLabelsAsText() {
+    session.run("DROP TABLE orders, users; DROP TYPE state");
+    store.purge(oldest("sql_type_state").id());
+
+    assertThat(undrop("users")).singleElement().asString().contains("the default of s");
+    assertThat(session.run("SELECT DISTINCT s, pg_typeof(s) FROM users"))
+        .containsExactly("new|text");
+  }
+
+  @Test
+  void run_formBeforeARewrite_takesThePlaceOfItsDroppedSuccessor() {
+    session.run(
+        "CREATE VIEW ids AS SELECT id FROM users; ALTER TABLE users ALTER mail TYPE int USING id");
+    assertThatThrownBy(() -> undrop("users")).hasMessageContaining("drop that first");
+    session.run("DROP TABLE users CASCADE");
+
+    undrop("users");
+
+    assertThat(session.run("SELECT id FROM users WHERE mail = 'b'")).containsExactly("2");
+    assertThat(session.run("INSERT INTO users (mail) VALUES ('c'); TABLE ids")).hasSize(3);
+    assertThat(session.run(KEYS)).containsExactly("orders|users|t");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ALTER TABLE users RENAME TO people; CREATE TABLE users (id int, mail text)",
+        "ALTER TABLE users DROP mail, ADD mail text",
+        "ALTER TABLE users ALTER mail TYPE int USING id"
+      })
+  void run_viewWhoseNamesMeanOtherThings_isRefused(String change) {
+    session.run("CREATE VIEW mails AS SELECT mail FROM users; DROP VIEW mails;" + change);
+
+    assertThatThrownBy(() -> undrop("mails")).hasMessageContaining("create the view again");
+  }
+
+  @CanIgnoreReturnValue
+  private List<String> undrop(String name) {
+    Context context =
+        engine.context(store, SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {}));
+    Undrop undrop = Undrop.run(engine.library(), context, oldest(name));
+    return Stream.concat(undrop.notes().stream(), undrop.validate().stream()).toList();
+  }
+
+  private TableSpec oldest(String name) {
+    return store.keptTables().stream()
+        .filter(table -> table.undropped().name().table().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+}

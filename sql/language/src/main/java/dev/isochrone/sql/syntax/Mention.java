@@ -1,0 +1,123 @@
+package dev.isochrone.sql.syntax;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.sql.error.SqlException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * A name in the text of an expression or query. It is found by its neighbours, without a schema.
+ *
+ * @param end the index after its last character
+ */
+public record Mention(Kind kind, QualifiedName name, int end) {
+  private static final Set<String> SEQUENCE_FUNCTIONS = Set.of("nextval", "currval", "setval");
+
+  public enum Kind {
+    /** The type of a cast or of a literal. */
+    TYPE,
+    /** A string that is read as a {@code regclass}. */
+    RELATION,
+    /** In an expression as {@code pg_get_expr} prints it, a column. Elsewhere, any name. */
+    COLUMN
+  }
+
+  /** The mentions of a valid text, in their order. */
+  public static List<Mention> in(String text) {
+    return new Search(text, Lexer.split(text)).all();
+  }
+
+  /** The text with another spelling for each mention for which the function has one. */
+  public static String replace(String text, Function<Mention, Optional<String>> spelling) {
+    StringBuilder out = new StringBuilder(text);
+    for (Mention mention : Lists.reverse(in(text))) {
+      spelling.apply(mention).ifPresent(next -> out.replace(mention.name.at(), mention.end, next));
+    }
+    return out.toString();
+  }
+
+  private record Search(String text, List<Token> tokens) {
+    List<Mention> all() {
+      List<Mention> found = new ArrayList<>();
+      Deque<String> calls = new ArrayDeque<>(); // the word before each open parenthesis
+      for (int i = 0; i < tokens.size(); i++) {
+        if (get(i).is("(")) {
+          calls.push(get(i - 1).key());
+        } else if (get(i).is(")")) {
+          calls.poll();
+        } else if (get(i).kind() == Token.Kind.STRING) {
+          relation(i).ifPresent(found::add);
+        } else if (get(i).isLabel() && !get(i - 1).is(".")) {
+          name(i, /* isInCast= */ Objects.equals(calls.peek(), "cast")).ifPresent(found::add);
+        }
+      }
+      return found;
+    }
+
+    private Optional<Mention> relation(int i) {
+      Token string = get(i);
+      boolean isCast = (get(i + 1).is("::") || get(i + 1).is("as")) && get(i + 2).is("regclass");
+      boolean isArgument =
+          SEQUENCE_FUNCTIONS.contains(get(i - 2).key())
+              && (get(i + 1).is(")") || get(i + 1).is(","));
+      if (!isCast && !isArgument) {
+        return Optional.empty();
+      }
+      try {
+        QualifiedName name = Parser.name(string.text());
+        return Optional.of(
+            new Mention(
+                Kind.RELATION,
+                new QualifiedName(string.at(), name.schema(), name.name()),
+                string.end()));
+      } catch (SqlException noName) {
+        return Optional.empty(); // It is an OID.
+      }
+    }
+
+    private Optional<Mention> name(int first, boolean isInCast) {
+      int last = first;
+      while (get(last + 1).is(".")) {
+        last += 2;
+      }
+      Token before = get(first - 1);
+      Token after = get(last + 1);
+      Optional<String> schema =
+          last == first ? Optional.empty() : Optional.of(get(last - 2).text());
+      QualifiedName name = new QualifiedName(get(first).at(), schema, get(last).text());
+      if (before.is("::")
+          || (isInCast && before.is("as"))
+          || (get(first).isName() && after.kind() == Token.Kind.STRING)) {
+        return Optional.of(new Mention(Kind.TYPE, name, get(last).end()));
+      }
+      // A printed keyword is in upper case, unless it continues a type, as in "time zone".
+      boolean isColumn =
+          isPrintedName(get(first))
+              && !after.is("(")
+              && !before.is(")")
+              && !isLowerCaseWord(before)
+              && !(before.is("(") && get(first - 2).is("extract"));
+      return isColumn
+          ? Optional.of(new Mention(Kind.COLUMN, name, get(last).end()))
+          : Optional.empty();
+    }
+
+    private boolean isPrintedName(Token token) {
+      return text.startsWith(Names.quote(token.text()), token.at());
+    }
+
+    private boolean isLowerCaseWord(Token token) {
+      return token.kind() == Token.Kind.WORD && text.startsWith(token.text(), token.at());
+    }
+
+    private Token get(int i) {
+      return i < 0 || i >= tokens.size() ? new Token(Token.Kind.END, "", 0, 0) : tokens.get(i);
+    }
+  }
+}
