@@ -6,6 +6,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.region.config.RegionControllerConfig;
+import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.core.ControllerRegistry;
 import dev.isochrone.region.core.RevertGuard;
 import dev.isochrone.region.core.VotingGlobalDirectory;
@@ -23,6 +24,7 @@ import dev.isochrone.region.store.ControllerDataDirectory;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.region.store.ReplicatedDirectory.MemberEndpoint;
 import dev.isochrone.region.votes.grpc.ControllerPeerClient;
+import dev.isochrone.server.Stalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -53,6 +55,7 @@ final class ControllerReconciler {
   private final ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory;
 
   private final RevertGuard revertGuard;
+  private final Stalls stalls;
   private final RegionNodes nodes;
   private final ControllerRoster roster;
   private final boolean isFirstDisk;
@@ -88,7 +91,7 @@ final class ControllerReconciler {
       ControllerDataDirectory disk,
       VotingGlobalDirectory globalDirectory,
       ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory,
-      RevertGuard revertGuard,
+      ControlPlane controlPlane,
       RegionNodes nodes,
       ControllerRoster roster) {
     this.region = config.self().region();
@@ -101,7 +104,8 @@ final class ControllerReconciler {
     this.roster = roster;
     this.knownVoters = roster.voters();
     this.voters = roster.client(knownVoters);
-    this.revertGuard = revertGuard;
+    this.revertGuard = controlPlane.revertGuard();
+    this.stalls = controlPlane.stalls();
     this.nodes = nodes;
     this.laterDisk = LaterDisk.of(config, disk.member(), roster);
     this.isFirstDisk = disk.member().equals(config.controller());
@@ -270,11 +274,19 @@ final class ControllerReconciler {
   }
 
   private void changeRegionDirectory(RegionDirectoryCommand command) {
-    step = regionDirectory.propose(command).thenAccept(outcome -> log(command.getClass(), outcome));
+    take(command.getClass(), regionDirectory.propose(command));
   }
 
   private void changeGlobalDirectory(GlobalDirectoryCommand command) {
-    step = voters.submit(command).thenAccept(outcome -> log(command.getClass(), outcome));
+    take(command.getClass(), voters.submit(command));
+  }
+
+  private void take(Class<?> kind, CompletableFuture<? extends Outcome<?>> answer) {
+    String work = "the step %s of %s".formatted(kind.getSimpleName(), region);
+    step =
+        answer
+            .whenComplete((outcome, failure) -> stalls.onEnd(work, outcome, failure))
+            .thenAccept(outcome -> log(kind, outcome));
   }
 
   /** Logs the result of a step if it changed. Refused steps are tried again at the next call. */

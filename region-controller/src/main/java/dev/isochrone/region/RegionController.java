@@ -51,6 +51,7 @@ import dev.isochrone.region.votes.grpc.VotersService;
 import dev.isochrone.server.CloseOnFailure;
 import dev.isochrone.server.RpcServer;
 import dev.isochrone.server.Services;
+import dev.isochrone.server.Stalls;
 import dev.isochrone.server.access.InternalCaller;
 import dev.isochrone.server.diagnostics.ProcessDiagnostics;
 import dev.isochrone.server.metrics.CertificateMeter;
@@ -111,7 +112,8 @@ public final class RegionController implements AutoCloseable {
                 config.self().region(), config.clusterName(), RegionController::generateClusterId),
             globalDirectory,
             regionDirectory,
-            new GlobalStateCodec());
+            new GlobalStateCodec(),
+            new Stalls(config.controller(), ticker));
     voters = new VoterReconciler(host.groups, controlPlane, seats, ticker);
     nodes =
         new RegionNodes(
@@ -233,7 +235,8 @@ public final class RegionController implements AutoCloseable {
             remover,
             host.channels,
             () -> host.tls.map(Credentials::expires),
-            voters::votes)
+            voters::votes,
+            voters::stalls)
         .serve(services);
     services.add(InternalCaller.identifyIn(new VotersService(voters::report, voters::restore)));
     new HomeDirectoryService(new HomeMover(controlPlane, PhysicalClock.system())).serve(services);
@@ -258,7 +261,7 @@ public final class RegionController implements AutoCloseable {
             host.disk,
             globalDirectory,
             regionDirectory,
-            controlPlane.revertGuard(),
+            controlPlane,
             nodes,
             host.roster);
     host.repeat(host.votersThread, voters::reconcile);
@@ -283,9 +286,10 @@ public final class RegionController implements AutoCloseable {
       new DroppedTables(controlPlane.global())
           .expired(Instant.ofEpochMilli(PhysicalClock.system().millis()))
           .forEach(
-              purge -> {
-                var unused = controlPlane.submit(purge);
-              });
+              purge ->
+                  controlPlane
+                      .stalls()
+                      .start("the purge of " + purge.table(), () -> controlPlane.submit(purge)));
     }
   }
 

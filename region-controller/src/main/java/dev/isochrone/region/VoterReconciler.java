@@ -40,6 +40,7 @@ import dev.isochrone.region.votes.VoterPlan.Claim;
 import dev.isochrone.region.votes.grpc.NodeCopyReader;
 import dev.isochrone.server.access.InternalCaller;
 import dev.isochrone.wire.cluster.DirectoryVotes;
+import dev.isochrone.wire.cluster.Stall;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,7 +88,7 @@ final class VoterReconciler {
 
   private volatile List<DirectoryVotes> votes = List.of();
   private Optional<CompletableFuture<Survey>> running = Optional.empty();
-  private Survey last = Survey.NONE;
+  private volatile Survey last = Survey.NONE;
   private TimeLimit nextSurvey;
   private int stoppedSurveys;
 
@@ -130,15 +131,22 @@ final class VoterReconciler {
 
   /** This controller's answer to a survey. */
   ControllerReport report() {
-    return roster.report(
-        groups.disk(),
-        globalSeat.describe(controlPlane.revertGuard().refusal().isPresent()),
-        regionSeat.describe(/* isReverted= */ false));
+    return roster
+        .report(
+            groups.disk(),
+            globalSeat.describe(controlPlane.revertGuard().refusal().isPresent()),
+            regionSeat.describe(/* isReverted= */ false))
+        .with(controlPlane.stalls().list());
   }
 
   /** The votes of both directories at the last survey, for operators. */
   List<DirectoryVotes> votes() {
     return votes;
+  }
+
+  /** The stalls of all controllers at the last survey. */
+  List<Stall> stalls() {
+    return last.reports().values().stream().flatMap(report -> report.stalls().stream()).toList();
   }
 
   /** Takes an operator's order. */

@@ -8,12 +8,16 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates the threads of a server. Each has a name for thread dumps, and is a daemon, so that it
  * never keeps the process alive.
  */
 public final class Threads {
+  private static final Logger LOG = LoggerFactory.getLogger(Threads.class);
+
   private static final long IDLE_SECONDS_MAX = 10;
 
   private Threads() {}
@@ -54,7 +58,7 @@ public final class Threads {
     return scheduler;
   }
 
-  /** Runs a task after each pause, until it throws or the scheduler shuts down. */
+  /** Runs a task after each pause, until the scheduler shuts down. An exception is logged. */
   public static void every(ScheduledExecutorService scheduler, Duration pause, Runnable task) {
     every(scheduler, pause, pause, task);
   }
@@ -62,9 +66,17 @@ public final class Threads {
   /** The same with another pause before the first run. */
   public static void every(
       ScheduledExecutorService scheduler, Duration first, Duration pause, Runnable task) {
+    Runnable guarded =
+        () -> {
+          try {
+            task.run();
+          } catch (RuntimeException e) { // It would end the schedule without a word.
+            LOG.warn("a periodic task failed, and is tried again", e);
+          }
+        };
     var unused =
         scheduler.scheduleWithFixedDelay(
-            task, first.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
+            guarded, first.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Runs a task as soon as possible, unless the scheduler was shut down. */

@@ -49,9 +49,31 @@ public record NodeStatus(
       Optional<Instant> certificateExpires,
       int formatLevel,
       Optional<Refusal> changesRefused,
-      FailingKeys failingKeys) {
+      FailingKeys failingKeys,
+      List<Stall> stalls) {
     public Around {
       controllers = List.copyOf(controllers);
+      stalls = List.copyOf(stalls);
+    }
+
+    /** The environment of a node without stalls. */
+    public Around(
+        List<Controller> controllers,
+        Optional<Duration> diskRefuses,
+        Measured measured,
+        Optional<Instant> certificateExpires,
+        int formatLevel,
+        Optional<Refusal> changesRefused,
+        FailingKeys failingKeys) {
+      this(
+          controllers,
+          diskRefuses,
+          measured,
+          certificateExpires,
+          formatLevel,
+          changesRefused,
+          failingKeys,
+          List.of());
     }
 
     /** The environment of a node that can unwrap all its keys. */
@@ -101,14 +123,26 @@ public record NodeStatus(
    * @param silent time since its last answer; zero if it answered the latest health check
    * @param certificateExpires empty without TLS, or if the controller has not said so
    * @param votes those of both directories when it last answered; empty if it has not said so
+   * @param stalls those of all controllers that it reaches
    */
   public record Controller(
       Address at,
       Duration silent,
       Optional<Instant> certificateExpires,
-      List<DirectoryVotes> votes) {
+      List<DirectoryVotes> votes,
+      List<Stall> stalls) {
     public Controller {
       votes = List.copyOf(votes);
+      stalls = List.copyOf(stalls);
+    }
+
+    /** A controller that knows of no stalls. */
+    public Controller(
+        Address at,
+        Duration silent,
+        Optional<Instant> certificateExpires,
+        List<DirectoryVotes> votes) {
+      this(at, silent, certificateExpires, votes, List.of());
     }
 
     /** A controller that has not said who votes. */

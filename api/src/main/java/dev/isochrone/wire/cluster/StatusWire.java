@@ -54,6 +54,7 @@ public final class StatusWire {
         .changesRefused()
         .map(refusal -> RefusalWire.toProto(refusal, /* requestId= */ ""))
         .ifPresent(proto::setChangesRefused);
+    proto.addAllStalled(StallWire.toProto(around.stalls()));
     MeasuredWire.put(around.measured(), proto);
     around.measured().suspected().forEach(node -> proto.addSuspected(node.name()));
     return proto.build();
@@ -93,7 +94,8 @@ public final class StatusWire {
             : Optional.empty(),
         new NodeStatus.FailingKeys(
             answer.getRegionKeysFailing(),
-            FieldPath.of("subject_keys_failing").nonNegative(answer.getSubjectKeysFailing())));
+            FieldPath.of("subject_keys_failing").nonNegative(answer.getSubjectKeysFailing())),
+        StallWire.read(answer.getStalledList()));
   }
 
   private static ControllerStatus controller(NodeStatus.Controller controller) {
@@ -101,7 +103,8 @@ public final class StatusWire {
         ControllerStatus.newBuilder()
             .setHost(controller.at().host())
             .setPort(controller.at().port())
-            .setSilentMillis(controller.silent().toMillis());
+            .setSilentMillis(controller.silent().toMillis())
+            .addAllStalled(StallWire.toProto(controller.stalls()));
     controller.votes().forEach(votes -> proto.addVotes(VotesWire.toProto(votes)));
     controller
         .certificateExpires()
@@ -118,7 +121,8 @@ public final class StatusWire {
             ? Optional.of(
                 instant(path.field("certificate_expires"), status.getCertificateExpires()))
             : Optional.empty(),
-        VotesWire.read(status.getVotesList(), path.field("votes")));
+        VotesWire.read(status.getVotesList(), path.field("votes")),
+        StallWire.read(status.getStalledList()));
   }
 
   private static Instant instant(FieldPath path, long epochSecond) throws RefusedException {

@@ -86,6 +86,7 @@ public final class Diagnosis {
       }
     }
     diagnosis.problems.addAll(Majorities.of(responses));
+    diagnosis.problems.addAll(StalledWork.of(responses));
     diagnosis.reportRevertedDirectory();
     diagnosis.checkLinks();
     diagnosis.reportWithheldFreezes();

@@ -46,6 +46,8 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     LAG_HIGH,
     MOVES_WAIT,
     TRANSACTION_IN_DOUBT,
+    STALLED,
+    HELD_UP,
     FEW_VOTES,
     UPGRADE_NOT_FINAL,
     RESIDENCY,
@@ -62,7 +64,8 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
      * once there is no failure, so a state that only the rest of the upgrade ends is none.
      */
     public boolean isFailure() {
-      return this != FEW_VOTES
+      return this != HELD_UP
+          && this != FEW_VOTES
           && this != RESIDENCY
           && this != RELOCATION
           && this != BACKUP

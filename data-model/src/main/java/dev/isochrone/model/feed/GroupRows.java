@@ -83,6 +83,15 @@ public final class GroupRows {
    * @param token empty if the shard begins after {@code upTo}
    */
   public record Position(Bytes token, HlcTimestamp upTo) {
+    /** Empty if the position has no token, or a damaged one. */
+    public Optional<FeedToken> findToken() {
+      try {
+        return Optional.of(FeedToken.decode(token));
+      } catch (FormatException e) {
+        return Optional.empty();
+      }
+    }
+
     public FeedStart start() {
       return token.isEmpty() ? FeedStart.after(upTo) : FeedStart.after(token);
     }

@@ -23,6 +23,7 @@ import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.directory.RegionSpec;
 import dev.isochrone.region.store.Codec;
 import dev.isochrone.region.store.ReplicatedDirectory;
+import dev.isochrone.server.Stalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,7 @@ public final class ControlPlane {
 
   private final RevertGuard revertGuard;
   private final SizeLimit sizeLimit;
+  private final Stalls stalls;
   private volatile Optional<DirectoryView> lastView = Optional.empty();
   private volatile Optional<LostCluster> lostCluster = Optional.empty();
 
@@ -75,7 +77,9 @@ public final class ControlPlane {
       ControllerIdentity identity,
       GlobalDirectory globalDirectory,
       ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory,
-      Codec<GlobalDirectoryState> codec) {
+      Codec<GlobalDirectoryState> codec,
+      Stalls stalls) {
+    this.stalls = stalls;
     this.identity = identity;
     this.globalDirectory = globalDirectory;
     this.regionDirectory = regionDirectory;
@@ -290,6 +294,11 @@ public final class ControlPlane {
     return globalDirectory instanceof VotingGlobalDirectory voted && voted.group().isMember()
         ? Optional.of(voted.group())
         : Optional.empty();
+  }
+
+  /** Where the drivers of long operations report their attempts. */
+  public Stalls stalls() {
+    return stalls;
   }
 
   /** The region of this controller. */

@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
 final class DepartureDriver {
   private static final Logger LOG = LoggerFactory.getLogger(DepartureDriver.class);
 
+  private static final String WORK = "the removal of a region";
+
   /** Each attempt writes to a log, so the delay grows by this much up to its maximum. */
   private static final long RETRY_STEP_MILLIS = 25;
 
@@ -82,6 +84,7 @@ final class DepartureDriver {
     if (pending.isEmpty() || !controlPlane.isGlobalLeader()) {
       current = null;
       waitsFor = "";
+      controlPlane.stalls().clear(WORK);
     } else if (current == null
         || !current.rounds.departures().equals(pending)
         || !current.rounds.partitions().equals(partitions(state.directory()))) {
@@ -120,7 +123,7 @@ final class DepartureDriver {
     try {
       step.run();
     } catch (RuntimeException e) {
-      LOG.error("the removal of a region failed unexpectedly; its rounds begin again", e);
+      controlPlane.stalls().onFailure(WORK, e);
       current = null;
     }
   }
@@ -150,7 +153,13 @@ final class DepartureDriver {
       var unused =
           calls
               .flush(directory, partition)
+              .exceptionally(this::describeFailure)
               .thenAccept(problem -> resume(0, () -> onAnswer(partition, attempt, problem)));
+    }
+
+    private Optional<String> describeFailure(Throwable failure) {
+      controlPlane.stalls().onFailure(WORK, failure);
+      return Optional.of("the call has failed unexpectedly");
     }
 
     /** A partition has one call at a time, so its answer belongs to the present round. */
@@ -188,6 +197,7 @@ final class DepartureDriver {
               .endDepartures(new DepartureCommand.EndDepartures(rounds.departures()))
               .whenComplete(
                   (outcome, failure) -> {
+                    controlPlane.stalls().onEnd(WORK, outcome, failure);
                     if (outcome instanceof Outcome.Done<GlobalDirectoryState>) {
                       advance();
                     } else {

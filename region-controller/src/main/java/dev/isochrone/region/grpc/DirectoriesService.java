@@ -50,6 +50,7 @@ import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.cluster.DirectoryVotes;
 import dev.isochrone.wire.cluster.RemovalWire;
+import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.wire.cluster.TableWire;
 import dev.isochrone.wire.grpc.Channels;
 import java.time.Duration;
@@ -82,6 +83,7 @@ public final class DirectoriesService {
    * @param channels connections to other servers
    * @param certificateExpires when this controller's certificate expires; empty without TLS
    * @param votes those of both directories, for the status of nodes
+   * @param stalls those of all controllers, for the same
    */
   public DirectoriesService(
       ControlPlane controlPlane,
@@ -91,13 +93,14 @@ public final class DirectoriesService {
       RegionRemover remover,
       Channels channels,
       Supplier<Optional<Instant>> certificateExpires,
-      Supplier<List<DirectoryVotes>> votes) {
+      Supplier<List<DirectoryVotes>> votes,
+      Supplier<List<Stall>> stalls) {
     this.controlPlane = controlPlane;
     this.encoded = new LastResult<>(view -> DirectoriesWire.toProto(view, controlPlane.region()));
     this.waits = waits;
     this.peers = peers;
     this.remover = remover;
-    this.nodes = new NodeRequests(controlPlane, nodes, certificateExpires, votes);
+    this.nodes = new NodeRequests(controlPlane, nodes, certificateExpires, votes, stalls);
     this.upgrades = new UpgradeRequests(controlPlane, channels);
   }
 

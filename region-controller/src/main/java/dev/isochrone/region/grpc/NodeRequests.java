@@ -33,6 +33,8 @@ import dev.isochrone.wire.cluster.NodeReportWire;
 import dev.isochrone.wire.cluster.PartitionMerge;
 import dev.isochrone.wire.cluster.PartitionSplit;
 import dev.isochrone.wire.cluster.SplitWire;
+import dev.isochrone.wire.cluster.Stall;
+import dev.isochrone.wire.cluster.StallWire;
 import dev.isochrone.wire.cluster.VotesWire;
 import java.time.Instant;
 import java.util.List;
@@ -49,7 +51,8 @@ record NodeRequests(
     ControlPlane controlPlane,
     RegionNodes nodes,
     Supplier<Optional<Instant>> certificateExpires,
-    Supplier<List<DirectoryVotes>> votes) {
+    Supplier<List<DirectoryVotes>> votes,
+    Supplier<List<Stall>> stalls) {
   void serve(Services services) {
     services.add(
         DirectoriesGrpc.getRegisterNodeMethod(),
@@ -107,6 +110,7 @@ record NodeRequests(
     }
     certificateExpires.get().ifPresent(at -> answer.setCertificateExpires(at.getEpochSecond()));
     votes.get().forEach(each -> answer.addVotes(VotesWire.toProto(each)));
+    answer.addAllStalled(StallWire.toProto(stalls.get()));
     return answer.build();
   }
 

@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +37,7 @@ final class CutDriver {
 
   private final ControlPlane controlPlane;
   private final DepartureCalls calls;
-  private final Set<Region> busy = ConcurrentHashMap.newKeySet();
+
   private final Map<Region, String> waitsFor = new ConcurrentHashMap<>();
 
   CutDriver(ControlPlane controlPlane, DepartureCalls calls) {
@@ -53,23 +52,15 @@ final class CutDriver {
     }
     GlobalDirectoryState state = controlPlane.global();
     for (Cut cut : state.homes().versions().openCuts()) {
-      if (busy.add(cut.region())) {
-        var unused =
-            advance(state.directory(), cut).whenComplete((done, failure) -> onEnd(cut, failure));
-      }
+      controlPlane
+          .stalls()
+          .start("the cut of " + cut.region(), () -> advance(state.directory(), cut));
     }
   }
 
   /** What the region's open cut waited for at the last look. */
   Optional<String> waitsFor(Region region) {
     return Optional.ofNullable(waitsFor.get(region));
-  }
-
-  private void onEnd(Cut cut, @Nullable Throwable failure) {
-    busy.remove(cut.region());
-    if (failure != null) {
-      LOG.error("the cut of {} failed unexpectedly; trying again", cut.region(), failure);
-    }
   }
 
   private CompletableFuture<?> advance(Directory directory, Cut cut) {

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +30,7 @@ final class FailoverEnder {
 
   private final ControlPlane controlPlane;
   private final DepartureCalls calls;
-  private final AtomicBoolean isBusy = new AtomicBoolean();
+
   private final Map<Region, String> waitsFor = new ConcurrentHashMap<>();
 
   FailoverEnder(ControlPlane controlPlane, DepartureCalls calls) {
@@ -45,21 +44,15 @@ final class FailoverEnder {
       return;
     }
     GlobalDirectoryState state = controlPlane.global();
-    if (state.homes().versions().failovers().isEmpty() || isBusy.getAndSet(true)) {
+    if (state.homes().versions().failovers().isEmpty()) {
       return;
     }
     Directory directory = state.directory();
-    var unused =
-        calls
-            .survey(directory)
-            .thenCompose(nodes -> endFirst(directory, nodes))
-            .whenComplete(
-                (done, failure) -> {
-                  isBusy.set(false);
-                  if (failure != null) {
-                    LOG.error("the end of a failover failed unexpectedly; trying again", failure);
-                  }
-                });
+    controlPlane
+        .stalls()
+        .start(
+            "the end of a failover",
+            () -> calls.survey(directory).thenCompose(nodes -> endFirst(directory, nodes)));
   }
 
   /** What the end of a failover waited for at the last look. */
@@ -79,11 +72,12 @@ final class FailoverEnder {
         waitsFor.remove(region);
         return controlPlane
             .submit(new HomeCommand.EndFailover(region, open.getValue()))
-            .thenAccept(
+            .thenApply(
                 outcome -> {
                   if (outcome instanceof Outcome.Done<GlobalDirectoryState>) {
                     LOG.info("region {} has handed in its late writes; its failover ends", region);
                   }
+                  return outcome;
                 });
       }
       waitsFor.put(region, obstacle.get());

@@ -19,8 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the steps that grant leases and fail regions over, one at a time. A step runs after an entry
@@ -29,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * together share one entry. Thread-safe; never blocks.
  */
 final class LeaderRounds {
-  private static final Logger LOG = LoggerFactory.getLogger(LeaderRounds.class);
+
   private static final int WAITING_MAX = 4_096;
   private static final Duration RETRY_AFTER = Duration.ofMillis(200);
 
@@ -69,9 +67,11 @@ final class LeaderRounds {
   private final Ticker ticker;
   private final Function<Round, CompletableFuture<?>> upkeep;
 
-  @GuardedBy("this") private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
 
-  @GuardedBy("this") private boolean isRunning;
+  @GuardedBy("this")
+  private boolean isRunning;
 
   // Accessed by the running round only.
   private Optional<Term> ledgerTerm = Optional.empty();
@@ -133,8 +133,8 @@ final class LeaderRounds {
                     outcome.fold(state -> run(steps, state, term), why -> refuse(steps, why)))
             .whenComplete(
                 (done, failure) -> {
+                  controlPlane.stalls().onEnd("the work on leases and failovers", done, failure);
                   if (failure != null) {
-                    LOG.error("a round of leases and failovers failed unexpectedly", failure);
                     steps.forEach(step -> step.result().completeExceptionally(failure));
                   }
                   beginRound();

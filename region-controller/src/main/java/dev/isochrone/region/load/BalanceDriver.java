@@ -80,7 +80,7 @@ public final class BalanceDriver {
         advance(state.binding().orElseThrow().cluster(), region.get());
       }
     } catch (RuntimeException e) {
-      LOG.error("the load of the region could not be evened out", e);
+      controlPlane.stalls().onFailure("the balancing of load", e);
       restart();
     }
   }

@@ -86,7 +86,7 @@ public final class FollowDriver {
         next.ifPresentOrElse(Runnable::run, () -> askIfDue(state, interval.get()));
       }
     } catch (RuntimeException e) {
-      LOG.error("rows failed to follow their users; the count of their writes begins again", e);
+      controlPlane.stalls().onFailure("the move of rows to their users", e);
       restart();
     }
   }

@@ -209,7 +209,8 @@ public final class ControllerRoster {
         disk.instance(),
         config.self().raft(),
         global,
-        region);
+        region,
+        List.of());
   }
 
   /** The refusal that sends a caller to a known controller. */

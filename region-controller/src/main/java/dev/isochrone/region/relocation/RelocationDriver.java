@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +30,6 @@ public final class RelocationDriver {
   private final ControlPlane controlPlane;
   private final FreezeSurvey survey;
   private final PhysicalClock clock;
-  private final AtomicBoolean isAdvancing = new AtomicBoolean();
 
   /**
    * Creates a driver.
@@ -87,28 +85,28 @@ public final class RelocationDriver {
     GlobalDirectoryState state = controlPlane.global();
     Optional<RelocationRecord> open =
         state.openRelocation().filter(any -> state.departures().pending().isEmpty());
-    if (open.isEmpty()
-        || !controlPlane.isGlobalLeader()
-        || !isAdvancing.compareAndSet(false, true)) {
-      return;
+    if (open.isPresent() && controlPlane.isGlobalLeader()) {
+      controlPlane
+          .stalls()
+          .start(
+              "relocation " + open.get().id(),
+              () ->
+                  findBehind(state)
+                      .thenCompose(
+                          behind ->
+                              behind.isEmpty()
+                                  ? end(open.get())
+                                  : CompletableFuture.completedFuture(Outcome.done(state))));
     }
-    var unused =
-        findBehind(state)
-            .thenCompose(
-                behind ->
-                    behind.isEmpty() ? end(open.get()) : CompletableFuture.completedFuture(null))
-            .whenComplete((done, failure) -> isAdvancing.set(false));
   }
 
   /** If this fails, the next round repeats it. */
-  private CompletableFuture<Void> end(RelocationRecord open) {
+  private CompletableFuture<Outcome<GlobalDirectoryState>> end(RelocationRecord open) {
     LOG.info(
         "relocation {} of {} ends its stage {}", open.id(), open.order(), open.shared().stage());
-    return controlPlane
-        .submit(
-            new RelocationCommand.Advance(
-                open.shared().homeVersion(), Instant.ofEpochMilli(clock.millis())))
-        .thenAccept(outcome -> {});
+    return controlPlane.submit(
+        new RelocationCommand.Advance(
+            open.shared().homeVersion(), Instant.ofEpochMilli(clock.millis())));
   }
 
   /** The regions that have not finished the stage. A copy that was given up needs none. */

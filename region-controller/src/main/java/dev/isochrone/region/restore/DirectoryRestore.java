@@ -140,10 +140,16 @@ public final class DirectoryRestore<C, S> {
     return lostNanos.map(since -> Duration.ofNanos(ticker.nanos() - since)).orElse(Duration.ZERO);
   }
 
-  /** Restores the directory if that needs no operator. */
+  /**
+   * Restores the directory if that needs no operator. Begin each survey after the last call.
+   *
+   * <p>The first survey without a majority proves nothing: its answers may be older than the
+   * directory. In a new cluster, they look as if all disks were lost.
+   */
   public void advance(Survey survey) throws IOException {
+    boolean wasLost = lostNanos.isPresent();
     Optional<Known<S>> lost = findLost(survey);
-    if (lost.isEmpty() || !(isAloneAndEmpty() || isRestorable(survey))) {
+    if (!wasLost || lost.isEmpty() || !(isRestorable(survey) || isAloneAndEmpty())) {
       return;
     } else if (lostFor().compareTo(lost.get().diskWait()) < 0) {
       log("is lost, and will be restored. If a controller had another disk, start it with that");

@@ -21,7 +21,10 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.tables.FreezeSurvey.Frozen;
 import dev.isochrone.region.tables.LoadCommand.OldTable;
 import dev.isochrone.region.tables.LoadCommand.Step;
+import dev.isochrone.server.Stalls;
+import dev.isochrone.wire.cluster.Stall;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,10 +58,14 @@ public final class LoadDriver {
   /** When this leader last heard of each load, by the id of its hidden table. */
   private final Map<Integer, Long> heardNanos = new ConcurrentHashMap<>();
 
+  /** When it first saw each. */
+  private final Map<Integer, Long> begunNanos = new ConcurrentHashMap<>();
+
   public LoadDriver(ControlPlane controlPlane, FreezeSurvey survey, Ticker ticker) {
     this.controlPlane = controlPlane;
     this.survey = survey;
     this.ticker = ticker;
+    controlPlane.stalls().addSource(this::findLasting);
   }
 
   /** Begins, prepares or rolls back a load. */
@@ -181,6 +188,7 @@ public final class LoadDriver {
   public void advance(boolean isLeader) {
     if (!isLeader) {
       heardNanos.clear();
+      begunNanos.clear();
       return;
     }
     GlobalDirectoryState state = controlPlane.global();
@@ -190,7 +198,9 @@ public final class LoadDriver {
             .flatMap(table -> table.load().open().stream())
             .toList();
     heardNanos.keySet().retainAll(all.stream().map(Open::hiddenId).toList());
+    begunNanos.keySet().retainAll(heardNanos.keySet());
     for (Open open : all) {
+      begunNanos.putIfAbsent(open.hiddenId(), ticker.nanos());
       long silentNanos =
           ticker.nanos() - heardNanos.computeIfAbsent(open.hiddenId(), id -> ticker.nanos());
       if (silentNanos > SILENCE_MAX.toNanos()) {
@@ -201,10 +211,37 @@ public final class LoadDriver {
     }
   }
 
+  private List<Stall> findLasting() {
+    long now = ticker.nanos();
+    List<Stall> lasting = new ArrayList<>();
+    for (TableSpec table : controlPlane.global().tables().values()) {
+      table
+          .load()
+          .open()
+          .filter(open -> !table.isHidden())
+          .map(open -> Duration.ofNanos(now - begunNanos.getOrDefault(open.hiddenId(), now)))
+          .filter(age -> age.compareTo(Stalls.PATIENCE) >= 0)
+          .ifPresent(age -> lasting.add(describe(table.visibleName(), age)));
+    }
+    return lasting;
+  }
+
+  private static Stall describe(TableName table, Duration age) {
+    return new Stall(
+        table.toString(),
+        "a load, TRUNCATE or rewrite keeps the writers of " + table + " waiting",
+        age,
+        "wait for its end, or stop its client; it is then rolled back within a minute",
+        /* isFailure= */ false);
+  }
+
   private void rollBack(GlobalDirectoryState state, Open open, String cause) {
     LOG.warn("the load of {} is being rolled back, because {}", open.table(), cause);
     OldTable old = new OldTable(LoadChanges.get(state.tables(), open.table()).id(), open.table());
-    // If this fails, the next round repeats it.
-    var unused = controlPlane.submit(new LoadCommand(Step.ROLL_BACK, open.id(), List.of(old)));
+    controlPlane
+        .stalls()
+        .start(
+            "the rollback of the load of " + open.table(),
+            () -> controlPlane.submit(new LoadCommand(Step.ROLL_BACK, open.id(), List.of(old))));
   }
 }

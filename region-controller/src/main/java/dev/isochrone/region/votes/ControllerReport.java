@@ -4,6 +4,8 @@ import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.InstanceId;
+import dev.isochrone.wire.cluster.Stall;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,6 +13,7 @@ import java.util.Optional;
  *
  * @param cluster empty if its disk belongs to no cluster yet
  * @param raft its name and Raft address
+ * @param stalls the others pass them on to their nodes, because a witness has none
  */
 public record ControllerReport(
     String clusterName,
@@ -18,7 +21,12 @@ public record ControllerReport(
     InstanceId instance,
     Endpoint raft,
     Seat global,
-    Seat region) {
+    Seat region,
+    List<Stall> stalls) {
+
+  public ControllerReport with(List<Stall> others) {
+    return new ControllerReport(clusterName, cluster, instance, raft, global, region, others);
+  }
 
   /** Whether it waits in this generation's group, with a disk that the directory knows. */
   public boolean isReadyToVote(GlobalDirectoryState directory, Generation generation) {

@@ -23,6 +23,7 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.Places;
 import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.tables.TableCommand;
+import dev.isochrone.server.Stalls;
 import dev.isochrone.wire.failover.FailoverOrder;
 import dev.isochrone.wire.failover.FailoverPlan;
 import dev.isochrone.wire.failover.FailoverRequest;
@@ -252,7 +253,8 @@ class RegionFailoversTest {
             new ControlPlane.ControllerIdentity(EU, "test", () -> CLUSTER),
             directory,
             null,
-            new GlobalStateCodec()),
+            new GlobalStateCodec(),
+            new Stalls(new NodeId("leader"), () -> now.toNanos())),
         null,
         controllers -> CompletableFuture.completedFuture(false),
         () -> now.toMillis(),

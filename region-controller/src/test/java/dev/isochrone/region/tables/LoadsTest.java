@@ -12,6 +12,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.home.HomeScope;
 import dev.isochrone.model.refusal.Outcome;
@@ -30,6 +31,8 @@ import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.homes.HomeFixture;
 import dev.isochrone.region.tables.FreezeSurvey.Frozen;
 import dev.isochrone.region.tables.LoadCommand.OldTable;
+import dev.isochrone.server.Stalls;
+import dev.isochrone.wire.cluster.Stall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +52,7 @@ class LoadsTest {
   private final List<Frozen> frozen = new ArrayList<>();
   private long nanos;
   private int surveyedVersion;
+  private final Stalls stalls = new Stalls(new NodeId("leader"), () -> this.nanos);
   private final LoadDriver driver = newDriver();
 
   LoadsTest() {
@@ -204,6 +208,22 @@ class LoadsTest {
     assertThat(directory.state.tables()).isEqualTo(before);
   }
 
+  @Test
+  void load_thatLasts_isReportedUntilItEnds() throws Exception {
+    var unused = driver.change(CLUSTER.id(), step(BEGIN)).join().orThrow();
+    pass(SECOND);
+    assertThat(stalls.list()).isEmpty();
+
+    pass(Stalls.PATIENCE);
+    assertThat(stalls.list())
+        .noneMatch(Stall::isFailure)
+        .map(Stall::where)
+        .containsExactlyInAnyOrder("default.users", "default.orders");
+
+    pass(LoadDriver.SILENCE_MAX);
+    assertThat(stalls.list()).isEmpty();
+  }
+
   private void pass(Duration time) {
     nanos += time.toNanos();
     driver.advance(/* isLeader= */ true);
@@ -253,7 +273,8 @@ class LoadsTest {
             new ControlPlane.ControllerIdentity(EU, "test", () -> CLUSTER.id()),
             global,
             null,
-            new GlobalStateCodec()),
+            new GlobalStateCodec(),
+            stalls),
         (cluster, regions, version) -> {
           surveyedVersion = version;
           return completedFuture(frozen);

@@ -8,6 +8,8 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.cluster.DirectoryVotes;
 import dev.isochrone.wire.cluster.NodeStatus;
+import dev.isochrone.wire.cluster.Stall;
+import dev.isochrone.wire.cluster.StallWire;
 import dev.isochrone.wire.cluster.VotesWire;
 import dev.isochrone.wire.grpc.Address;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -24,7 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Records when each controller last answered a health check, when its certificate expires, who
- * votes, and the format level. Thread-safe; never blocks.
+ * votes, what has stalled, and the format level. Thread-safe; never blocks.
  */
 public final class ControllerHealthMonitor {
   private final ControllerClient controllers;
@@ -35,6 +37,7 @@ public final class ControllerHealthMonitor {
   private final Map<Address, Instant> certificates = new ConcurrentHashMap<>();
 
   private final Map<Address, List<DirectoryVotes>> votes = new ConcurrentHashMap<>();
+  private final Map<Address, List<Stall>> stalls = new ConcurrentHashMap<>();
   private final AtomicInteger formatLevel = new AtomicInteger();
 
   /**
@@ -77,6 +80,7 @@ public final class ControllerHealthMonitor {
                           recordFacts(controller, done.value());
                         } else {
                           votes.remove(controller);
+                          stalls.remove(controller);
                         }
                       });
             });
@@ -88,6 +92,7 @@ public final class ControllerHealthMonitor {
         controller,
         FieldPath.toOutcome(() -> VotesWire.read(answer.getVotesList(), FieldPath.of("votes")))
             .fold(read -> read, why -> List.of()));
+    stalls.put(controller, StallWire.read(answer.getStalledList()));
     if (answer.hasCertificateExpires()) {
       certificates.put(controller, Instant.ofEpochSecond(answer.getCertificateExpires()));
     }
@@ -118,7 +123,8 @@ public final class ControllerHealthMonitor {
                       ? Duration.ZERO
                       : Duration.ofNanos(Math.max(1_000_000, ticker.nanos() - last.atNanos())),
                   Optional.ofNullable(certificates.get(controller)),
-                  votes.getOrDefault(controller, List.of()));
+                  votes.getOrDefault(controller, List.of()),
+                  stalls.getOrDefault(controller, List.of()));
             })
         .toList();
   }

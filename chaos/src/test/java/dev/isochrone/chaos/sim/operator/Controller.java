@@ -1,5 +1,7 @@
 package dev.isochrone.chaos.sim.operator;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.isochrone.chaos.sim.SimulatedClock;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.leadership.MemberMover;
@@ -38,7 +40,9 @@ import dev.isochrone.region.store.DirectoryStateMachine;
 import dev.isochrone.region.store.DirectoryType;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.region.tables.FreezeSurvey;
+import dev.isochrone.server.Stalls;
 import dev.isochrone.wire.cluster.NodeStatus;
+import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.wire.failover.CutAnswer;
 import java.io.IOException;
 import java.time.Duration;
@@ -143,7 +147,8 @@ final class Controller extends Server implements DepartureCalls {
             new ControlPlane.ControllerIdentity(site.region(), World.NAME, () -> World.CLUSTER),
             global,
             region,
-            new GlobalStateCodec());
+            new GlobalStateCodec(),
+            new Stalls(id(), scheduler::nanos));
     SortedMap<NodeId, Region> voters = new TreeMap<>();
     world.firstVoters().forEach(voter -> voters.put(voter.id(), voter.site.region()));
     RegionFailovers failovers =
@@ -222,6 +227,7 @@ final class Controller extends Server implements DepartureCalls {
     running.remover().advance();
     running.failovers().advance();
     running.relocations().advance();
+    assertThat(running.plane().stalls().list()).noneMatch(Stall::isFailure);
     copyGlobal(running.global());
     GlobalDirectoryState global = running.global().state();
     running

@@ -332,7 +332,8 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
         Optional::empty,
         this::formatLevel,
         Optional::empty,
-        () -> NodeStatus.FailingKeys.NONE);
+        () -> NodeStatus.FailingKeys.NONE,
+        List::of);
   }
 
   private void report() {

@@ -16,6 +16,7 @@ import dev.isochrone.region.votes.RestoreReport;
 import dev.isochrone.region.votes.Seat;
 import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.cluster.StallWire;
 import java.util.List;
 import java.util.Set;
 
@@ -32,6 +33,7 @@ final class VotersWire {
         .setRaft(EndpointWire.toProto(report.raft()))
         .setGlobal(toProto(report.global()))
         .setRegion(toProto(report.region()))
+        .addAllStalled(StallWire.toProto(report.stalls()))
         .build();
   }
 
@@ -42,7 +44,8 @@ final class VotersWire {
         DirectoriesWire.instance(answer.getInstanceId()),
         EndpointWire.read(answer.getRaft(), FieldPath.of("raft")),
         FieldPath.of("global").construct(() -> seat(answer.getDisk(), answer.getGlobal())),
-        FieldPath.of("region").construct(() -> seat(answer.getDisk(), answer.getRegion())));
+        FieldPath.of("region").construct(() -> seat(answer.getDisk(), answer.getRegion())),
+        StallWire.read(answer.getStalledList()));
   }
 
   private static dev.isochrone.api.internal.v1.Seat toProto(Seat seat) {

@@ -22,6 +22,7 @@ import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.RegionCopy;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.cluster.RowLocationQuery;
+import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.wire.cluster.Whereabouts;
 import dev.isochrone.zone.disk.DiskUsageMonitor;
 import dev.isochrone.zone.gateway.Gateway;
@@ -92,7 +93,8 @@ public record ClusterView(
       Supplier<Optional<Instant>> certificateExpires,
       IntSupplier formatLevel,
       Supplier<Optional<Refusal>> changesRefused,
-      Supplier<NodeStatus.FailingKeys> failingKeys) {}
+      Supplier<NodeStatus.FailingKeys> failingKeys,
+      Supplier<List<Stall>> stalls) {}
 
   /** The cluster directory, without its content if the caller already has the current version. */
   public ClusterDescription describe(long knownVersion) {
@@ -151,7 +153,8 @@ public record ClusterView(
             monitoring.certificateExpires().get(),
             monitoring.formatLevel().getAsInt(),
             monitoring.changesRefused().get(),
-            monitoring.failingKeys().get()));
+            monitoring.failingKeys().get(),
+            monitoring.stalls().get()));
   }
 
   int diskUsedPermille() {

@@ -120,7 +120,7 @@ final class NodeFeatures {
         new NodeMetrics(view::status, node.directory(), node.stats(), counts(links, replicas));
     TransactionMeters.bind(metrics.registry(), transactions.transactions());
     this.historyUpkeep = new HistoryUpkeep(node, replicas, gateway::directory);
-    var expiry = new ExpiryFeature(localNode, gateway, node.clock(), replicas::all);
+    var expiry = new ExpiryFeature(localNode, gateway, node.clock(), replicas::all, node.stalls());
     expiry.bind(metrics.registry());
     feeds.bind(metrics.registry());
     this.sql = new SqlFeature(node, security.access(), stores);
@@ -230,7 +230,8 @@ final class NodeFeatures {
         () -> node.tls().map(Credentials::expires),
         node.controllers()::formatLevel,
         node.controllers()::changesRefused,
-        () -> new NodeStatus.FailingKeys(node.keys().isFailing(), security.subjects().failing()));
+        () -> new NodeStatus.FailingKeys(node.keys().isFailing(), security.subjects().failing()),
+        node.stalls()::list);
   }
 
   private static NodeMetrics.Counts counts(LinksFeature links, ReplicaManager replicas) {

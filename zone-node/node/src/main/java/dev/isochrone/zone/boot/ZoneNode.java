@@ -21,6 +21,7 @@ import dev.isochrone.server.CallerCertificatePolicy;
 import dev.isochrone.server.CloseOnFailure;
 import dev.isochrone.server.Connections;
 import dev.isochrone.server.ListenConfig;
+import dev.isochrone.server.Stalls;
 import dev.isochrone.server.Threads;
 import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.wire.cluster.NodeStatus;
@@ -371,6 +372,7 @@ public final class ZoneNode implements AutoCloseable {
         disks,
         keys,
         NodeStats.of(clocks.ticker()),
+        new Stalls(config.node(), clocks.ticker()),
         new SecureRandom()::nextLong,
         onFailure);
   }

@@ -8,6 +8,7 @@ import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.server.Stalls;
 import dev.isochrone.server.Threads;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeTasks;
@@ -49,6 +50,7 @@ public final class ExpiryFeature implements NodeFeature {
   private final Gateway gateway;
   private final Supplier<List<PartitionReplica>> replicas;
   private final ExpiredRows expired;
+  private final Stalls stalls;
   private final Thread thread;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final LongAdder deleted = new LongAdder();
@@ -57,7 +59,9 @@ public final class ExpiryFeature implements NodeFeature {
       LocalNode node,
       Gateway gateway,
       HybridClock clock,
-      Supplier<List<PartitionReplica>> replicas) {
+      Supplier<List<PartitionReplica>> replicas,
+      Stalls stalls) {
+    this.stalls = stalls;
     this.gateway = gateway;
     this.replicas = replicas;
     this.expired = new ExpiredRows(gateway, node.sealer(), clock);
@@ -80,16 +84,28 @@ public final class ExpiryFeature implements NodeFeature {
     while (pause(PASS_PAUSE_MIN.plus(SLICE_PAUSE.multipliedBy(REST_FACTOR * emptySlices)))) {
       emptySlices = 0;
       for (TableSpec table : gateway.directory().tables().values()) {
-        for (PartitionReplica replica : replicas.get()) {
-          emptySlices +=
-              ExpiredRows.canExpire(table) && replica.isLeader() ? sweep(replica, table) : 0;
-        }
+        emptySlices += ExpiredRows.canExpire(table) ? sweep(table) : 0;
       }
     }
   }
 
+  /** Sweeps all partitions that this node leads, even if one fails. */
+  private long sweep(TableSpec table) {
+    long emptySlices = 0;
+    Exception failure = null;
+    for (PartitionReplica replica : replicas.get()) {
+      try {
+        emptySlices += replica.isLeader() ? sweep(replica, table) : 0;
+      } catch (FormatException | RuntimeException e) {
+        failure = e;
+      }
+    }
+    stalls.onEnd("the expiry of " + table.name(), /* result= */ null, failure);
+    return emptySlices;
+  }
+
   /** Returns the number of full slices that had nothing to delete. */
-  private long sweep(PartitionReplica leader, TableSpec table) {
+  private long sweep(PartitionReplica leader, TableSpec table) throws FormatException {
     long emptySlices = 0;
     Optional<StoredKeyRange> rest = Optional.of(StoredKeyRange.ofTable(table.id()));
     try {
@@ -104,8 +120,6 @@ public final class ExpiryFeature implements NodeFeature {
       }
     } catch (StoreException | RefusedException e) {
       LOG.debug("expiry of {} waits for the next pass: {}", table.name(), e.getMessage());
-    } catch (FormatException | RuntimeException e) { // An exception would end the thread.
-      LOG.warn("expiry of {} failed in this pass", table.name(), e);
     }
     return emptySlices;
   }

@@ -12,6 +12,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.Services;
+import dev.isochrone.server.Stalls;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.zone.config.ZoneNodeConfig;
@@ -55,6 +56,7 @@ public record NodeParts(
     RegionDisks disks,
     NodeKeys keys,
     NodeStats stats,
+    Stalls stalls,
     LongSupplier random,
     Consumer<Throwable> onFailure) {
 

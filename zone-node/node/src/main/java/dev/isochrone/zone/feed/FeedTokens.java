@@ -10,9 +10,10 @@ import dev.isochrone.model.feed.FeedToken;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -59,11 +60,18 @@ final class FeedTokens {
         && rows.table().isRelocated()) {
       throw ReplicaFeed.gone("a relocation may have brought rows into the domain, or out of it");
     }
-    for (Departure departure : rows.directory().departures()) {
-      if (!departure.isPending() && token.positions().containsKey(departure.origin())) {
-        throw ReplicaFeed.gone("region " + departure.region() + " was removed");
-      }
+    Optional<String> removal = findRemoval(token, rows.directory());
+    if (removal.isPresent()) {
+      throw ReplicaFeed.gone(removal.get());
     }
+  }
+
+  /** Names a region of the token that was removed, and whose history is therefore gone. */
+  static Optional<String> findRemoval(FeedToken token, Directory directory) {
+    return directory.departures().stream()
+        .filter(each -> !each.isPending() && token.positions().containsKey(each.origin()))
+        .findFirst()
+        .map(departure -> "region " + departure.region() + " was removed");
   }
 
   /**

@@ -11,7 +11,9 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +21,12 @@ import org.jspecify.annotations.Nullable;
 public final class LagMeters {
   private final LeaderRows rows;
   private final HybridClock clock;
+  private final GroupStalls stalls;
   private @Nullable MultiGauge groups;
   private @Nullable MultiGauge backups;
 
-  public LagMeters(LeaderRows rows, HybridClock clock) {
+  public LagMeters(LeaderRows rows, HybridClock clock, GroupStalls stalls) {
+    this.stalls = stalls;
     this.rows = rows;
     this.clock = clock;
   }
@@ -40,21 +44,26 @@ public final class LagMeters {
             .register(registry);
   }
 
-  /** Reads the positions. Call it after {@link #bind}. Blocks on the disk. */
+  /**
+   * Reads the positions, also for {@link GroupStalls}. Call it after {@link #bind}. Blocks on the
+   * disk.
+   */
   public synchronized void refresh() {
+    Map<TableSpec, GroupRows.Position> slowest = new HashMap<>();
     List<MultiGauge.Row<?>> groupLags = new ArrayList<>();
     List<MultiGauge.Row<?>> backupAges = new ArrayList<>();
     for (TableSpec table : rows.gateway().directory().tables().values()) {
       if (GroupRows.isGroup(table)) {
         rows.read(table, GroupRows.POSITIONS, GroupRows.Position::of).stream()
-            .map(GroupRows.Position::upTo)
-            .min(Comparator.naturalOrder())
-            .ifPresent(upTo -> groupLags.add(age("group", table.name().table(), upTo)));
+            .min(Comparator.comparing(GroupRows.Position::upTo))
+            .ifPresent(position -> slowest.put(table, position));
       } else if (table.name().equals(BackupTables.STATE)) {
         rows.read(table, Coverage.ALL, Coverage::of)
             .forEach(backup -> backupAges.add(age("backup", backup.name(), backup.upTo())));
       }
     }
+    slowest.forEach((group, at) -> groupLags.add(age("group", group.name().table(), at.upTo())));
+    stalls.update(rows.gateway().directory(), slowest, clock.now());
     Objects.requireNonNull(groups).register(groupLags, /* overwrite= */ true);
     Objects.requireNonNull(backups).register(backupAges, /* overwrite= */ true);
   }

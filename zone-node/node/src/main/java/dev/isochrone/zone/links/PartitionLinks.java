@@ -19,6 +19,7 @@ import dev.isochrone.replication.driver.LinkListener;
 import dev.isochrone.replication.driver.LinkSet;
 import dev.isochrone.replication.driver.LinkStatus;
 import dev.isochrone.replication.driver.LinkTransport;
+import dev.isochrone.server.Stalls;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.disk.OutboxLimits;
 import dev.isochrone.zone.partition.ApplyResult;
@@ -108,11 +109,14 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   /** Used by the thread that calls {@link #tick}. */
   private long limitsCheckedNanos;
 
-  @GuardedBy("this") private @Nullable LinkSet links;
+  @GuardedBy("this")
+  private @Nullable LinkSet links;
 
-  @GuardedBy("this") private List<Peer> linked = List.of();
+  @GuardedBy("this")
+  private List<Peer> linked = List.of();
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   /**
    * Creates the links of a partition.
@@ -317,10 +321,10 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
    *
    * @return whether there was a step to take
    */
-  public boolean copyRows() {
+  public boolean copyRows(Stalls stalls) {
     boolean hadWork = false;
     for (CopyTask task : copyTasks()) {
-      hadWork |= takeTurn(task.name(), task.next());
+      hadWork |= takeTurn(task, stalls);
     }
     return hadWork;
   }
@@ -356,8 +360,9 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
     return relocation.finishedSlots(homeVersion);
   }
 
-  private boolean takeTurn(
-      String task, Supplier<Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>>> steps) {
+  private boolean takeTurn(CopyTask task, Stalls stalls) {
+    String work =
+        "the task of partition " + source.source().origin().partition() + " to " + task.name();
     TimeLimit turn = TimeLimit.in(COPY_TURN, context.ticker());
     boolean hadWork = false;
     try {
@@ -365,12 +370,14 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
       while (isAdvancing && !turn.isExpired()) {
         logSteps();
         isAdvancing =
-            steps.get().filter(step -> step.join() instanceof Outcome.Done<?>).isPresent();
+            task.next().get().filter(step -> step.join() instanceof Outcome.Done<?>).isPresent();
         hadWork |= isAdvancing;
       }
+      if (hadWork) {
+        stalls.clear(work);
+      }
     } catch (RuntimeException e) {
-      LOG.warn(
-          "partition {} could not {}; trying again", source.source().origin().partition(), task, e);
+      stalls.onFailure(work, e);
     }
     return hadWork;
   }

@@ -31,15 +31,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Syncs and expires the history of this node's replicas, bounds its size, and closes its gaps. It
  * has its own thread, because it waits for disks and other nodes.
  */
 public final class HistoryUpkeep implements NodeFeature {
-  private static final Logger LOG = LoggerFactory.getLogger(HistoryUpkeep.class);
+
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final NodeParts node;
@@ -78,7 +76,7 @@ public final class HistoryUpkeep implements NodeFeature {
 
   @Override
   public void schedule(NodeTasks tasks) {
-    Threads.every(thread, PAUSE, this::run);
+    Threads.every(thread, PAUSE, () -> node.stalls().run("the upkeep of history", this::run));
   }
 
   /** Registers the metrics of history. */
@@ -99,18 +97,14 @@ public final class HistoryUpkeep implements NodeFeature {
         .register(registry);
   }
 
-  private void run() {
-    try {
-      do {
-        Collection<HistoryLog> logs = replicas.histories().values();
-        HlcTimestamp now = HlcTimestamp.of(node.clockProber().clock().millis(), 0);
-        expire(logs, directory.get(), now);
-        limitDisk(logs);
-        logs.forEach(HistoryLog::syncBacklog);
-      } while (fetch.run(replicas.histories()) && !thread.isShutdown());
-    } catch (IOException | RuntimeException e) { // An exception would end the schedule.
-      LOG.warn("the upkeep of history failed, and is tried again", e);
-    }
+  private void run() throws IOException {
+    do {
+      Collection<HistoryLog> logs = replicas.histories().values();
+      HlcTimestamp now = HlcTimestamp.of(node.clockProber().clock().millis(), 0);
+      expire(logs, directory.get(), now);
+      limitDisk(logs);
+      logs.forEach(HistoryLog::syncBacklog);
+    } while (fetch.run(replicas.histories()) && !thread.isShutdown());
   }
 
   private static void expire(Collection<HistoryLog> logs, Directory directory, HlcTimestamp now) {

@@ -13,6 +13,7 @@ import dev.isochrone.placement.Move;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.server.Stalls;
 import dev.isochrone.server.Threads;
 import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.zone.feature.NodeParts;
@@ -58,6 +59,7 @@ public final class LogMover implements AutoCloseable {
   private final MoveCalls calls;
   private final HistoryCalls histories;
   private final Ticker ticker;
+  private final Stalls stalls;
   private final ScheduledExecutorService scheduler;
   private final QuietWait quiet = new QuietWait();
 
@@ -81,6 +83,7 @@ public final class LogMover implements AutoCloseable {
     this.calls = new MoveCalls(node.cluster(), node.controllers(), node.channels());
     this.histories = new HistoryCalls(node.cluster(), self, node.channels());
     this.ticker = node.ticker();
+    this.stalls = node.stalls();
     this.scheduler = Threads.scheduler("moves-" + self);
     this.division = new LogDivision(replicas.logs(), node.data().logNotes(), replicas::find);
     this.splits = new SplitRunner(replicas::find, replicas.disk()::isFull, ticker);
@@ -115,33 +118,21 @@ public final class LogMover implements AutoCloseable {
     RegionEntry planned = SlotChanges.withPlannedChild(region);
     for (PartitionEntry partition : planned.layout().entries()) {
       if (partition.log() == partition.id()) {
-        try {
-          run(planned, partition.log());
-        } catch (IOException | RuntimeException e) { // An exception would end the schedule.
-          if (log(partition.log(), "could not be moved, and is tried again: " + e)) {
-            LOG.warn("log {}", partition.log(), e);
-          }
-        }
+        stalls.run("the move of log " + partition.log(), () -> run(planned, partition.log()));
       }
     }
-    try {
-      splits.run(region);
-      splits
-          .findHandOver(region)
-          .ifPresent(log -> report(region, log, move -> calls.endMove(log, move.version())));
-    } catch (RuntimeException e) {
-      if (log(region.layout().entries().size() - 1, "waits for a split or merge to go on: " + e)) {
-        LOG.warn("a step of a split or merge failed", e);
-      }
-    }
-    try {
-      if (region.moves().isEmpty()) {
-        spreadLeaders(region);
-      }
-    } catch (RuntimeException e) {
-      LOG.warn("leaders can't be spread now", e);
+    stalls.run("a split or merge", () -> splitOrMerge(region));
+    if (region.moves().isEmpty()) {
+      stalls.run("the spreading of leaders", () -> spreadLeaders(region));
     }
     quiet.after(!region.moves().isEmpty());
+  }
+
+  private void splitOrMerge(RegionEntry region) {
+    splits.run(region);
+    splits
+        .findHandOver(region)
+        .ifPresent(log -> report(region, log, move -> calls.endMove(log, move.version())));
   }
 
   private void spreadLeaders(RegionEntry region) {
@@ -360,12 +351,10 @@ public final class LogMover implements AutoCloseable {
         : calls.members(replicas.logs().subject(log), member, node.internal());
   }
 
-  /** Logs an event once, however often it is repeated; returns whether it is new. */
-  private boolean log(int log, String event) {
-    boolean isNew = !event.equals(lastLogged.put(log, event));
-    if (isNew) {
+  /** Logs an event once, however often it is repeated. */
+  private void log(int log, String event) {
+    if (!event.equals(lastLogged.put(log, event))) {
       LOG.info("log {} {}", log, event);
     }
-    return isNew;
   }
 }

@@ -141,7 +141,8 @@ public final class ReplicaManager implements LocalReplicas {
         context.config().retention(),
         new GrpcSurvey(context.directory(), context.channels()),
         context.clock(),
-        context.ticker());
+        context.ticker(),
+        context.stalls());
   }
 
   @Override
@@ -540,9 +541,13 @@ public final class ReplicaManager implements LocalReplicas {
   private void copyRows() {
     boolean hadWork = false;
     for (OpenReplica open : openReplicas.values()) {
-      hadWork |= open.links().copyRows();
-      cleanUpAfterFetches(open);
+      hadWork |= open.links().copyRows(context.stalls());
     }
+    context
+        .stalls()
+        .run(
+            "the cleanup after fetches",
+            () -> openReplicas.values().forEach(ReplicaManager::cleanUpAfterFetches));
     quietCopies.after(hadWork);
   }
 

@@ -1,8 +1,11 @@
 package dev.isochrone.zone.sql;
 
+import com.google.common.collect.Maps;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.server.Stalls;
 import dev.isochrone.server.Threads;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.sql.error.SqlException;
@@ -13,33 +16,29 @@ import dev.isochrone.sql.view.Progress;
 import dev.isochrone.sql.view.Step;
 import dev.isochrone.sql.view.ViewKeeper;
 import dev.isochrone.zone.feature.NodeTasks;
-import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Advances the continuous views whose {@link Progress} is in a partition that this node leads.
  * Thread-safe; never blocks.
  */
 public final class ContinuousViews implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ContinuousViews.class);
+
   private static final int THREADS_MAX = 4;
   private static final int WAITING_MAX = 4_096;
-
-  /** A view is logged each time that it has not advanced for this long. */
-  private static final Duration WARNING_PAUSE = Duration.ofMinutes(1);
 
   private final NodeStores stores;
   private final Engine engine;
   private final Caller node;
+  private final Stalls stalls;
   private final ExecutorService threads;
 
   /** By the OIDs of the views. Only the thread of {@link #tick} uses it. */
@@ -50,6 +49,7 @@ public final class ContinuousViews implements AutoCloseable {
     this.stores = stores;
     this.engine = engine;
     this.node = node;
+    this.stalls = stores.context().node().stalls();
     this.threads =
         Threads.workers(
             "sql-views-" + stores.context().node().self().id(), THREADS_MAX, WAITING_MAX);
@@ -61,7 +61,10 @@ public final class ContinuousViews implements AutoCloseable {
         engine.schemaOf(stores.tables()).continuousViews().stream()
             .filter(this::isLedHere)
             .toList();
-    tasks.keySet().retainAll(views.stream().map(Table::oid).collect(Collectors.toSet()));
+    Set<Integer> oids = views.stream().map(Table::oid).collect(Collectors.toSet());
+    Map<Integer, Task> ended = Maps.filterKeys(tasks, oid -> !oids.contains(oid));
+    ended.values().forEach(task -> stalls.clear(task.work));
+    ended.clear();
     views.forEach(view -> tasks.computeIfAbsent(view.oid(), any -> new Task()).start(view));
   }
 
@@ -90,7 +93,7 @@ public final class ContinuousViews implements AutoCloseable {
             engine.ticker(),
             ContinuousViews.this::checkOpen);
     private final AtomicBoolean isRunning = new AtomicBoolean();
-    private TimeLimit nextWarning = TimeLimit.in(WARNING_PAUSE, engine.ticker());
+    private volatile String work = "";
 
     void start(Table view) {
       if (isRunning.compareAndSet(false, true)) {
@@ -104,20 +107,19 @@ public final class ContinuousViews implements AutoCloseable {
 
     /** It goes on while the view is behind by more than a tick. */
     private void run(Table view) {
+      work = "the continuous view " + view.spec().name();
       boolean isBehind = false;
       try {
         TimeLimit tick = TimeLimit.in(NodeTasks.TICK, engine.ticker());
         Step.Result result = keeper.advance(view);
         isBehind = result == Step.Result.APPLIED && tick.isExpired();
         if (result != Step.Result.NEEDS_REFRESH) {
-          nextWarning = TimeLimit.in(WARNING_PAUSE, engine.ticker());
+          stalls.clear(work);
         }
       } catch (SqlException e) {
-        warn(view, "SQLSTATE " + e.state().code());
+        stalls.onFailure(work, causeOf(e, view));
       } catch (RuntimeException e) {
-        warn(
-            view,
-            e.getClass().getName() + " at " + Arrays.stream(e.getStackTrace()).limit(3).toList());
+        stalls.onFailure(work, Stalls.Cause.of(e));
       } finally {
         isRunning.set(false);
       }
@@ -125,17 +127,23 @@ public final class ContinuousViews implements AutoCloseable {
         start(view);
       }
     }
+  }
 
-    /** The message of an error may quote values, which logs must not have. */
-    private void warn(Table view, String cause) {
-      if (nextWarning.isExpired() && !threads.isShutdown()) {
-        nextWarning = TimeLimit.in(WARNING_PAUSE, engine.ticker());
-        LOG.warn(
-            "the view {} falls behind because of {}; REFRESH MATERIALIZED VIEW shows the error",
-            view.spec().name(),
-            cause);
-      }
-    }
+  /** Leaves out the error's message, which may quote values. */
+  private static Stalls.Cause causeOf(SqlException error, Table view) {
+    String text =
+        "SQLSTATE %s, %s"
+            .formatted(error.state().code(), error.state().name().toLowerCase(Locale.ROOT));
+    boolean mayPass =
+        error.state().code().startsWith("40")
+            || error.refusal().filter(refusal -> refusal.kind() != RefusalKind.NEVER).isPresent();
+    return mayPass
+        ? Stalls.Cause.waiting(text)
+        : new Stalls.Cause(
+            text,
+            "REFRESH MATERIALIZED VIEW %s shows the error. Correct the rows of its source, and the view catches up by itself"
+                .formatted(view.name()),
+            /* isFailure= */ true);
   }
 
   /** Steps that are under way end at their next wait; an interrupt could damage the store. */

@@ -7,10 +7,16 @@ import java.util.List;
 
 /** The changes of the directory that DDL needs. Calls block, and throw {@code SqlException}. */
 public interface DirectoryChanges {
-  /** A load that has begun. It is renewed until it ends. */
+  /**
+   * A load that has begun. It is renewed until it ends, or until its connection has been idle for
+   * five minutes.
+   */
   interface Load {
     /** The hidden tables, in the order of their successors. */
     List<TableSpec> hidden();
+
+    /** Fails if the load was rolled back because its connection was idle. */
+    void checkNotExpired();
 
     void commit();
 

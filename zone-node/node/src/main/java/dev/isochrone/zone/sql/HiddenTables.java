@@ -57,6 +57,7 @@ record HiddenTables(
   }
 
   private Optional<Key> insert(TableSpec table, List<StoreTransaction.Row> rows) {
+    load.checkNotExpired();
     StoreContext context = grants.context();
     Lists.partition(Lists.transform(rows, StoreTransaction.Row::key), WriteRequest.ROWS_MAX)
         .forEach(some -> grants.put(table, some));
@@ -106,6 +107,7 @@ record HiddenTables(
   }
 
   private List<Boolean> has(TableSpec table, List<Key> keys) {
+    load.checkNotExpired();
     List<Key> possible =
         keys.stream()
             .filter(key -> grants.context().place(table, key) instanceof Outcome.Done)

@@ -43,6 +43,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -62,6 +63,8 @@ final class NodeStore implements Store {
   /** The writes of this caller. */
   private final AtomicReference<SessionToken> seen;
 
+  private final AtomicLong usedNanos;
+
   /** What DDL needs on one table, under the name of the same call of gRPC. */
   private record Need(String call, Demand demand) {}
 
@@ -75,6 +78,7 @@ final class NodeStore implements Store {
     this.grants = grants;
     this.changes = changes;
     this.audit = audit;
+    this.usedNanos = new AtomicLong(context.node().ticker().nanos());
     this.seen = new AtomicReference<>(SessionToken.empty(context.node().cluster()));
   }
 
@@ -316,6 +320,6 @@ final class NodeStore implements Store {
   }
 
   private Waiter waiter(Runnable checkCancelled) {
-    return new Waiter(context.node().ticker(), checkCancelled);
+    return new Waiter(context.node().ticker(), checkCancelled, usedNanos);
   }
 }

@@ -11,20 +11,26 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
  * Blocks the thread of a connection until the node has an answer.
  *
  * @param checkCancelled called during waits; throws to end them
+ * @param usedNanos when the connection last waited; all its waiters share it
  */
-public record Waiter(Ticker ticker, Runnable checkCancelled) {
+public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNanos) {
   /** How long a request is repeated while its servers elect a leader or can't be reached. */
   private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(10);
 
   private static final Duration PER_ROW = Duration.ofMillis(2);
 
   private static final long POLL_MILLIS = 20;
+
+  public Waiter(Ticker ticker, Runnable checkCancelled) {
+    this(ticker, checkCancelled, new AtomicLong(ticker.nanos()));
+  }
 
   /** One attempt of a request. */
   @FunctionalInterface
@@ -37,7 +43,12 @@ public record Waiter(Ticker ticker, Runnable checkCancelled) {
    * commit.
    */
   public Waiter uncancellable() {
-    return new Waiter(ticker, () -> {});
+    return new Waiter(ticker, () -> {}, usedNanos);
+  }
+
+  /** How long the connection has asked the node for nothing. Thread-safe. */
+  public Duration idleFor() {
+    return Duration.ofNanos(ticker.nanos() - usedNanos.get());
   }
 
   public TimeLimit deadline() {
@@ -50,10 +61,12 @@ public record Waiter(Ticker ticker, Runnable checkCancelled) {
   }
 
   public <T> T await(CompletableFuture<T> future) {
+    usedNanos.set(ticker.nanos());
     if (!future.isDone()) {
       CountDownLatch done = new CountDownLatch(1);
       var unused = future.whenComplete((result, failure) -> done.countDown());
       while (!awaitOnePoll(done)) {
+        usedNanos.set(ticker.nanos());
         checkCancelled.run();
       }
     }

@@ -5,7 +5,11 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.server.Stalls;
+import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.routing.LocalNode;
@@ -13,7 +17,9 @@ import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.transaction.OpenTransaction.State;
 import dev.isochrone.zone.write.LockQueue;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -52,6 +58,7 @@ final class Recovery {
   /** What is known of a subject since this node first saw it. */
   private final class Watch {
     final TimeLimit preparedLimit = calls.in(PREPARED_MAX);
+    final long begunNanos = preparedLimit.ticker().nanos();
     volatile TimeLimit next = calls.in(PAUSE);
     volatile TimeLimit silenceLimit = calls.in(SILENCE_MAX);
     volatile boolean isAsking;
@@ -62,21 +69,29 @@ final class Recovery {
     void runIfDue(Function<Watch, Step<?>> step) {
       if (!isAsking && next.isExpired()) {
         isAsking = true;
-        var unused = step.apply(this).future().whenComplete((outcome, failure) -> onEnd(outcome));
+        var unused = step.apply(this).future().whenComplete(this::onEnd);
       }
     }
 
-    private void onEnd(@Nullable Outcome<?> outcome) {
-      obstacle = outcome instanceof Outcome.Refused<?> refused ? refused.refusal().message() : "";
+    private void onEnd(@Nullable Outcome<?> outcome, @Nullable Throwable failure) {
+      if (outcome instanceof Outcome.Refused<?> refused) {
+        obstacle = refused.refusal().message();
+      } else {
+        obstacle = failure == null ? "" : Stalls.Cause.of(failure).text();
+      }
       next = calls.in(PAUSE);
       isAsking = false;
+    }
+
+    Duration age() {
+      return Duration.ofNanos(preparedLimit.ticker().nanos() - begunNanos);
     }
 
     OpenTransaction describe(Subject subject) {
       String reason = obstacle;
       return new OpenTransaction(
           subject.id(),
-          PREPARED_MAX.minus(preparedLimit.remaining()),
+          age(),
           reason.isEmpty() ? subject.state() : State.IN_DOUBT,
           subject.partition(),
           reason);
@@ -109,6 +124,32 @@ final class Recovery {
     return watches.entrySet().stream()
         .filter(entry -> entry.getKey().partition().isPresent())
         .map(entry -> entry.getValue().describe(entry.getKey()));
+  }
+
+  /** The transactions that have had locks here for long, and have kept writers waiting. */
+  List<Stall> findBlockers(Directory directory) {
+    List<Stall> blockers = new ArrayList<>();
+    watches.forEach(
+        (subject, watch) -> {
+          if (subject.partition().isEmpty() && watch.age().compareTo(Stalls.PATIENCE) >= 0) {
+            locks
+                .findBlockedTable(subject.id())
+                .flatMap(directory::table)
+                .ifPresent(table -> blockers.add(describe(subject.id(), table, watch.age())));
+          }
+        });
+    return blockers;
+  }
+
+  private static Stall describe(TransactionId blocker, TableSpec table, Duration age) {
+    return new Stall(
+        blocker.toString(),
+        "transaction %s holds locks that have kept writers of %s waiting"
+            .formatted(blocker, table.visibleName()),
+        age,
+        "let its client at %s commit or disconnect; five minutes after its begin it is rolled back. 'isochrone transactions' lists who waits"
+            .formatted(blocker.node()),
+        /* isFailure= */ false);
   }
 
   void tick() {

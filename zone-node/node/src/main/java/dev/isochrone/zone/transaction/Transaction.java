@@ -63,7 +63,7 @@ public final class Transaction {
   /** A transaction that only reads may be idle for so long instead. */
   public static final Duration AGE_MAX = Duration.ofMinutes(5);
 
-  private static final Refusal TOO_OLD =
+  public static final Refusal TOO_OLD =
       Refusal.of(
           RefusalCode.TRANSACTION_ENDED,
           "the transaction was rolled back after " + AGE_MAX.toMinutes() + " minutes");

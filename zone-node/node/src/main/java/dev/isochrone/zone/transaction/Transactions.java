@@ -18,6 +18,7 @@ import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.wire.failover.CutAnswer;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.partition.replica.ClockRefusal;
@@ -238,6 +239,11 @@ public final class Transactions {
     return Stream.concat(open.values().stream().map(Transactions::describe), recovery.list())
         .sorted(Comparator.comparing(OpenTransaction::id))
         .toList();
+  }
+
+  /** The transactions whose locks on this node hold writers up. */
+  public List<Stall> findBlockers() {
+    return recovery.findBlockers(homes.gateway().directory());
   }
 
   private static OpenTransaction describe(Transaction transaction) {

@@ -40,15 +40,24 @@ public final class LockQueue {
   public record Turn(StoredKey key, CompletableFuture<Boolean> isGranted) {}
 
   /** The first owner in a queue holds the row. */
-  @GuardedBy("this") private final Map<StoredKey, LinkedHashMap<TransactionId, Turn>> queues = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<StoredKey, LinkedHashMap<TransactionId, Turn>> queues = new HashMap<>();
 
-  @GuardedBy("this") private final Map<TransactionId, List<Turn>> byOwner = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<TransactionId, List<Turn>> byOwner = new LinkedHashMap<>();
 
-  @GuardedBy("this") private final Set<TransactionId> plainWrites = new HashSet<>();
+  /** The owners that have kept another one from a row, with the id of its table. */
+  @GuardedBy("this")
+  private final Map<TransactionId, Integer> blockers = new HashMap<>();
 
-  @GuardedBy("this") private final Queue<Runnable> wakeUps = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Set<TransactionId> plainWrites = new HashSet<>();
 
-  @GuardedBy("this") private boolean isWaking;
+  @GuardedBy("this")
+  private final Queue<Runnable> wakeUps = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private boolean isWaking;
 
   private final Supplier<TransactionId> newOwner;
 
@@ -87,10 +96,16 @@ public final class LockQueue {
     return List.copyOf(byOwner.keySet());
   }
 
+  /** The id of the table in which an owner has last kept another one from a row. */
+  public synchronized Optional<Integer> findBlockedTable(TransactionId owner) {
+    return Optional.ofNullable(blockers.get(owner));
+  }
+
   /** Gives up all locks and places of an owner. */
   public void release(TransactionId owner) {
     synchronized (this) {
       plainWrites.remove(owner);
+      blockers.remove(owner);
       for (Turn turn : Objects.requireNonNullElse(byOwner.remove(owner), List.<Turn>of())) {
         Map<TransactionId, Turn> queue = Objects.requireNonNull(queues.get(turn.key()));
         queue.remove(owner);
@@ -166,7 +181,10 @@ public final class LockQueue {
     return turn;
   }
 
-  private boolean isHeldByOther(TransactionId owner, StoredKey key) {
-    return holder(key).filter(holder -> !holder.equals(owner)).isPresent();
+  /** Also notes the other owner as a blocker. */
+  private synchronized boolean isHeldByOther(TransactionId owner, StoredKey key) {
+    Optional<TransactionId> other = holder(key).filter(holder -> !holder.equals(owner));
+    other.ifPresent(holder -> blockers.put(holder, key.tableId()));
+    return other.isPresent();
   }
 }

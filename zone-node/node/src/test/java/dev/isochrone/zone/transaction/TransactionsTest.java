@@ -18,6 +18,8 @@ import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.placement.Departure;
+import dev.isochrone.server.Stalls;
+import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.zone.gateway.GatewayFixture;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.partition.homes.OwnershipCommand;
@@ -547,6 +549,26 @@ class TransactionsTest extends BankFixture {
                         .mapToObj(i -> "eu-west/" + i)
                         .toArray(String[]::new))))
         .isEqualTo(RefusalCode.TOO_LARGE);
+  }
+
+  @Test
+  void findBlockers_oldLocks_namesOnlyAHolderThatKeptAWriterWaiting() {
+    Transaction holder = transfer(banks.eu, ann, amy);
+    banks.pass(Stalls.PATIENCE.plusSeconds(1));
+    assertThat(banks.eu.transactions.findBlockers()).isEmpty();
+
+    Transaction writer = banks.eu.begin();
+    var waiting = get(writer, true, ann);
+    assertThat(banks.eu.transactions.findBlockers())
+        .map(Stall::says)
+        .singleElement()
+        .asString()
+        .contains(holder.id().toString(), "default.accounts");
+
+    holder.rollBack();
+    done(waiting);
+    assertThat(banks.eu.transactions.findBlockers()).isEmpty();
+    writer.rollBack();
   }
 
   @Test

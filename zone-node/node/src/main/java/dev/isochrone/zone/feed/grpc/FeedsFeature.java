@@ -24,6 +24,7 @@ import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
 import dev.isochrone.zone.feed.FeedPart;
 import dev.isochrone.zone.feed.Feeds;
+import dev.isochrone.zone.feed.GroupStalls;
 import dev.isochrone.zone.feed.LagMeters;
 import dev.isochrone.zone.feed.LeaderRows;
 import dev.isochrone.zone.feed.PartQuery;
@@ -74,7 +75,9 @@ public final class FeedsFeature implements NodeFeature {
       Supplier<String> requestIds) {
     this.node = node;
     this.threads = new HistoryThreads(historyReads);
-    this.meters = new LagMeters(new LeaderRows(localNode, gateway, replicas), node.clock());
+    GroupStalls groups = new GroupStalls();
+    node.stalls().addSource(groups::list);
+    this.meters = new LagMeters(new LeaderRows(localNode, gateway, replicas), node.clock(), groups);
     this.gateway = gateway;
     this.requestIds = requestIds;
     this.self = new ForwardingGateway(node.cluster(), localNode.node(), gateway.localRegion());

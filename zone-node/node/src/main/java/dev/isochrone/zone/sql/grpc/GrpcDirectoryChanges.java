@@ -22,11 +22,13 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.directory.Relays;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
+import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.wire.cluster.TableWire;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.sql.DirectoryChanges;
 import dev.isochrone.zone.sql.SqlErrors;
 import dev.isochrone.zone.sql.Waiter;
+import dev.isochrone.zone.transaction.Transaction;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +48,9 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
 
   /** How long DDL waits for regions that are down or lag. */
   private static final Duration REGIONS_WAIT = Duration.ofSeconds(30);
+
+  /** A statement may sort or compute for a while without a request. */
+  private static final Duration IDLE_UNREPORTED_MAX = Duration.ofMinutes(1);
 
   private final NodeParts node;
   private final DirectorySpread spread;
@@ -117,7 +122,7 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
             .setBasis(new SqlTables(basis.all()).digest())
             .addAllSuccessor(Lists.transform(successors, TableWire::toProto))
             .build();
-    OpenLoad load = new OpenLoad(Relays.wrap(node.cluster(), steps.build()), waiter);
+    OpenLoad load = new OpenLoad(Relays.wrap(node.cluster(), steps.build()), successors, waiter);
     loads.add(load);
     try {
       load.open(
@@ -130,12 +135,27 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
     }
   }
 
-  /** Keeps the open loads from being rolled back. Never blocks. */
+  /** Keeps the open loads alive, and rolls back those of idle connections. Never blocks. */
   void renewLoads() {
-    loads.forEach(
-        load -> {
-          var unused = call(Relays.methodFor(LoadsGrpc.getRenewMethod()), load.request);
-        });
+    loads.forEach(OpenLoad::renewOrExpire);
+  }
+
+  /** The tables that idle connections keep closed. Never blocks. */
+  List<Stall> findIdleLoads() {
+    return loads.stream()
+        .flatMap(load -> load.tables.stream().map(table -> describe(table, load.waiter.idleFor())))
+        .filter(stall -> stall.lasted().compareTo(IDLE_UNREPORTED_MAX) > 0)
+        .toList();
+  }
+
+  private Stall describe(TableName table, Duration idle) {
+    return new Stall(
+        table.toString(),
+        "an idle SQL transaction at %s has truncated or filled %s, whose writers wait"
+            .formatted(node.self().id(), table),
+        idle,
+        "commit it, or close its connection; pg_stat_activity at that node lists it. After five idle minutes it is rolled back",
+        /* isFailure= */ true);
   }
 
   /** After a refusal for an outdated basis, this node has newer tables for the next attempt. */
@@ -191,10 +211,13 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
   /** The steps of a load after its begin: docs/loads.md. */
   private final class OpenLoad implements Load {
     private final RelayedRequest request;
+    private final List<TableName> tables;
     private final Waiter waiter;
+    private volatile boolean isExpired;
     private List<TableSpec> hidden = List.of();
 
-    OpenLoad(RelayedRequest request, Waiter waiter) {
+    OpenLoad(RelayedRequest request, List<TableSpec> successors, Waiter waiter) {
+      this.tables = successors.stream().map(TableSpec::visibleName).distinct().toList();
       this.request = request;
       this.waiter = waiter;
     }
@@ -214,8 +237,26 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
       return hidden;
     }
 
+    /** If the rollback gets lost, the controllers end the load for its silence. */
+    void renewOrExpire() {
+      if (waiter.idleFor().compareTo(Transaction.AGE_MAX) >= 0) {
+        isExpired = true;
+        loads.remove(this);
+      }
+      var step = isExpired ? LoadsGrpc.getRollBackMethod() : LoadsGrpc.getRenewMethod();
+      var unused = call(Relays.methodFor(step), request);
+    }
+
+    @Override
+    public void checkNotExpired() {
+      if (isExpired) {
+        throw SqlErrors.of(Transaction.TOO_OLD);
+      }
+    }
+
     @Override
     public void commit() {
+      checkNotExpired();
       LoadAnswer unused = SqlErrors.valueOf(step(LoadsGrpc.getPrepareMethod()));
       awaitRegions();
       if (step(LoadsGrpc.getCommitMethod()) instanceof Outcome.Refused<LoadAnswer> refused) {

@@ -49,6 +49,7 @@ public final class StoreFeature implements NodeFeature {
         new ScanForwarder(self, node.channels()::to, scans.limits(), node.ticker());
     this.spread = new DirectorySpread(node);
     this.changes = new GrpcDirectoryChanges(node, spread);
+    node.stalls().addSource(changes::findIdleLoads);
     AtomicLong requests = new AtomicLong();
     var context =
         new StoreContext(

@@ -57,6 +57,7 @@ public final class TransactionsFeature implements NodeFeature {
             environment,
             node.random(),
             node.config().memory().writeBytes());
+    node.stalls().addSource(transactions::findBlockers);
   }
 
   public Transactions transactions() {

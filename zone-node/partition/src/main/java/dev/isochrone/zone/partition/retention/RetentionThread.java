@@ -3,6 +3,7 @@ package dev.isochrone.zone.partition.retention;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.FormatFeature;
+import dev.isochrone.server.Stalls;
 import dev.isochrone.server.Threads;
 import dev.isochrone.zone.partition.Replica;
 import dev.isochrone.zone.store.kv.StoreException;
@@ -25,6 +26,7 @@ public final class RetentionThread implements AutoCloseable {
 
   private final Supplier<? extends Collection<? extends Replica>> replicas;
   private final IntSupplier formatLevel;
+  private final Stalls stalls;
   private final Function<Replica, PartitionSweeper> newSweeper;
   private final ScheduledExecutorService scheduler;
   private final LongAdder removed = new LongAdder();
@@ -45,7 +47,9 @@ public final class RetentionThread implements AutoCloseable {
       RetentionConfig config,
       Survey survey,
       HybridClock clock,
-      Ticker ticker) {
+      Ticker ticker,
+      Stalls stalls) {
+    this.stalls = stalls;
     this.replicas = replicas;
     this.formatLevel = formatLevel;
     this.newSweeper =
@@ -71,8 +75,8 @@ public final class RetentionThread implements AutoCloseable {
       } catch (StoreException e) {
         // The next step tries again.
         LOG.debug("a partition can't be read now: {}", e.getMessage());
-      } catch (RuntimeException e) { // An exception would end the schedule.
-        LOG.warn("could not remove expired data", e);
+      } catch (RuntimeException e) {
+        stalls.onFailure("the removal of old deletions and conflict records", e);
       }
     }
   }

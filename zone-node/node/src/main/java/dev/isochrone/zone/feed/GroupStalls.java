@@ -1,0 +1,99 @@
+package dev.isochrone.zone.feed;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.feed.FeedToken;
+import dev.isochrone.model.feed.GroupRows.Position;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.server.Stalls;
+import dev.isochrone.wire.cluster.Stall;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Finds the consumer groups that stand still, of those whose positions this node leads.
+ * Thread-safe.
+ */
+public final class GroupStalls {
+  /** Members commit about once a second, even without changes, and may hold a batch this long. */
+  private static final Duration UNMOVED_MAX = Duration.ofMinutes(5);
+
+  /** The position of a group's slowest shard, and when this node first saw it. */
+  private record Seen(HlcTimestamp upTo, HlcTimestamp at) {}
+
+  /** By the ids of the groups' tables. */
+  private Map<Integer, Seen> seen = Map.of();
+
+  private volatile List<Stall> stalls = List.of();
+
+  public List<Stall> list() {
+    return stalls;
+  }
+
+  /** Takes the position of each group's slowest shard. */
+  synchronized void update(Directory directory, Map<TableSpec, Position> groups, HlcTimestamp now) {
+    Map<Integer, Seen> next = new HashMap<>();
+    List<Stall> found = new ArrayList<>();
+    groups.forEach(
+        (group, slowest) -> {
+          Seen first =
+              Optional.ofNullable(seen.get(group.id()))
+                  .filter(last -> last.upTo().equals(slowest.upTo()))
+                  .orElse(new Seen(slowest.upTo(), now));
+          next.put(group.id(), first);
+          Duration unmoved = Duration.ofMillis(now.millis() - first.at().millis());
+          Optional<String> gap = findGap(directory, slowest, now);
+          if (gap.isPresent() && unmoved.compareTo(Stalls.PATIENCE) >= 0) {
+            found.add(dead(group.name(), gap.get(), unmoved));
+          } else if (unmoved.compareTo(UNMOVED_MAX) > 0) {
+            found.add(unattended(group.name(), unmoved));
+          }
+        });
+    seen = next;
+    stalls = List.copyOf(found);
+  }
+
+  /** Why no member can get past a position, as far as the directory shows it. */
+  private static Optional<String> findGap(
+      Directory directory, Position position, HlcTimestamp now) {
+    FeedToken token = position.findToken().orElse(null);
+    if (token == null || token.tableId() > directory.lastTableId()) {
+      return Optional.empty();
+    }
+    Optional<TableSpec> table =
+        directory.table(token.tableId()).filter(found -> found.dropped().isEmpty());
+    if (table.isEmpty()) {
+      return Optional.of("its table was dropped, truncated, loaded or rewritten");
+    } else if (now.millis() - position.upTo().millis()
+        > table.get().attributes().history().toMillis()) {
+      return Optional.of("its position is older than the history of " + table.get().name());
+    }
+    return FeedTokens.findRemoval(token, directory);
+  }
+
+  private static Stall dead(TableName group, String cause, Duration lasted) {
+    return new Stall(
+        group.toString(),
+        "the consumer group %s has stopped: %s".formatted(group.table(), cause),
+        lasted,
+        "give its consumers a snapshot, then: isochrone feed reset %s --from MOMENT. Or drop the table %s"
+            .formatted(group.table(), group),
+        /* isFailure= */ true);
+  }
+
+  private static Stall unattended(TableName group, Duration lasted) {
+    return new Stall(
+        group.toString(),
+        "the consumer group %s does not advance: it has no members, or they fail or wait"
+            .formatted(group.table()),
+        lasted,
+        "start its consumers, or read their errors; 'isochrone feed list' counts them. Or drop the table "
+            + group,
+        /* isFailure= */ false);
+  }
+}
