@@ -23,6 +23,10 @@
       <artifactId>isochrone-server</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-sql-engine</artifactId>
+    </dependency>
+    <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
     </dependency>

@@ -76,7 +76,11 @@ public final class Backups {
     TableSpec created =
         client
             .schema()
-            .createTable(table, TableAttributes.Change.to(table.attributes()), subjectsOf);
+            .createTable(
+                table,
+                TableAttributes.Change.to(table.attributes()),
+                subjectsOf,
+                table.attributes().ancestry());
     client.awaitDirectory(directory -> directory.lastTableId() >= created.id());
     if (!table.attributes().links().equals(Links.NONE)) {
       define(created.name(), table.attributes()); // Its owner's grants apply from the start.

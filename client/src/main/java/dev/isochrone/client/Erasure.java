@@ -5,9 +5,12 @@ import dev.isochrone.api.v1.EraseRequest;
 import dev.isochrone.api.v1.ErasureGrpc;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.backup.BackupTables;
 import dev.isochrone.model.backup.ErasureRecord;
+import dev.isochrone.model.backup.ErasureScope;
+import dev.isochrone.model.backup.RestoreMark;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
@@ -18,6 +21,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Ancestry;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -29,8 +33,10 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Erases the rows of a prefix in one home region after the other: docs/adr/0087. Not thread-safe.
@@ -45,6 +51,7 @@ final class Erasure {
   private final TableSpec table;
   private final Key prefix;
   private final Set<Integer> homeVersions = new HashSet<>();
+  private final Set<Long> spared = new TreeSet<>();
   private long rows;
   private HlcTimestamp last = HlcTimestamp.MIN;
 
@@ -60,11 +67,59 @@ final class Erasure {
             .orThrow();
     Table records = client.backups().open(BackupTables.defineErasures(client.region()));
     KeyForm key = new KeyForm.Typed(ErasureRecord.keyOf(table.name(), prefix));
-    var unusedRightsCheck = records.get(key);
+    Optional<Document> earlier = records.get(key).document(); // This also checks the rights.
+    boolean needsName = isRestoredWithoutAncestry();
     eraseEverywhere();
-    var record = new ErasureRecord(table.name().toString(), prefix.parts().size(), last.packed());
-    var unused = records.with(WriteConcern.ALL).put(key, Document.from(record));
+
+    recordByScope(records);
+    Document byName =
+        Document.from(
+            new ErasureRecord(table.name().toString(), prefix.parts().size(), last.packed()));
+    if (needsName) {
+      var unused = records.with(WriteConcern.ALL).put(key, byName);
+    } else if (earlier.stream()
+        .allMatch(row -> row.fields().containsKey(ErasureRecord.IS_DUPLICATE))) {
+      // Any other earlier row may be the only record of an erasure in a namesake.
+      var unused =
+          records
+              .with(WriteConcern.ALL)
+              .put(key, byName.with(Document.of(Map.of(ErasureRecord.IS_DUPLICATE, true))));
+    }
     return new Table.Erased(rows, last);
+  }
+
+  private void recordByScope(Table records) throws RefusedException {
+    ClusterId cluster = client.directory().cluster().id();
+    var scope =
+        new ErasureScope(
+            Ancestry.nameOf(cluster, table),
+            table.id(),
+            Ancestry.rootOf(cluster, table),
+            List.copyOf(spared),
+            ErasureScope.Field.ofKey(table, prefix.parts().size()));
+    var unused =
+        records
+            .with(WriteConcern.ALL)
+            .put(
+                new KeyForm.Typed(scope.keyOf(prefix)),
+                Document.from(scope).with(Document.of(Map.of(ErasureScope.TIME, last.packed()))));
+  }
+
+  /** Only its name relates a table that was restored below format level 4 to its backup. */
+  private boolean isRestoredWithoutAncestry() throws RefusedException {
+    if (table.attributes().ancestry().isRestored()
+        || client.directory().table(BackupTables.STATE).isEmpty()) {
+      return false;
+    }
+    try {
+      return client.backups().readState(RestoreMark.ALL, row -> row.as(RestoreMark.class)).stream()
+          .anyMatch(mark -> mark.tableId() == table.firstId());
+    } catch (RefusedException e) {
+      if (e.refusal().code() != RefusalCode.NOT_PERMITTED) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   private void eraseEverywhere() throws RefusedException, InterruptedException {
@@ -114,6 +169,7 @@ final class Erasure {
             .setPrefix(ScanWire.components(prefix));
     do {
       EraseAnswer answer = askLeader(region, request.build());
+      spared.addAll(answer.getSparedCopyList());
       rows += answer.getRows();
       last = last.max(new HlcTimestamp(answer.getHlc()));
       homeVersions.add(answer.getHomeVersion());

@@ -15,6 +15,7 @@ import dev.isochrone.api.v1.UndropTableRequest;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.Ancestry;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.FollowUsers;
@@ -74,18 +75,23 @@ public final class Schema {
    */
   public TableSpec createTable(TableSpec table, TableAttributes.Change attributes)
       throws RefusedException {
-    return createTable(table, attributes, /* subjectsOf= */ 0);
+    return createTable(table, attributes, /* subjectsOf= */ 0, Ancestry.NONE);
   }
 
-  TableSpec createTable(TableSpec table, TableAttributes.Change attributes, int subjectsOf)
+  TableSpec createTable(
+      TableSpec table, TableAttributes.Change attributes, int subjectsOf, Ancestry ancestry)
       throws RefusedException {
+    var named = TableAttributesWire.toProto(attributes).toBuilder();
+    if (!ancestry.equals(Ancestry.NONE)) {
+      named.setAncestry(TableAttributesWire.toProto(ancestry));
+    }
     TableSpec created =
         client.askAnyNode(
             TablesGrpc.getCreateTableMethod(),
             CreateTableRequest.newBuilder()
                 .setSubjectsOf(subjectsOf)
                 .setRequest(client.nextRequestId())
-                .setTable(toRequest(table).setAttributes(TableAttributesWire.toProto(attributes)))
+                .setTable(toRequest(table).setAttributes(named))
                 .build(),
             Schema::table);
     // Controllers of 0.2.0 ignore attributes; this call then tells the caller so.
@@ -219,6 +225,17 @@ public final class Schema {
           answer.getNoteList().forEach(notes);
           return table(answer);
         });
+  }
+
+  /**
+   * Allows the undrop of one of the {@link #droppedTables}, although that brings back rows which
+   * were erased in its successor. The caller must be an administrator.
+   */
+  public void waiveErasures(TableSpec dropped) throws RefusedException {
+    client.askAnyNode(
+        TablesGrpc.getSetAttributesMethod(),
+        TableAttributesWire.markErasedRows(dropped, /* hasErasedRows= */ false),
+        Outcome::done);
   }
 
   /**

@@ -77,7 +77,9 @@ public enum FormatFeature {
   /** Every table that a statement or a load removes is kept, and SQL can bring it back. */
   ALL_DROPS_KEPT(4),
   /** Definitions of SQL have the ids of the objects that their texts name. */
-  REFERENCES_BY_ID(4);
+  REFERENCES_BY_ID(4),
+  /** Tables have an ancestry, by which erasures reach their predecessors. */
+  ANCESTRY(4);
 
   private final int level;
 

@@ -1,17 +1,23 @@
 package dev.isochrone.wire.cluster;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.isochrone.api.v1.SetAttributesRequest;
+import dev.isochrone.api.v1.TableAncestry;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.Ancestry;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.Ttl;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Converts the attributes of tables to and from protobuf. */
@@ -30,7 +36,22 @@ public final class TableAttributesWire {
     if (!attributes.links().equals(Links.NONE)) {
       proto.setLinks(toProto(attributes.links()));
     }
+    if (!attributes.ancestry().equals(Ancestry.NONE)) {
+      proto.setAncestry(toProto(attributes.ancestry()));
+    }
     return proto.setDefinition(ProtoBytes.toProto(attributes.definition())).build();
+  }
+
+  public static TableAncestry toProto(Ancestry ancestry) {
+    var proto =
+        TableAncestry.newBuilder()
+            .setRoot(ancestry.root())
+            .setCopy(ancestry.copy())
+            .setHasErasedRows(ancestry.hasErasedRows());
+    ancestry
+        .computedFields()
+        .forEach((name, id) -> proto.addComputedFieldBuilder().setName(name).setTableId(id));
+    return proto.build();
   }
 
   private static dev.isochrone.api.v1.TableLinks toProto(Links links) {
@@ -89,7 +110,26 @@ public final class TableAttributesWire {
                 proto.getDefinition().isEmpty()
                     ? before.definition()
                     : ProtoBytes.fromProto(proto.getDefinition()),
-                links));
+                links,
+                proto.hasAncestry() ? ancestry(proto.getAncestry()) : before.ancestry()));
+  }
+
+  /** The request that sets {@link Ancestry#hasErasedRows} of a dropped table. */
+  public static SetAttributesRequest markErasedRows(TableSpec kept, boolean hasErasedRows) {
+    var request =
+        SetAttributesRequest.newBuilder().setTable(kept.name().toString()).setTableId(kept.id());
+    request
+        .getAttributesBuilder()
+        .setAncestry(toProto(kept.attributes().ancestry().withErasedRows(hasErasedRows)));
+    return request.build();
+  }
+
+  private static Ancestry ancestry(TableAncestry proto) {
+    SortedMap<String, Integer> computed = new TreeMap<>();
+    proto
+        .getComputedFieldList()
+        .forEach(field -> computed.put(field.getName(), field.getTableId()));
+    return new Ancestry(proto.getRoot(), proto.getCopy(), computed, proto.getHasErasedRows());
   }
 
   private static Links links(dev.isochrone.api.v1.TableLinks links, FieldPath path)

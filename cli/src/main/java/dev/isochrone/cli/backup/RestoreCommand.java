@@ -93,9 +93,9 @@ public final class RestoreCommand extends ClientCommand {
 
   @Option(
       names = "--waive",
-      paramLabel = "access-control|erasures|domain|transit",
+      paramLabel = "PROTECTION",
       description =
-          "Restore into a cluster without access control; restore erased rows; give rows homes outside their domain; or run outside it.")
+          "access-control: restore into a cluster without it. erasures: restore erased rows. changed-keys: only those that can't be found under their former key. foreign-keys: restore rows whose parents are erased. domain: give rows homes outside it. transit: run outside it.")
   private List<String> waivers = List.of();
 
   @Mixin private KeyOptions keys = new KeyOptions();
@@ -150,7 +150,7 @@ public final class RestoreCommand extends ClientCommand {
               .orElseThrow(
                   () ->
                       new InputException(
-                          "--waive takes access-control, erasures, domain or transit")));
+                          "--waive takes access-control, erasures, changed-keys, foreign-keys, domain or transit")));
     }
     return new RestoreOrder(
         moment, names(), new RegionMap(successors), Set.copyOf(erasedSubjects), waived);

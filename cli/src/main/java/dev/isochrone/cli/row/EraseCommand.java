@@ -7,10 +7,13 @@ import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.TableColumns;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
+import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.Ancestry;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -107,8 +110,37 @@ public final class EraseCommand extends ClientCommand {
             "logs, checkpoints, store files",
             "unreachable versions",
             "later writes have replaced them"));
+    all.addAll(otherTables(client, spec));
+    all.add(
+        new Remainder(
+            "backups, if any",
+            "versions that restores leave out",
+            "the chains from before now are pruned"));
+    return all;
+  }
+
+  /** The originals, restored copies and predecessors of a table, and its dropped namesakes. */
+  private static List<Remainder> otherTables(IsochroneClient client, TableSpec spec)
+      throws RefusedException {
+    Directory directory = client.directory();
+    ClusterId cluster = directory.cluster().id();
+    List<Remainder> all = new ArrayList<>();
+    for (TableSpec copy :
+        Ancestry.relativesOf(cluster, spec, directory.sqlTables().inUse().toList())) {
+      all.add(
+          new Remainder(
+              "table " + copy.name(),
+              "rows that a restore has copied",
+              "you erase them there too"));
+    }
     for (TableSpec dropped : client.schema().droppedTables()) {
-      if (dropped.undropped().name().equals(spec.name())) {
+      TableSpec former = dropped.undropped();
+      boolean isClosed =
+          Ancestry.rootOf(cluster, dropped).equals(Ancestry.rootOf(cluster, spec))
+              || former.attributes().links().isOwnedBy(spec.name());
+      if (isClosed
+          || former.name().equals(spec.name())
+          || former.attributes().links().follows(spec.name())) {
         Instant end =
             dropped
                 .dropped()
@@ -118,16 +150,11 @@ public final class EraseCommand extends ClientCommand {
         all.add(
             new Remainder(
                 "dropped table " + dropped.id(),
-                "rows, for an undrop",
+                isClosed ? "rows that only administrators reach" : "rows, for an undrop",
                 "%s, or 'isochrone table drop %s --purge --id %s'"
-                    .formatted(end, spec.name(), dropped.id())));
+                    .formatted(end, former.name(), dropped.id())));
       }
     }
-    all.add(
-        new Remainder(
-            "backups, if any",
-            "versions that restores leave out",
-            "the chains from before now are pruned"));
     return all;
   }
 }

@@ -31,11 +31,20 @@ final class UndropCommand extends ClientCommand {
       description = "Which table of this name (default: the last one that was dropped).")
   private @Nullable Integer id;
 
+  @Option(
+      names = "--waive-erasures",
+      description = "Also if rows return that were erased after the drop. Needs the role admin.")
+  private boolean waivesErasures;
+
   @Override
   protected ExitCode run() throws Exception {
     IsochroneClient client = connect();
+    TableSpec dropped = find(client, name, id);
+    if (waivesErasures && dropped.attributes().ancestry().hasErasedRows()) {
+      client.schema().waiveErasures(dropped);
+    }
     List<String> notes = new ArrayList<>();
-    TableSpec table = client.schema().undropTable(find(client, name, id), notes::add);
+    TableSpec table = client.schema().undropTable(dropped, notes::add);
     CommandOutput result =
         new CommandOutput().add("undropped", "table", table.name()).json("id", table.id());
     SchemaPropagation.await(client, directory -> !directory.wasDropped(table.id())).addTo(result);

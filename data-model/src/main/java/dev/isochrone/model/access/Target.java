@@ -2,6 +2,7 @@ package dev.isochrone.model.access;
 
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import java.util.Optional;
@@ -29,7 +30,7 @@ public record Target(
   /** Rows of a table. */
   public static Target of(TableSpec table, Supplier<Set<Region>> homes) {
     return new Target(
-        Optional.of(table.visibleName()),
+        Optional.of(table.dropped().isPresent() ? table.name() : table.visibleName()),
         table.placement().residency(),
         homes,
         /* isById= */ false);
@@ -38,6 +39,11 @@ public record Target(
   /** A table that does not exist. */
   public static Target ofUnknown(TableName table) {
     return new Target(Optional.of(table), Optional.empty(), Set::of, /* isById= */ false);
+  }
+
+  /** Whether this is a dropped table, under the name by which it is kept. */
+  public boolean isDropped() {
+    return table.isPresent() && table.get().namespace().equals(Dropped.NAMESPACE);
   }
 
   /** The same for a request that has only the id of the table. */

@@ -1,5 +1,6 @@
 package dev.isochrone.model.table;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.bytes.Bytes;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,7 +16,12 @@ import java.util.Optional;
  *     a table that SQL did not create
  */
 public record TableAttributes(
-    Duration history, boolean isTransactional, Ttl ttl, Bytes definition, Links links) {
+    Duration history,
+    boolean isTransactional,
+    Ttl ttl,
+    Bytes definition,
+    Links links,
+    Ancestry ancestry) {
   /** A failover reverts half-replicated transactions from history, so it must reach this far. */
   public static final Duration TRANSACTIONAL_HISTORY_MIN = Duration.ofMinutes(10);
 
@@ -44,6 +50,12 @@ public record TableAttributes(
     }
   }
 
+  /** The attributes of a table that was neither restored nor rewritten. */
+  public TableAttributes(
+      Duration history, boolean isTransactional, Ttl ttl, Bytes definition, Links links) {
+    this(history, isTransactional, ttl, definition, links, Ancestry.NONE);
+  }
+
   private static void checkWindow(Duration window) {
     if (window.isNegative() || window.toNanosPart() != 0 || window.compareTo(HISTORY_MAX) > 0) {
       throw new IllegalArgumentException(
@@ -57,17 +69,17 @@ public record TableAttributes(
 
   /** A copy with this window. */
   public TableAttributes withHistory(Duration window) {
-    return new TableAttributes(window, isTransactional, ttl, definition, links);
+    return new TableAttributes(window, isTransactional, ttl, definition, links, ancestry);
   }
 
   /** A copy that allows transactions. */
   public TableAttributes transactional() {
-    return new TableAttributes(history, true, ttl, definition, links);
+    return new TableAttributes(history, true, ttl, definition, links, ancestry);
   }
 
   /** A copy whose rows expire like this. */
   public TableAttributes with(Ttl other) {
-    return new TableAttributes(history, isTransactional, other, definition, links);
+    return new TableAttributes(history, isTransactional, other, definition, links, ancestry);
   }
 
   public boolean hasDefinition() {
@@ -76,12 +88,22 @@ public record TableAttributes(
 
   /** A copy with this definition. */
   public TableAttributes withDefinition(Bytes other) {
-    return new TableAttributes(history, isTransactional, ttl, other, links);
+    return new TableAttributes(history, isTransactional, ttl, other, links, ancestry);
   }
 
   /** A copy with these links. */
   public TableAttributes with(Links other) {
-    return new TableAttributes(history, isTransactional, ttl, definition, other);
+    return new TableAttributes(history, isTransactional, ttl, definition, other, ancestry);
+  }
+
+  /** A copy with this ancestry. */
+  public TableAttributes with(Ancestry other) {
+    return new TableAttributes(history, isTransactional, ttl, definition, links, other);
+  }
+
+  /** Without what servers can't store at this format level. Those of 0.3.0 ignore it too. */
+  public TableAttributes readableAt(int formatLevel) {
+    return FormatFeature.ANCESTRY.isOn(formatLevel) ? this : with(Ancestry.NONE);
   }
 
   /** The attributes that a request names. The others keep their values, or get their defaults. */
@@ -94,7 +116,7 @@ public record TableAttributes(
       history.ifPresent(TableAttributes::checkWindow);
     }
 
-    /** Names every attribute but the definition and the links, which only SQL changes. */
+    /** Names every attribute but those that only SQL and restores change. */
     public static Change to(TableAttributes all) {
       return new Change(
           Optional.of(all.history), Optional.of(all.isTransactional), Optional.of(all.ttl));
@@ -133,7 +155,8 @@ public record TableAttributes(
           isTransactional.orElse(before.isTransactional),
           ttl.orElse(before.ttl),
           before.definition,
-          before.links);
+          before.links,
+          before.ancestry);
     }
   }
 }

@@ -514,6 +514,17 @@ public record TableSpec(
     return load.open().isPresent() ? closed() : Optional.empty();
   }
 
+  /** Refuses the undrop of a table that may have rows which were erased after its drop. */
+  public Optional<Refusal> checkUndroppable() {
+    return attributes.ancestry().hasErasedRows()
+        ? Optional.of(
+            Refusal.of(
+                RefusalCode.NOT_SUPPORTED,
+                "an undrop of %s would bring back rows that were erased in its successor; restore it from a backup, which leaves them out, or let an administrator run 'isochrone table undrop %1$s --id %2$s --waive-erasures' and erase them again"
+                    .formatted(undropped().name(), id)))
+        : Optional.empty();
+  }
+
   /** Refuses a write that a load would lose. */
   public Optional<Refusal> checkWritable() {
     return isHidden() ? checkReadable() : checkChangeable();

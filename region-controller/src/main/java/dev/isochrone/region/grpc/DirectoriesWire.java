@@ -240,7 +240,8 @@ public final class DirectoriesWire {
             FieldPath.of("subjects_of").nonNegative(subjectsOf),
             HlcTimestamp.MIN,
             Optional.empty());
-    TableSpec spec = path.construct(() -> plain.with(attributes).with(load));
+    TableSpec spec =
+        path.construct(() -> plain.with(attributes.readableAt(state.formatLevel())).with(load));
     return FieldPath.of("request").construct(() -> new TableCommand.CreateTable(request, spec));
   }
 
@@ -266,7 +267,8 @@ public final class DirectoriesWire {
         name,
         FieldPath.of("table_id").nonNegative(request.getTableId()),
         TableAttributesWire.read(
-            request.getAttributes(), table.attributes(), FieldPath.of("attributes")));
+                request.getAttributes(), table.attributes(), FieldPath.of("attributes"))
+            .readableAt(state.formatLevel()));
   }
 
   static dev.isochrone.placement.ResidencyDomain domain(ResidencyDomain domain)

@@ -6,6 +6,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Dropped;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.CommandResult;
@@ -186,6 +187,9 @@ public record DroppedTables(GlobalDirectoryState state) {
     }
     GlobalDirectoryState next = state;
     for (TableSpec table : group(kept.get())) {
+      if (table.checkUndroppable().isPresent()) {
+        return new CommandResult<>(state, table.checkUndroppable());
+      }
       TableName former = table.undropped().name();
       CommandResult<GlobalDirectoryState> result =
           state.tables().containsKey(former)
@@ -203,12 +207,13 @@ public record DroppedTables(GlobalDirectoryState state) {
 
   /** The same version, in which a kept table has a new name and definition. */
   GlobalDirectoryState revive(TableSpec kept, TableSpec wanted) throws RefusedException {
-    Optional<Refusal> overlap = Overlaps.Operation.DROP.checkRelocation(state, kept);
-    if (overlap.isPresent()) {
-      throw overlap.get().asException();
+    Optional<Refusal> refusal =
+        kept.checkUndroppable().or(() -> Overlaps.Operation.DROP.checkRelocation(state, kept));
+    if (refusal.isPresent()) {
+      throw refusal.get().asException();
     }
-    TableSpec table =
-        kept.undropped().redefined(wanted.name(), kept.columns(), wanted.attributes());
+    TableAttributes attributes = wanted.attributes().with(kept.attributes().ancestry());
+    TableSpec table = kept.undropped().redefined(wanted.name(), kept.columns(), attributes);
     return state.copy(next -> rename(next, kept, table));
   }
 

@@ -2,6 +2,7 @@ package dev.isochrone.region.tables;
 
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.Ancestry;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.FollowUsers;
@@ -40,7 +41,7 @@ record TableChanges(GlobalDirectoryState state) {
     } else if (command instanceof TableCommand.SetPlacement set) {
       return alter(set.table(), set.id(), table -> setPlacement(table, set.placement()));
     } else if (command instanceof TableCommand.SetAttributes set) {
-      return alter(set.table(), set.id(), table -> setAttributes(table, set.attributes()));
+      return setAttributes(set);
     } else if (command instanceof TableCommand.DropTable drop) {
       return drop(drop.table(), drop.id());
     } else if (command instanceof TableCommand.KeepDropped drop) {
@@ -172,6 +173,21 @@ record TableChanges(GlobalDirectoryState state) {
             RefusalCode.NOT_SUPPORTED,
             table.name()
                 + " may hold rows; change its homes and copies with 'isochrone table relocate', or create a new table");
+  }
+
+  /** Of a dropped table, only the ancestry can change. */
+  private CommandResult<GlobalDirectoryState> setAttributes(TableCommand.SetAttributes set) {
+    Ancestry wanted = set.attributes().ancestry();
+    Optional<TableSpec> kept =
+        find(set.table(), set.id())
+            .filter(table -> table.dropped().isPresent())
+            .filter(table -> table.attributes().with(wanted).equals(set.attributes()));
+    if (kept.isEmpty()) {
+      return alter(set.table(), set.id(), table -> setAttributes(table, set.attributes()));
+    }
+    return kept.get().attributes().equals(set.attributes())
+        ? CommandResult.done(state)
+        : withTable(kept.get().with(set.attributes()), state.numbers());
   }
 
   private CommandResult<GlobalDirectoryState> setAttributes(

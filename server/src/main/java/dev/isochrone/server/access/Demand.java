@@ -33,6 +33,13 @@ public record Demand(
   public static final Demand KNOWN_CALLER =
       new Demand(Set.of(), Target.CLUSTER, AuditLevel.ALL, max -> List.of(), "");
 
+  /** Only administrators read dropped tables, because erasures leave their rows in place. */
+  public Demand {
+    if (target.isDropped() && actions.contains(Action.READ)) {
+      actions = Set.of(Action.READ, Action.ADMIN);
+    }
+  }
+
   /** A request without a write session. */
   public Demand(
       Set<Action> actions,

@@ -4,9 +4,12 @@ import com.google.common.collect.Lists;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.backup.archive.Manifest;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.table.Ancestry;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableSpec;
@@ -59,7 +62,10 @@ record Destination(Directory directory, TableSpec table) {
             old.columns(),
             placement(old.placement(), regions, allowed),
             TableSpec.Versions.FIRST,
-            part.attributes().with(Ttl.NONE).withDefinition(Bytes.EMPTY));
+            part.attributes()
+                .with(Ttl.NONE)
+                .withDefinition(Bytes.EMPTY)
+                .with(ancestry(part, cluster)));
     try {
       return new Destination(
           new Directory(
@@ -73,6 +79,19 @@ record Destination(Directory directory, TableSpec table) {
       throw new BackupException(
           e.getMessage() + ". Name the successors of regions with --map OLD=NEW");
     }
+  }
+
+  /** The number of the copy is unique, because no two tables follow the same id under one name. */
+  private static Ancestry ancestry(Selection.Part part, Directory cluster) {
+    ByteWriter copy =
+        new ByteWriter()
+            .string(cluster.cluster().id().hex())
+            .u32(cluster.lastTableId())
+            .string(part.name().toString());
+    return Ancestry.restoredFrom(
+        part.backup().manifest().source().cluster(),
+        part.table().spec(),
+        Murmur3.of(copy.toBytes()).low());
   }
 
   /** The locality global can't be created any more, and means the same as regional by table. */

@@ -1,27 +1,10 @@
 package dev.isochrone.backup.restore;
 
-import com.google.common.collect.SetMultimap;
-import dev.isochrone.backup.archive.Backup;
-import dev.isochrone.backup.archive.Chain;
-import dev.isochrone.backup.archive.SavedRows;
-import dev.isochrone.backup.archive.SavedTable;
-import dev.isochrone.client.IsochroneClient;
-import dev.isochrone.client.RowScan;
-import dev.isochrone.client.Table;
 import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.model.backup.BackupTables;
-import dev.isochrone.model.backup.ErasureRecord;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
-import dev.isochrone.model.document.Document;
-import dev.isochrone.model.document.DocumentCodec;
-import dev.isochrone.model.document.MappingException;
 import dev.isochrone.model.key.Key;
-import dev.isochrone.model.key.KeyTuple;
-import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.scan.ScanRange;
-import dev.isochrone.model.scan.ScannedRow;
-import dev.isochrone.model.table.TableName;
+import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.store.StoreTransaction;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,78 +12,108 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
- * The erasures that backups and a cluster know, whatever the moment of a restore. It takes about
- * 200 bytes for each erasure of a restored table. Not thread-safe.
+ * The versions that a restore leaves out of one table.
+ *
+ * <p>Usually a row's key tells whether it is erased. The entries of an index, and rows that got
+ * another key later, must be searched for in an extra pass over their files. Not thread-safe.
  */
 final class ErasedRows {
-  private final SetMultimap<TableName, TableName> names;
-  private final Set<String> tables;
-  private final Map<String, Set<Long>> prefixLengths = new HashMap<>();
-  private final Map<Bytes, Long> times = new HashMap<>();
+  private final HlcTimestamp moment;
+  private final List<ErasedPrefixes> byKey;
 
-  /** Knows no erasures yet, and will keep those of these tables, under any of their names. */
-  ErasedRows(SetMultimap<TableName, TableName> names) {
-    this.names = names;
-    this.tables = names.values().stream().map(TableName::toString).collect(Collectors.toSet());
+  /**
+   * The rows that a search has found, each with the time up to which all its versions are left out.
+   * Leaving out only the erased version would bring back the one that it has replaced.
+   */
+  private final Map<Key, HlcTimestamp> found = new HashMap<>();
+
+  private boolean hasAll;
+
+  ErasedRows(HlcTimestamp moment, List<ErasedPrefixes> byKey) {
+    this.moment = moment;
+    this.byKey = byKey;
   }
 
-  void addAll(Backup backup) throws IOException, FormatException {
-    for (SavedTable table : backup.manifest().tables().values()) {
-      if (table.spec().name().equals(BackupTables.ERASURES)) {
-        for (String file : table.lastWithBase().map(Chain::fileNames).orElse(List.of())) {
-          for (SavedRows.Row row : backup.archive().readRows(file).rows()) {
-            for (Bytes payload : row.payloads()) {
-              add(row.key(), DocumentCodec.decode(payload));
-            }
+  boolean contains(Key key, HlcTimestamp time) {
+    if (isEmpty()) {
+      return false;
+    }
+    HlcTimestamp upTo = found.get(key);
+    return hasAll
+        || (upTo != null && !time.isAfter(upTo))
+        || byKey.stream().anyMatch(prefixes -> prefixes.contains(key, time));
+  }
+
+  boolean isEmpty() {
+    return !hasAll && found.isEmpty() && byKey.isEmpty();
+  }
+
+  void addAll() {
+    hasAll = true;
+  }
+
+  /** Finds the entries of an index whose rows are erased. */
+  void addEntries(PartReader reader, Selection.Part index, ErasedRows rows)
+      throws IOException, FormatException {
+    reader.forEach(
+        index,
+        version ->
+            add(
+                version,
+                version
+                    .document()
+                    .map(entry -> EntryCodec.rowOf(new StoreTransaction.Row(version.key(), entry)))
+                    .filter(row -> rows.contains(row, version.time()))
+                    .isPresent()));
+  }
+
+  /**
+   * Finds the rows that were erased under a later key. It follows each row to its deletion or to
+   * the rewrite, because the columns of that key may have been filled or changed after the moment.
+   *
+   * @return false if the later key of any row is unknown
+   */
+  boolean addByLaterKey(
+      PartReader reader, Selection.Part part, LaterKey laterKey, ErasedPrefixes prefixes)
+      throws IOException, FormatException {
+    ErasedRows own = new ErasedRows(moment, List.of());
+    Set<Key> unknown = new HashSet<>();
+    Set<Key> ended = new HashSet<>();
+    reader.forEachEver(
+        part,
+        version -> {
+          Key key = version.key();
+          Optional<Key> later = version.document().flatMap(row -> laterKey.of(key, row));
+          boolean isErased = later.filter(it -> prefixes.contains(it, version.time())).isPresent();
+          boolean isLater = version.time().isAfter(moment);
+          if (later.isPresent() || version.document().isEmpty()) {
+            unknown.remove(key);
+          } else if (!isLater) {
+            unknown.add(key);
           }
-        }
-      }
-    }
+          if (!isLater) {
+            own.add(version, isErased);
+          } else if (version.document().isEmpty()) {
+            ended.add(key); // Further versions belong to another row.
+          } else if (isErased && !ended.contains(key)) {
+            own.found.put(key, HlcTimestamp.MAX);
+          } else if (later.isPresent() && !ended.contains(key)) {
+            own.found.remove(key, HlcTimestamp.MAX);
+          }
+        });
+    own.found.forEach((key, upTo) -> found.merge(key, upTo, HlcTimestamp::max));
+    return unknown.isEmpty();
   }
 
-  void addAll(IsochroneClient client) throws RefusedException {
-    Optional<Table> records = client.backups().find(BackupTables.ERASURES);
-    if (records.isPresent()) {
-      try (RowScan scan = records.get().scan(ScanRange.ALL)) {
-        for (Optional<ScannedRow> row = scan.next(); row.isPresent(); row = scan.next()) {
-          add(KeyTuple.encode(row.get().key()), row.get().documents().get(0));
-        }
-      }
+  /** The deletion of an erased version is left out too, because its key may have erased values. */
+  private void add(PartReader.Version version, boolean isErased) {
+    if (isErased) {
+      found.put(version.key(), HlcTimestamp.MAX);
+    } else {
+      long upTo = version.time().packed() - (version.document().isEmpty() ? 0 : 1);
+      found.replace(version.key(), HlcTimestamp.MAX, new HlcTimestamp(upTo));
     }
-  }
-
-  private void add(Bytes key, Document row) {
-    try {
-      ErasureRecord erasure = row.as(ErasureRecord.class);
-      if (tables.contains(erasure.table()) && erasure.components() > 0) {
-        prefixLengths
-            .computeIfAbsent(erasure.table(), any -> new HashSet<>())
-            .add(erasure.components());
-        times.merge(key, erasure.time(), Math::max);
-      }
-    } catch (MappingException e) {
-      // Any writer of the table can put such a row, and it must not stop a restore.
-    }
-  }
-
-  /** Whether this version of a row was erased. */
-  boolean contains(TableName table, Key key, HlcTimestamp time) {
-    return !times.isEmpty()
-        && names.get(table).stream().anyMatch(name -> isErasedAs(name, key, time));
-  }
-
-  private boolean isErasedAs(TableName table, Key key, HlcTimestamp time) {
-    for (long length : prefixLengths.getOrDefault(table.toString(), Set.of())) {
-      if (length <= key.parts().size()
-          && time.packed()
-              <= times.getOrDefault(
-                  KeyTuple.encode(ErasureRecord.keyOf(table, key.prefix((int) length))), -1L)) {
-        return true;
-      }
-    }
-    return false;
   }
 }

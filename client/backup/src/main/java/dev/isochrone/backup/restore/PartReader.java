@@ -1,6 +1,8 @@
 package dev.isochrone.backup.restore;
 
+import com.google.common.collect.Range;
 import dev.isochrone.backup.archive.BackupException;
+import dev.isochrone.backup.archive.Chain;
 import dev.isochrone.backup.archive.SavedRows;
 import dev.isochrone.backup.archive.SubjectCipher;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -19,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Reads the files of chains as of a moment, without what is erased. Not thread-safe. */
 final class PartReader {
@@ -31,20 +34,21 @@ final class PartReader {
    */
   record Batch(Map<Key, List<Document>> rows, int erased, boolean isLast) {}
 
+  /** A version of a row with a home. A deletion has no document. */
+  record Version(Key key, HlcTimestamp time, Optional<Document> document) {}
+
   private final HlcTimestamp moment;
-  private final ErasedRows erasedRows;
   private final SavedSubjects subjects;
   private final SubjectCipher cipher;
 
-  PartReader(
-      HlcTimestamp moment, ErasedRows erasedRows, SavedSubjects subjects, SubjectCipher cipher) {
+  PartReader(HlcTimestamp moment, SavedSubjects subjects, SubjectCipher cipher) {
     this.moment = moment;
-    this.erasedRows = erasedRows;
     this.subjects = subjects;
     this.cipher = cipher;
   }
 
-  Batch read(Selection.Part part, String file) throws IOException, FormatException {
+  Batch read(Selection.Part part, String file, ErasedRows erasedRows)
+      throws IOException, FormatException {
     SavedRows saved = part.backup().archive().readRows(file);
     TableSpec table = part.table().spec();
     HlcTimestamp last = part.table().hasFeed() ? moment : HlcTimestamp.MAX;
@@ -56,14 +60,51 @@ final class PartReader {
       }
       Key key = KeyTuple.decode(row.key());
       Optional<Subject> subject = subjects.find(table, key, row);
-      if (subject.filter(subjects::isErased).isPresent()
-          || erasedRows.contains(table.name(), key, row.time())) {
+      if (subject.filter(subjects::isErased).isPresent() || erasedRows.contains(key, row.time())) {
         erased += row.payloads().isEmpty() ? 0 : 1;
       } else {
         rows.put(key, documents(table, row, subject));
       }
     }
     return new Batch(rows, erased, !last.isAfter(saved.upTo()));
+  }
+
+  /** Shows all versions up to the moment, also erased ones, but not those of erased subjects. */
+  void forEach(Selection.Part part, Consumer<Version> action) throws IOException, FormatException {
+    forEach(part, part.chain(), Range.closed(HlcTimestamp.MIN, moment), action);
+  }
+
+  private void forEach(
+      Selection.Part part, Chain chain, Range<HlcTimestamp> times, Consumer<Version> action)
+      throws IOException, FormatException {
+    TableSpec table = part.table().spec();
+    for (String file : chain.fileNames()) {
+      SavedRows saved = part.backup().archive().readRows(file);
+      for (SavedRows.Row row : saved.rows()) {
+        if (times.contains(row.time())) {
+          Key key = KeyTuple.decode(row.key());
+          Optional<Subject> subject = subjects.find(table, key, row);
+          if (subject.filter(subjects::isErased).isEmpty()) {
+            action.accept(
+                new Version(key, row.time(), documents(table, row, subject).stream().findFirst()));
+          }
+        }
+      }
+      if (!times.upperEndpoint().isAfter(saved.upTo())) {
+        return;
+      }
+    }
+  }
+
+  /** Like {@link #forEach}, up to the table's last version. Those after the moment can repeat. */
+  void forEachEver(Selection.Part part, Consumer<Version> action)
+      throws IOException, FormatException {
+    forEach(part, part.chain(), Range.closed(HlcTimestamp.MIN, HlcTimestamp.MAX), action);
+    for (Chain later : part.table().chains()) {
+      if (later.id() > part.chain().id() && later.hasBase()) {
+        forEach(part, later, Range.openClosed(moment, HlcTimestamp.MAX), action);
+      }
+    }
   }
 
   private List<Document> documents(TableSpec table, SavedRows.Row row, Optional<Subject> subject)

@@ -1,7 +1,5 @@
 package dev.isochrone.backup.restore;
 
-import com.google.common.collect.HashMultimap;
-import com.google.common.collect.SetMultimap;
 import dev.isochrone.backup.archive.Backup;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.backup.archive.Manifest;
@@ -26,6 +24,9 @@ import dev.isochrone.model.table.Ttl;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.wire.backup.Catalog;
 import java.io.IOException;
 import java.time.Instant;
@@ -80,7 +81,8 @@ public final class Restore {
   private final Marks marks;
   private final Selection selection;
   private final SavedSubjects subjects;
-  private final ErasedRows erasedRows;
+  private final Erasures erasures;
+  private final ErasurePlan erasurePlan;
   private final PartReader reader;
   private final List<String> notes = new ArrayList<>();
   private final Map<Key, Long> writes = new HashMap<>();
@@ -109,37 +111,21 @@ public final class Restore {
             .orElseThrow();
     this.subjects =
         new SavedSubjects(newest.subjects(), cluster.subjects(), order.erasedSubjects());
-    this.erasedRows = new ErasedRows(allNames());
-    this.reader = new PartReader(selection.moment(), erasedRows, subjects, cipher);
+    this.reader = new PartReader(selection.moment(), subjects, cipher);
+    this.erasures = new Erasures(backups, cluster.directory());
+    this.erasurePlan = new ErasurePlan(erasures, savedSchema(), selection, reader, order);
   }
 
-  /** SQL may have renamed a table before or after an erasure. */
-  private SetMultimap<TableName, TableName> allNames() throws IOException {
-    SetMultimap<TableName, TableName> names = HashMultimap.create();
-    for (Backup backup : backups) {
-      List<TableSpec> tables =
-          selection.parts().stream()
-              .filter(part -> part.backup().equals(backup))
-              .map(part -> part.table().spec())
-              .toList();
-      SetMultimap<Integer, TableName> known =
-          tables.stream().anyMatch(table -> table.versions().schema() > 1)
-              ? SavedDefinitions.names(backup)
-              : HashMultimap.create();
-      if (isSameCluster()) {
-        cluster
-            .directory()
-            .sqlTables()
-            .inUse()
-            .filter(table -> table.attributes().hasDefinition())
-            .forEach(table -> known.put(table.firstId(), table.name()));
-      }
-      for (TableSpec table : tables) {
-        names.put(table.name(), table.name());
-        names.putAll(table.name(), known.get(table.firstId()));
-      }
-    }
-    return names;
+  /** All objects of the moment, restored or not. */
+  private Schema savedSchema() throws IOException {
+    Map<TableName, TableSpec> tables = new HashMap<>();
+    SavedDefinitions.at(backups.get(0), moment())
+        .before()
+        .sqlTables()
+        .inUse()
+        .forEach(table -> tables.put(table.name(), table));
+    selection.parts().forEach(part -> tables.put(part.table().spec().name(), part.table().spec()));
+    return Schema.of(new StoredTables(0, List.copyOf(tables.values())));
   }
 
   public HlcTimestamp moment() {
@@ -182,10 +168,12 @@ public final class Restore {
       destinations.add(checkDestination(part));
     }
     if (!order.waives(Waiver.ERASURES)) {
-      erasedRows.addAll(client);
+      erasures.addAll(client);
       for (Backup backup : backups) {
-        erasedRows.addAll(backup);
+        erasures.addAll(backup);
       }
+      erasurePlan.make();
+      notes.addAll(erasurePlan.notes());
     }
     List<Job> jobs = new ArrayList<>();
     for (Selection.Part part : selection.parts()) {
@@ -221,7 +209,7 @@ public final class Restore {
     List<String> files = new ArrayList<>();
     long erased = 0;
     for (String file : part.chain().fileNames()) {
-      PartReader.Batch batch = reader.read(part, file);
+      PartReader.Batch batch = read(part, file);
       for (Key key : batch.rows().keySet()) {
         destination.checkHome(key, domain);
       }
@@ -234,6 +222,11 @@ public final class Restore {
       }
     }
     return new Job(part, destination, files, erased);
+  }
+
+  private PartReader.Batch read(Selection.Part part, String file)
+      throws IOException, FormatException {
+    return reader.read(part, file, erasurePlan.rowsOf(part.table().spec()));
   }
 
   /** Users and grants come before the first table, so a restore that continues has them. */
@@ -305,8 +298,7 @@ public final class Restore {
       for (RestoreMark mark = markOf(job);
           !mark.isDone() && mark.files() < job.files.size();
           mark = markOf(job)) {
-        Map<Key, List<Document>> batch =
-            reader.read(job.part, job.files.get((int) mark.files())).rows();
+        Map<Key, List<Document>> batch = read(job.part, job.files.get((int) mark.files())).rows();
         table.write(batch);
         writes.merge(mark.key(), (long) batch.size(), Long::sum);
         rows += batch.size();
@@ -370,7 +362,14 @@ public final class Restore {
             .sorted(Comparator.comparing(job -> !job.part.attributes().links().isInternal()))
             .toList()) {
       if (job.part.attributes().hasDefinition() && !markOf(job).isDone()) {
-        client.backups().define(job.part.name(), job.part.attributes());
+        TableSpec saved = job.part.table().spec();
+        TableSpec amended =
+            erasurePlan.schema().object(saved.name()).map(SqlObject::spec).orElse(saved);
+        client
+            .backups()
+            .define(
+                job.part.name(),
+                job.part.attributes().withDefinition(amended.attributes().definition()));
         defined.add(job.part.name());
       }
     }

@@ -25,6 +25,10 @@ public record RestoreOrder(
     ACCESS_CONTROL,
     /** Restores rows that 'isochrone erase' has erased. */
     ERASURES,
+    /** Restores erased rows that can't be found, because their table had another key then. */
+    CHANGED_KEYS,
+    /** Restores rows whose parents are erased, and marks their foreign keys as not valid. */
+    FOREIGN_KEYS,
     /** Restores rows to homes outside the domain of their backup. */
     DOMAIN,
     /** Lets rows pass through a process outside their domain. */

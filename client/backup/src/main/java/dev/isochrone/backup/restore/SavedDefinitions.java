@@ -1,7 +1,5 @@
 package dev.isochrone.backup.restore;
 
-import com.google.common.collect.HashMultimap;
-import com.google.common.collect.SetMultimap;
 import dev.isochrone.backup.archive.Backup;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.backup.archive.Manifest;
@@ -34,21 +32,6 @@ record SavedDefinitions(
             ? Optional.empty()
             : Optional.of(backup.archive().readCatalog(manifest, next.get().since())),
         manifest);
-  }
-
-  /** All names that the backup knows for each table, by its first id. Erasures go by name. */
-  static SetMultimap<Integer, TableName> names(Backup backup) throws IOException {
-    SetMultimap<Integer, TableName> names = HashMultimap.create();
-    for (Manifest.SavedCatalog saved : backup.manifest().catalogs()) {
-      backup
-          .archive()
-          .readCatalog(backup.manifest(), saved.since())
-          .directory()
-          .sqlTables()
-          .inUse()
-          .forEach(table -> names.put(table.firstId(), table.name()));
-    }
-    return names;
   }
 
   /**

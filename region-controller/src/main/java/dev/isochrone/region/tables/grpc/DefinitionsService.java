@@ -74,8 +74,13 @@ public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, Ph
         FieldPath.of("load").construct(() -> new LoadCommand(request.getLoad(), successors)));
   }
 
-  private static List<TableSpec> tables(String field, List<Table> tables) throws RefusedException {
-    return FieldPath.of(field).list(tables, (table, path) -> TableWire.fromProto(table).orThrow());
+  private List<TableSpec> tables(String field, List<Table> tables) throws RefusedException {
+    int level = controlPlane.global().formatLevel();
+    return FieldPath.of(field)
+        .list(tables, (table, path) -> TableWire.fromProto(table).orThrow())
+        .stream()
+        .map(table -> table.with(table.attributes().readableAt(level)))
+        .toList();
   }
 
   private static ClusterId cluster(String hex) throws RefusedException {

@@ -27,7 +27,9 @@ import dev.isochrone.sql.type.Types;
 import dev.isochrone.sql.write.Defaults;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Adds and changes columns. */
 final class Columns {
@@ -164,6 +166,7 @@ final class Columns {
           edit,
           table,
           table.definition(),
+          Set.of(column.field()),
           row -> row[at] = row[at] == null ? value.evaluate(new Object[0], context) : row[at]);
     }
   }
@@ -245,13 +248,24 @@ final class Columns {
       edit.change(table, each -> each.with(column));
     } else {
       int at = table.position(old.number());
+      boolean isDerivable =
+          isSameValue(source, old, edit, type)
+              && convertsAsText(old.type())
+              && convertsAsText(type);
       Rewrite.plan(
           edit,
           table,
           table.definition().with(column),
+          isDerivable ? Set.of() : Set.of(old.field()),
           row -> row[at] = value.evaluate(row, context));
     }
     StoredTexts.rebind(edit, edit.current(table), column);
+  }
+
+  /** Whether a cast between such types prints a value and parses the text, as a restore can. */
+  private static boolean convertsAsText(Type type) {
+    return Stream.of(Types.INT2, Types.INT4, Types.INT8, Types.TEXT, Types.VARCHAR, Types.UUID)
+        .anyMatch(type::is);
   }
 
   /** Whether {@code USING} only names the column, perhaps with a cast that cuts nothing. */

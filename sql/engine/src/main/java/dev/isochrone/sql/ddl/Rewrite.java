@@ -1,11 +1,19 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.collect.Sets;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.table.Ancestry;
+import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.TableSpec.Placement;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
@@ -13,7 +21,10 @@ import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.TableLoad;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +34,19 @@ import org.jspecify.annotations.Nullable;
  * @param conversion changes a row in place. Both tables have the same columns
  */
 record Rewrite(Table before, Consumer<@Nullable Object[]> conversion) {
-  /** Plans new values for a column. */
+  /**
+   * Plans new values for a column.
+   *
+   * @param computed the stored fields whose new values a restore can't derive from the old ones
+   */
   static void plan(
-      Edit edit, Table table, TableDefinition definition, Consumer<@Nullable Object[]> conversion) {
+      Edit edit,
+      Table table,
+      TableDefinition definition,
+      Set<String> computed,
+      Consumer<@Nullable Object[]> conversion) {
     layOut(edit, table, definition, table.spec().placement(), table.spec().partitionKeyColumns());
+    noteComputed(edit, table, computed);
     edit.then(new Rewrite(table, conversion));
   }
 
@@ -38,7 +58,27 @@ record Rewrite(Table before, Consumer<@Nullable Object[]> conversion) {
       Placement placement,
       int partitionKeyColumns) {
     layOut(edit, table, definition, placement, partitionKeyColumns);
+    noteComputed(edit, table, Set.of());
     edit.then(new Rewrite(table, row -> {}));
+  }
+
+  /**
+   * Tells restores by which fields they can't find an erased row in the old table. That includes
+   * the fields that vanish, because later columns may take their names.
+   */
+  private static void noteComputed(Edit edit, Table before, Set<String> computed) {
+    Table after = edit.current(before);
+    Set<String> vanished = Sets.difference(fieldsOf(before.spec()), fieldsOf(after.spec()));
+    TableAttributes attributes = after.spec().attributes();
+    Ancestry ancestry =
+        attributes.ancestry().withComputed(Sets.union(computed, vanished), before.spec().id());
+    edit.put(after.spec().with(attributes.with(ancestry)), after.object().definition());
+  }
+
+  private static Set<String> fieldsOf(TableSpec table) {
+    return Stream.concat(
+            table.key().stream().map(KeyColumn::name), table.columns().stream().map(Column::name))
+        .collect(Collectors.toSet());
   }
 
   private static void layOut(
@@ -67,6 +107,13 @@ record Rewrite(Table before, Consumer<@Nullable Object[]> conversion) {
     }
   }
 
+  /** A row keeps its hidden key, so that an erasure by that key finds the row in backups. */
+  private KeyPart hiddenKey(@Nullable Object[] row, Context context) {
+    return before.codec().hasHiddenKey()
+        ? KeyValues.last(RowCodec.keyOf(row))
+        : RowWriter.randomKey(context);
+  }
+
   void run(Edit edit) {
     Context context = edit.context();
     Table after = edit.current(before);
@@ -86,7 +133,7 @@ record Rewrite(Table before, Consumer<@Nullable Object[]> conversion) {
             load.insertExisting(
                 after,
                 rows.stream()
-                    .map(row -> after.codec().withKey(row, () -> RowWriter.randomKey(context)))
+                    .map(row -> after.codec().withKey(row, () -> hiddenKey(row, context)))
                     .toList(),
                 context);
           });

@@ -225,8 +225,10 @@ public record TablesFeature(NodeParts node, Undrops undrops) implements NodeFeat
         .checkHistory(Duration.ofSeconds(attributes.getHistorySeconds()));
   }
 
-  /** A definition can name any other table, and only a restore needs to set one. */
+  /** A definition or an ancestry can name any other table, so only administrators set them. */
   private static boolean isOfSql(TableAttributes attributes) {
-    return attributes.hasLinks() || !attributes.getDefinition().isEmpty();
+    return attributes.hasLinks()
+        || attributes.hasAncestry()
+        || !attributes.getDefinition().isEmpty();
   }
 }

@@ -3,6 +3,8 @@ package dev.isochrone.zone.erasure.grpc;
 import dev.isochrone.api.v1.EraseAnswer;
 import dev.isochrone.api.v1.EraseRequest;
 import dev.isochrone.api.v1.ErasureGrpc;
+import dev.isochrone.api.v1.TablesGrpc;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.bytes.Bytes;
@@ -14,21 +16,28 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.scan.ResumeToken;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Ancestry;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.access.Demand;
+import dev.isochrone.server.directory.Relays;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.RequestWire;
 import dev.isochrone.wire.ScanWire;
+import dev.isochrone.wire.cluster.TableAttributesWire;
 import dev.isochrone.zone.erasure.RowEraser;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.grpc.CallDeadlines;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.routing.TableLookup;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -50,10 +59,10 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
 
   @Override
   public void serve(Services clients, Services servers) {
-    clients.add(ErasureGrpc.getEraseMethod(), this::erase, ErasureFeature::toProto);
+    clients.add(ErasureGrpc.getEraseMethod(), this::erase, answer -> answer);
   }
 
-  private CompletableFuture<Outcome<RowEraser.Erased>> erase(EraseRequest request)
+  private CompletableFuture<Outcome<EraseAnswer>> erase(EraseRequest request)
       throws RefusedException {
     Directory directory = eraser.gateway().directory();
     var routedBy = new RequestHeader.RoutedBy(request.getTableId(), 0, 0);
@@ -76,17 +85,69 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
     Key prefix =
         ScanWire.bound(request.getPrefix(), path)
             .orElseThrow(() -> path.refused(RefusalCode.INVALID_REQUEST, "is required"));
-    Optional<ResumeToken> resume = Optional.empty();
-    if (!request.getResumeToken().isEmpty()) {
-      ResumeToken token =
-          FieldPath.of("resume_token").decode(request.getResumeToken(), ResumeToken::decode);
-      FieldPath.of("resume_token")
-          .require(
-              token.matches(table.id(), ScanRange.of(prefix)) && token.slot().isPresent(),
-              "belongs to other rows");
-      resume = Optional.of(token);
+    var unusedCheck =
+        RangePlacement.place(directory, table, ScanRange.of(prefix), eraser.gateway().localRegion())
+            .orThrow();
+    Optional<ResumeToken> resume = resumeToken(request, table, prefix);
+    TimeLimit deadline = CallDeadlines.of(node.ticker());
+    List<TableSpec> relatives =
+        Ancestry.relativesOf(node.cluster(), table, directory.tables().values());
+    return markDropped(relatives)
+        .thenCompose(
+            failure ->
+                failure.isPresent()
+                    ? CompletableFuture.completedFuture(
+                        Outcome.<RowEraser.Erased>refused(failure.get()))
+                    : eraser.erase(directory, table, prefix, resume, deadline))
+        .thenApply(outcome -> outcome.map(erased -> toProto(erased, table, relatives)));
+  }
+
+  private static Optional<ResumeToken> resumeToken(
+      EraseRequest request, TableSpec table, Key prefix) throws RefusedException {
+    if (request.getResumeToken().isEmpty()) {
+      return Optional.empty();
     }
-    return eraser.erase(directory, table, prefix, resume, CallDeadlines.of(node.ticker()));
+    FieldPath path = FieldPath.of("resume_token");
+    ResumeToken token = path.decode(request.getResumeToken(), ResumeToken::decode);
+    path.require(
+        token.matches(table.id(), ScanRange.of(prefix)) && token.slot().isPresent(),
+        "belongs to other rows");
+    return Optional.of(token);
+  }
+
+  /** Keeps the dropped ones among these tables from being undropped, one after the other. */
+  private CompletableFuture<Optional<Refusal>> markDropped(List<TableSpec> relatives) {
+    CompletableFuture<Optional<Refusal>> all = CompletableFuture.completedFuture(Optional.empty());
+    for (TableSpec table : relatives) {
+      if (table.dropped().isPresent() && !table.attributes().ancestry().hasErasedRows()) {
+        all =
+            all.thenCompose(
+                failure ->
+                    failure.isPresent() ? CompletableFuture.completedFuture(failure) : mark(table));
+      }
+    }
+    return all;
+  }
+
+  private CompletableFuture<Optional<Refusal>> mark(TableSpec kept) {
+    return node.controllers()
+        .callLeader(
+            Relays.methodFor(TablesGrpc.getSetAttributesMethod()),
+            Relays.wrap(
+                node.cluster(),
+                TableAttributesWire.markErasedRows(kept, /* hasErasedRows= */ true)),
+            "this cluster has no controllers")
+        .thenApply(
+            outcome ->
+                outcome.fold(
+                    done -> Optional.empty(),
+                    refusal ->
+                        Optional.of(
+                            Refusal.later(
+                                RefusalCode.NOT_READY,
+                                "the dropped table %s could not be marked as having erased rows: %s; erase again"
+                                    .formatted(kept.id(), refusal.message()),
+                                Duration.ofMillis(100)))));
   }
 
   /** Refuses while a region may have versions that will come back as conflict records or copies. */
@@ -110,8 +171,15 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
         : Optional.empty();
   }
 
-  private static EraseAnswer toProto(RowEraser.Erased erased) {
+  private static EraseAnswer toProto(
+      RowEraser.Erased erased, TableSpec table, List<TableSpec> relatives) {
     return EraseAnswer.newBuilder()
+        .addAllSparedCopy(
+            new SqlTables(relatives)
+                .inUse()
+                .map(other -> other.attributes().ancestry().copy())
+                .filter(copy -> copy != table.attributes().ancestry().copy())
+                .toList())
         .setRows(erased.rows())
         .setHlc(erased.at().packed())
         .setHomeVersion(erased.homeVersion())

@@ -1,0 +1,113 @@
+package dev.isochrone.backup.restore;
+
+import com.google.common.collect.Maps;
+import dev.isochrone.backup.archive.Backup;
+import dev.isochrone.backup.archive.Chain;
+import dev.isochrone.backup.archive.SavedRows;
+import dev.isochrone.backup.archive.SavedTable;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.RowScan;
+import dev.isochrone.client.Table;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.backup.BackupTables;
+import dev.isochrone.model.backup.ErasureRecord;
+import dev.isochrone.model.backup.ErasureScope;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The erasures that backups and a cluster know, whatever the moment of a restore. It takes about
+ * 200 bytes for each. Not thread-safe.
+ */
+final class Erasures {
+  private final ClusterId source;
+  private final Map<ErasureScope, ErasedPrefixes> byScope = new HashMap<>();
+  private final NamedErasures byName;
+
+  /** Knows no erasures yet. */
+  Erasures(List<Backup> backups, Directory cluster) {
+    Backup newest =
+        Collections.max(backups, Comparator.comparing(backup -> backup.manifest().readAt()));
+    this.source = newest.manifest().source().cluster();
+    this.byName = new NamedErasures(newest, cluster);
+  }
+
+  void addAll(Backup backup) throws IOException, FormatException {
+    for (SavedTable table : backup.manifest().tables().values()) {
+      if (table.spec().name().equals(BackupTables.ERASURES)) {
+        for (String file : table.lastWithBase().map(Chain::fileNames).orElse(List.of())) {
+          for (SavedRows.Row row : backup.archive().readRows(file).rows()) {
+            for (Bytes payload : row.payloads()) {
+              add(source, KeyTuple.decode(row.key()), DocumentCodec.decode(payload));
+            }
+          }
+        }
+      }
+    }
+  }
+
+  void addAll(IsochroneClient client) throws RefusedException, IOException {
+    Optional<Table> records = client.backups().find(BackupTables.ERASURES);
+    if (records.isPresent()) {
+      try (RowScan scan = records.get().scan(ScanRange.ALL)) {
+        for (Optional<ScannedRow> row = scan.next(); row.isPresent(); row = scan.next()) {
+          add(client.directory().cluster().id(), row.get().key(), row.get().documents().get(0));
+        }
+      }
+    }
+  }
+
+  private void add(ClusterId cluster, Key digest, Document row) throws IOException {
+    try {
+      var time = new HlcTimestamp(row.getLong(ErasureScope.TIME));
+      if (!row.fields().containsKey("table")) {
+        byScope
+            .computeIfAbsent(
+                row.as(ErasureScope.class), scope -> new ErasedPrefixes(scope.key(), scope::keyOf))
+            .add(digest, time);
+      } else if (!row.fields().containsKey(ErasureRecord.IS_DUPLICATE)) {
+        byName.add(
+            cluster,
+            TableName.parse(row.getString("table")),
+            row.getLong("components"),
+            digest,
+            time);
+      }
+    } catch (IllegalArgumentException e) {
+      // Any writer of the table can put such a row, and it must not stop a restore.
+    }
+  }
+
+  /**
+   * Those that apply to a table of the backups as of a moment. If it outlived an erasure in a
+   * related table, it has kept the rows.
+   */
+  List<ErasedPrefixes> of(TableSpec saved, HlcTimestamp moment, Consumer<String> notes) {
+    List<ErasedPrefixes> all = new ArrayList<>(byName.of(saved, moment, notes));
+    Maps.filterKeys(byScope, scope -> scope.covers(source, saved))
+        .forEach(
+            (scope, prefixes) ->
+                all.add(scope.isOf(source, saved) ? prefixes : prefixes.after(moment)));
+    return all;
+  }
+}

@@ -1,0 +1,146 @@
+package dev.isochrone.backup.restore;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import dev.isochrone.backup.archive.Backup;
+import dev.isochrone.backup.archive.Manifest;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.backup.ErasureRecord;
+import dev.isochrone.model.backup.ErasureScope;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.table.Ancestry;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.store.StoredTables;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The erasures in the form of 0.3.0, which has only the name of their table. The catalogs around
+ * their times tell which table had that name. Not thread-safe.
+ */
+final class NamedErasures {
+
+  /**
+   * Erasures under one name, between the same two catalogs.
+   *
+   * @param around the catalogs that may have been in force; none in another cluster
+   * @param isRecent whether the cluster's present directory may have been in force
+   */
+  private record Group(
+      TableName name, long components, List<Manifest.SavedCatalog> around, boolean isRecent) {}
+
+  private final Backup backup;
+  private final ClusterId source;
+  private final Directory cluster;
+  private final Map<Manifest.SavedCatalog, Directory> directories = new HashMap<>();
+  private final Map<Group, Map<Key, HlcTimestamp>> groups = new HashMap<>();
+
+  NamedErasures(Backup backup, Directory cluster) {
+    this.backup = backup;
+    this.source = backup.manifest().source().cluster();
+    this.cluster = cluster;
+  }
+
+  void add(ClusterId erasedIn, TableName name, long components, Key digest, HlcTimestamp time)
+      throws IOException {
+    Manifest manifest = backup.manifest();
+    boolean isOfSource = erasedIn.equals(source);
+    List<Manifest.SavedCatalog> around =
+        isOfSource
+            ? Stream.concat(
+                    Stream.of(manifest.catalogAt(time)), manifest.catalogMaybeAt(time).stream())
+                .toList()
+            : List.of();
+    for (Manifest.SavedCatalog catalog : around) {
+      if (!directories.containsKey(catalog)) {
+        directories.put(
+            catalog, backup.archive().readCatalog(manifest, catalog.since()).directory());
+      }
+    }
+    // Before the first catalog the name is unknown, and no restorable moment has the erased rows.
+    if (components > 0 && (!isOfSource || time.isAfter(manifest.catalogs().get(0).since()))) {
+      boolean isRecent =
+          erasedIn.equals(cluster.cluster().id())
+              && (!isOfSource || time.isAfter(manifest.readAt()));
+      groups
+          .computeIfAbsent(new Group(name, components, around, isRecent), any -> new HashMap<>())
+          .merge(digest, time, HlcTimestamp::max);
+    }
+  }
+
+  /** Like {@link Erasures#of}. In doubt, an erasure applies. */
+  List<ErasedPrefixes> of(TableSpec saved, HlcTimestamp moment, Consumer<String> notes) {
+    Map<List<?>, ErasedPrefixes> byNameAndKey = new HashMap<>();
+    groups.forEach(
+        (group, times) -> {
+          for (TableSpec named : formsOf(saved, group, notes)) {
+            List<ErasureScope.Field> key = ErasureScope.Field.ofKey(named, group.components);
+            ErasedPrefixes prefixes =
+                byNameAndKey.computeIfAbsent(
+                    List.of(group.name, key),
+                    any ->
+                        new ErasedPrefixes(key, prefix -> ErasureRecord.keyOf(group.name, prefix)));
+            boolean isOwn = named.id() == saved.id() && !group.around.isEmpty();
+            Maps.filterValues(times, time -> isOwn || time.isAfter(moment)).forEach(prefixes::add);
+          }
+        });
+    return List.copyOf(byNameAndKey.values());
+  }
+
+  /** The forms of a saved table in which a group may have erased rows. */
+  private List<TableSpec> formsOf(TableSpec saved, Group group, Consumer<String> notes) {
+    List<Directory> around = new ArrayList<>(Lists.transform(group.around, directories::get));
+    if (group.isRecent) {
+      around.add(cluster);
+    }
+    around.removeIf(directory -> directory.table(group.name).isEmpty());
+    List<TableSpec> forms =
+        around.stream()
+            .flatMap(
+                directory ->
+                    directory
+                        .table(group.name)
+                        .filter(named -> continues(named, saved, directory))
+                        .stream())
+            .toList();
+    if (forms.isEmpty()) {
+      // A table may have been restored, erased and dropped without appearing in any catalog.
+      boolean isUnseen = around.isEmpty() || group.around.isEmpty();
+      return isUnseen && saved.name().equals(group.name) ? List.of(saved) : List.of();
+    } else if (forms.size() < around.size()) {
+      notes.accept(
+          "0.3.0 has erased rows of %s about when that name went to another table, so they are left out of both"
+              .formatted(group.name));
+    }
+    return forms;
+  }
+
+  /** Whether a table is the saved one, or may have been restored to take its place. */
+  private boolean continues(TableSpec named, TableSpec saved, Directory directory) {
+    ClusterId id = directory.cluster().id();
+    if (id.equals(source) && directory.tableByFirstId(saved.firstId()).isPresent()) {
+      return named.firstId() == saved.firstId();
+    } else if (named.attributes().ancestry().isRestored()) {
+      return Ancestry.rootOf(id, named).equals(Ancestry.rootOf(source, saved));
+    }
+    return saved.attributes().hasDefinition()
+        ? definitionId(named).equals(definitionId(saved))
+        : named.name().equals(saved.name());
+  }
+
+  private static Optional<Long> definitionId(TableSpec table) {
+    return Schema.of(new StoredTables(0, List.of(table)))
+        .object(table.name())
+        .map(object -> object.definition().id());
+  }
+}

@@ -1,0 +1,75 @@
+package dev.isochrone.model.table;
+
+import dev.isochrone.model.ClusterId;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Where the rows of a table come from, so that an erasure finds their earlier forms in backups and
+ * dropped tables: docs/adr/0114.
+ *
+ * @param root the table from which restores have derived this one, as {@link #nameOf} gives it;
+ *     empty if the table was not restored
+ * @param copy distinguishes the restored tables of one root; 0 for the root itself
+ * @param computedFields the stored fields whose values a rewrite has replaced or removed, each with
+ *     the id that the table had before the last such rewrite
+ * @param hasErasedRows whether this table is dropped and kept, and a successor has erased rows
+ */
+public record Ancestry(
+    String root, long copy, SortedMap<String, Integer> computedFields, boolean hasErasedRows) {
+
+  public static final Ancestry NONE = new Ancestry("", 0, new TreeMap<>(), false);
+
+  public Ancestry {
+    computedFields = Collections.unmodifiableSortedMap(new TreeMap<>(computedFields));
+  }
+
+  /** Names a table in all clusters. Renames and loads don't change the result. */
+  public static String nameOf(ClusterId cluster, TableSpec table) {
+    return cluster.hex() + "/" + table.firstId();
+  }
+
+  /** The root of a table of this cluster, which may be the table itself. */
+  public static String rootOf(ClusterId cluster, TableSpec table) {
+    Ancestry ancestry = table.attributes().ancestry();
+    return ancestry.isRestored() ? ancestry.root : nameOf(cluster, table);
+  }
+
+  /** The other tables of a cluster that have the same root. */
+  public static List<TableSpec> relativesOf(
+      ClusterId cluster, TableSpec table, Collection<TableSpec> all) {
+    String root = rootOf(cluster, table);
+    return all.stream()
+        .filter(other -> other.id() != table.id() && rootOf(cluster, other).equals(root))
+        .toList();
+  }
+
+  /** The ancestry of a table that is restored from a table of this cluster. */
+  public static Ancestry restoredFrom(ClusterId cluster, TableSpec saved, long copy) {
+    return new Ancestry(
+        rootOf(cluster, saved), copy, saved.attributes().ancestry().computedFields, false);
+  }
+
+  public boolean isRestored() {
+    return !root.isEmpty();
+  }
+
+  /** Two tables of one root have comparable values in a field if this is the same for both. */
+  public int versionOf(String field) {
+    return computedFields.getOrDefault(field, 0);
+  }
+
+  /** The ancestry after a rewrite of the table with this id has replaced these fields. */
+  public Ancestry withComputed(Collection<String> fields, int tableId) {
+    SortedMap<String, Integer> all = new TreeMap<>(computedFields);
+    fields.forEach(field -> all.put(field, tableId));
+    return new Ancestry(root, copy, all, hasErasedRows);
+  }
+
+  public Ancestry withErasedRows(boolean other) {
+    return new Ancestry(root, copy, computedFields, other);
+  }
+}
