@@ -79,7 +79,9 @@ public enum FormatFeature {
   /** Definitions of SQL have the ids of the objects that their texts name. */
   REFERENCES_BY_ID(4),
   /** Tables have an ancestry, by which erasures reach their predecessors. */
-  ANCESTRY(4);
+  ANCESTRY(4),
+  /** The global directory has the times of the last changes of tables. */
+  TABLE_HISTORY(4);
 
   private final int level;
 

@@ -113,7 +113,8 @@ public final class RegionController implements AutoCloseable {
             globalDirectory,
             regionDirectory,
             new GlobalStateCodec(),
-            new Stalls(config.controller(), ticker));
+            new Stalls(config.controller(), ticker),
+            PhysicalClock.system());
     voters = new VoterReconciler(host.groups, controlPlane, seats, ticker);
     nodes =
         new RegionNodes(

@@ -3,6 +3,7 @@ package dev.isochrone.wire.backup;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.subject.Subjects;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.placement.Directory;
 import java.util.List;
 
@@ -12,9 +13,21 @@ import java.util.List;
  * @param directory with the dropped tables that are kept
  * @param at by the node's clock
  * @param version that of the global directory
+ * @param history the recent changes after the version that the caller knew
  */
 public record Catalog(
-    Directory directory, AccessPolicy access, Subjects subjects, HlcTimestamp at, long version) {
+    Directory directory,
+    AccessPolicy access,
+    Subjects subjects,
+    HlcTimestamp at,
+    long version,
+    TableHistory history) {
+  /** A catalog without a history. */
+  public Catalog(
+      Directory directory, AccessPolicy access, Subjects subjects, HlcTimestamp at, long version) {
+    this(directory, access, subjects, at, version, TableHistory.NONE);
+  }
+
   /**
    * Whether a restore would find the same in both. Nodes, partitions and moved homes don't count.
    */

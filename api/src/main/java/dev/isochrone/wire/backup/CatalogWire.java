@@ -3,16 +3,22 @@ package dev.isochrone.wire.backup;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.isochrone.api.v1.ReadCatalogAnswer;
 import dev.isochrone.model.access.AccessCodec;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.subject.SubjectCodec;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.cluster.DirectoryWire;
 import dev.isochrone.wire.cluster.TableWire;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** Converts catalogs to and from protobuf. */
 public final class CatalogWire {
@@ -25,6 +31,7 @@ public final class CatalogWire {
         .setSubjects(ProtoBytes.toProto(SubjectCodec.encode(catalog.subjects())))
         .setHlc(catalog.at().packed())
         .setVersion(catalog.version())
+        .setTableHistory(ProtoBytes.toProto(encode(catalog.history())))
         .build();
   }
 
@@ -36,12 +43,14 @@ public final class CatalogWire {
                 FieldPath.of("access").decode(answer.getAccess(), AccessCodec::decodePolicy),
                 FieldPath.of("subjects").decode(answer.getSubjects(), SubjectCodec::decodeAll),
                 FieldPath.of("hlc").hlc(answer.getHlc()),
-                answer.getVersion()));
+                answer.getVersion(),
+                FieldPath.of("table_history")
+                    .decode(answer.getTableHistory(), CatalogWire::decodeHistory)));
   }
 
-  /** The bytes that a backup stores of a catalog. */
+  /** The bytes that a backup stores of a catalog. Its manifest has the history. */
   public static Bytes encode(Catalog catalog) {
-    return Bytes.wrap(toProto(catalog).toByteArray());
+    return Bytes.wrap(toProto(catalog).toBuilder().clearTableHistory().build().toByteArray());
   }
 
   public static Catalog decode(Bytes bytes) throws FormatException {
@@ -50,6 +59,28 @@ public final class CatalogWire {
     } catch (InvalidProtocolBufferException | RefusedException e) {
       throw FormatException.malformed("a catalog: " + e.getMessage());
     }
+  }
+
+  /** The bytes of a history; none if it has no changes. */
+  public static Bytes encode(TableHistory history) {
+    ByteWriter out = new ByteWriter();
+    for (TableHistory.Change change : history.changes()) {
+      out.u64(change.version()).hlc(change.at()).u32(change.tableId());
+      out.bytes(change.before().map(CatalogWire::encode).orElse(Bytes.EMPTY));
+    }
+    return out.toBytes();
+  }
+
+  public static TableHistory decodeHistory(Bytes bytes) throws FormatException {
+    List<TableHistory.Change> changes = new ArrayList<>();
+    for (ByteReader in = new ByteReader(bytes); in.remaining() > 0; ) {
+      changes.add(new TableHistory.Change(in.u64(), in.hlc(), in.u32(), decodeIfAny(in.bytes())));
+    }
+    return new TableHistory(changes);
+  }
+
+  private static Optional<TableSpec> decodeIfAny(Bytes table) throws FormatException {
+    return table.isEmpty() ? Optional.empty() : Optional.of(decodeTable(table));
   }
 
   /** The bytes that a backup stores of a table. */

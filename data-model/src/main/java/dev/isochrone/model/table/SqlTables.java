@@ -6,6 +6,8 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Questions about all tables of a directory that SQL's definitions raise. Pure. */
@@ -14,6 +16,13 @@ public record SqlTables(Collection<TableSpec> all) {
   /** The tables without dropped ones and the hidden tables of loads. */
   public Stream<TableSpec> inUse() {
     return all.stream().filter(table -> !table.isHidden() && table.dropped().isEmpty());
+  }
+
+  /** A new, mutable map of the tables in use. */
+  public SortedMap<Integer, TableSpec> inUseById() {
+    SortedMap<Integer, TableSpec> tables = new TreeMap<>();
+    inUse().forEach(table -> tables.put(table.id(), table));
+    return tables;
   }
 
   /** Identifies the tables in use and their definitions, in any order. */

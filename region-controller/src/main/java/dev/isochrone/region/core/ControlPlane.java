@@ -4,8 +4,11 @@ import static dev.isochrone.server.FutureOutcomes.refused;
 import static dev.isochrone.server.FutureOutcomes.then;
 import static dev.isochrone.server.FutureOutcomes.unless;
 
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
@@ -49,6 +52,7 @@ public final class ControlPlane {
   private final RevertGuard revertGuard;
   private final SizeLimit sizeLimit;
   private final Stalls stalls;
+  private final PhysicalClock clock;
   private volatile Optional<DirectoryView> lastView = Optional.empty();
   private volatile Optional<LostCluster> lostCluster = Optional.empty();
 
@@ -78,13 +82,15 @@ public final class ControlPlane {
       GlobalDirectory globalDirectory,
       ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory,
       Codec<GlobalDirectoryState> codec,
-      Stalls stalls) {
+      Stalls stalls,
+      PhysicalClock clock) {
     this.stalls = stalls;
     this.identity = identity;
     this.globalDirectory = globalDirectory;
     this.regionDirectory = regionDirectory;
     this.revertGuard = new RevertGuard(globalDirectory);
     this.sizeLimit = new SizeLimit(codec);
+    this.clock = clock;
   }
 
   /** Creates the cluster if it does not exist yet, and returns its id. */
@@ -238,12 +244,19 @@ public final class ControlPlane {
   public CompletableFuture<Outcome<GlobalDirectoryState>> submit(GlobalDirectoryCommand command) {
     int before = global().homes().versions().current();
     return sizeLimit
-        .guard(global(), command, () -> revertGuard.propose(command))
+        .guard(global(), command, () -> revertGuard.propose(withTime(command)))
         .thenApply(
             outcome -> {
               outcome.toOptional().ifPresent(state -> logHomeChanges(before, state));
               return outcome;
             });
+  }
+
+  private GlobalDirectoryCommand withTime(GlobalDirectoryCommand command) {
+    Optional<HlcTimestamp> at = command.changesTablesAt(HlcTimestamp.of(clock.millis(), 0));
+    return at.isPresent() && FormatFeature.TABLE_HISTORY.isOn(global().formatLevel())
+        ? new GlobalDirectoryCommand.Timed(at.get(), command)
+        : command;
   }
 
   /** Drills kill servers at these lines. */

@@ -5,6 +5,7 @@ import static dev.isochrone.server.FutureOutcomes.refused;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.region.directory.DirectoryLimits;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
@@ -35,12 +36,17 @@ final class SizeLimit {
     if (!command.isSizeLimited()) {
       return propose.get();
     }
-    int size = codec.encode(state).length();
-    int growth = Math.max(0, codec.encode(state.apply(command).state()).length() - size);
+    int size = sizeOf(state);
+    int growth = Math.max(0, sizeOf(state.apply(command).state()) - size);
     int limit = DirectoryLimits.of(state).bytes();
     boolean fits = size + pendingBytes.addAndGet(growth) <= limit || growth == 0;
     return (fits ? propose.get() : SizeLimit.<T>tooLarge(size, growth, limit))
         .whenComplete((outcome, failure) -> pendingBytes.addAndGet(-growth));
+  }
+
+  /** The history has its own bound, and must not keep a drop from making room. */
+  private int sizeOf(GlobalDirectoryState state) {
+    return codec.encode(state.copy(next -> next.history = TableHistory.NONE)).length();
   }
 
   private static <T> CompletableFuture<Outcome<T>> tooLarge(int size, int growth, int limit) {

@@ -1,11 +1,13 @@
 package dev.isochrone.region.directory;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.placement.Directory;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +31,30 @@ public sealed interface GlobalDirectoryCommand {
   /** Whether users can let the directory grow without bound by such commands. */
   default boolean isSizeLimited() {
     return false;
+  }
+
+  /**
+   * The time from which the command's changes of tables count; empty if it changes none.
+   *
+   * @param now by the controller's clock
+   */
+  default Optional<HlcTimestamp> changesTablesAt(HlcTimestamp now) {
+    return Optional.empty();
+  }
+
+  /** A command whose changes of tables enter the {@link TableHistory}. */
+  record Timed(HlcTimestamp at, GlobalDirectoryCommand command) implements Feature {
+    @Override
+    public CommandResult<GlobalDirectoryState> applyTo(GlobalDirectoryState state) {
+      CommandResult<GlobalDirectoryState> result = state.apply(command);
+      GlobalDirectoryState after = result.state();
+      if (result.refusal().isPresent() || after.version() == state.version()) {
+        return result;
+      }
+      TableHistory history =
+          state.history().plus(after.version(), at, state.sqlTables(), after.sqlTables());
+      return CommandResult.done(after.copy(next -> next.history = history));
+    }
   }
 
   /**

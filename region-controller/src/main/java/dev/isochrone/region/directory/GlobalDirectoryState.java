@@ -13,6 +13,7 @@ import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.SqlTables;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
@@ -56,7 +57,8 @@ public record GlobalDirectoryState(
     LeasePolicy leases,
     AccessPolicy access,
     Subjects subjects,
-    Optional<RelocationRecord> relocation) {
+    Optional<RelocationRecord> relocation,
+    TableHistory history) {
 
   /** More than there are changes within seconds. */
   public static final int SKIPPED_VERSIONS = 1_000;
@@ -82,7 +84,8 @@ public record GlobalDirectoryState(
           LeasePolicy.NONE,
           AccessPolicy.NONE,
           Subjects.NONE,
-          Optional.empty());
+          Optional.empty(),
+          TableHistory.NONE);
 
   public GlobalDirectoryState {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));

@@ -6,6 +6,7 @@ import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.LeasePolicy;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
@@ -32,6 +33,7 @@ public final class GlobalDraft {
   public AccessPolicy access;
   public Subjects subjects;
   public Optional<RelocationRecord> relocation;
+  public TableHistory history;
 
   GlobalDraft(GlobalDirectoryState state) {
     version = state.version();
@@ -49,6 +51,7 @@ public final class GlobalDraft {
     access = state.access();
     subjects = state.subjects();
     relocation = state.relocation();
+    history = state.history();
   }
 
   /** Forgets the heirs, copies and moved homes of tables that are gone. */
@@ -74,6 +77,7 @@ public final class GlobalDraft {
         leases,
         access,
         subjects,
-        relocation);
+        relocation,
+        history);
   }
 }

@@ -50,6 +50,7 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
   private static final int SET_ATTRIBUTES = 60;
   private static final int KEEP_DROPPED = 61;
   private static final int UNDROP_TABLE = 62;
+  private static final int TIMED = 90;
 
   @Override
   public Bytes encode(GlobalDirectoryCommand command) {
@@ -93,6 +94,8 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       out.u8(CREATE_SUBJECT).bytes(SubjectCodec.encode(create.subject()));
     } else if (command instanceof SubjectCommand.EraseSubject erase) {
       out.u8(ERASE_SUBJECT).string(erase.name());
+    } else if (command instanceof GlobalDirectoryCommand.Timed timed) {
+      out.u8(TIMED).hlc(timed.at()).bytes(encode(timed.command()));
     } else {
       ofTables(out, command);
     }
@@ -168,6 +171,9 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
               TableCodecs.name(in), in.nonNegativeInt("table id"), in.hlc());
       case UNDROP_TABLE ->
           new TableCommand.UndropTable(TableCodecs.name(in), in.nonNegativeInt("table id"));
+      case TIMED ->
+          new GlobalDirectoryCommand.Timed(
+              in.hlc(), new GlobalDirectoryCommandCodec().decode(in.bytes()));
       case LoadCodecs.LOAD -> LoadCodecs.command(in);
       case LoadCodecs.BEGIN_WITH_SUCCESSORS -> LoadCodecs.beginWithSuccessors(in);
       case LoadCodecs.DEFINE -> LoadCodecs.definitions(in);

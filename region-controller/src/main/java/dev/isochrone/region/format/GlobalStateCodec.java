@@ -12,6 +12,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.subject.SubjectCodec;
 import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.model.table.LeasePolicy;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.ResidencyDomain;
@@ -21,6 +22,7 @@ import dev.isochrone.region.directory.IdCounters;
 import dev.isochrone.region.directory.InstanceId;
 import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.RegionRecord;
+import dev.isochrone.region.directory.RelocationRecord;
 import dev.isochrone.region.store.Codec;
 import java.util.List;
 import java.util.Optional;
@@ -67,6 +69,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** Format with any cuts, and a relocation. */
   private static final int WITH_RELOCATION = 12;
 
+  /** Format with or without a relocation, and one change of a table or more. */
+  private static final int WITH_HISTORY = 13;
+
   @Override
   public Bytes encode(GlobalDirectoryState state) {
     int format = format(state);
@@ -108,7 +113,12 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_SUBJECTS) {
       out.bytes(SubjectCodec.encode(state.subjects()));
     }
-    state.relocation().ifPresent(last -> RelocationCodecs.record(out, last));
+    if (format >= WITH_HISTORY) {
+      CodecSupport.optional(out, state.relocation(), RelocationCodecs::record);
+      CodecSupport.list(out, state.history().changes(), GlobalStateCodec::change);
+    } else {
+      state.relocation().ifPresent(last -> RelocationCodecs.record(out, last));
+    }
     if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
           out, laterRegions(state), (to, region) -> to.origin(region.origin()));
@@ -121,6 +131,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
+    if (!state.history().changes().isEmpty()) {
+      return WITH_HISTORY;
+    }
     if (state.relocation().isPresent()) {
       return WITH_RELOCATION;
     }
@@ -157,7 +170,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_RELOCATION ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_HISTORY ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -186,10 +199,32 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
             format >= WITH_LEASES ? LeaseCodecs.policy(in) : LeasePolicy.NONE,
             format >= WITH_ACCESS ? AccessCodec.decodePolicy(in.bytes()) : AccessPolicy.NONE,
             format >= WITH_SUBJECTS ? SubjectCodec.decodeAll(in.bytes()) : Subjects.NONE,
-            format >= WITH_RELOCATION
-                ? Optional.of(RelocationCodecs.record(in))
-                : Optional.empty());
+            relocation(in, format),
+            format >= WITH_HISTORY
+                ? new TableHistory(CodecSupport.list(in, GlobalStateCodec::change))
+                : TableHistory.NONE);
     return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
+  }
+
+  private static Optional<RelocationRecord> relocation(ByteReader in, int format)
+      throws FormatException {
+    if (format >= WITH_HISTORY) {
+      return CodecSupport.optional(in, RelocationCodecs::record);
+    }
+    return format == WITH_RELOCATION ? Optional.of(RelocationCodecs.record(in)) : Optional.empty();
+  }
+
+  private static void change(ByteWriter out, TableHistory.Change change) {
+    out.u64(change.version()).hlc(change.at()).u32(change.tableId());
+    CodecSupport.optional(out, change.before(), TableCodecs::table);
+  }
+
+  private static TableHistory.Change change(ByteReader in) throws FormatException {
+    return new TableHistory.Change(
+        in.nonNegativeLong("version"),
+        in.hlc(),
+        in.nonNegativeInt("table id"),
+        CodecSupport.optional(in, TableCodecs::table));
   }
 
   private static GlobalDirectoryState withLaterRegions(

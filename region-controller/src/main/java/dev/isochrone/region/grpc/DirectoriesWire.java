@@ -206,6 +206,7 @@ public final class DirectoriesWire {
             fits ? states : FetchedDirectory.States.NONE,
             view.global().access(),
             view.global().subjects(),
+            view.global().history(),
             view.region().keys()));
   }
 

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param created their ids and versions are ignored
  * @param changed by their ids; only their names, columns and attributes count. A dropped table
  *     among them is undropped
- * @param at the time of the drops
+ * @param at the time of the statement
  */
 public record DefinitionCommand(
     String requestId,
@@ -49,6 +49,11 @@ public record DefinitionCommand(
                 created.stream()
                     .flatMap(table -> TableCheck.checkNew(state, table).stream())
                     .findFirst());
+  }
+
+  @Override
+  public Optional<HlcTimestamp> changesTablesAt(HlcTimestamp now) {
+    return Optional.of(at);
   }
 
   @Override

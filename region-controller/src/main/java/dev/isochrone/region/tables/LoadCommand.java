@@ -107,6 +107,11 @@ public record LoadCommand(
   }
 
   @Override
+  public Optional<HlcTimestamp> changesTablesAt(HlcTimestamp now) {
+    return step == Step.COMMIT ? Optional.of(loadedAt) : Optional.empty();
+  }
+
+  @Override
   public boolean isSizeLimited() {
     return step == Step.BEGIN;
   }

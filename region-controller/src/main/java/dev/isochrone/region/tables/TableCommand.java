@@ -26,6 +26,11 @@ public sealed interface TableCommand extends GlobalDirectoryCommand.Feature {
   }
 
   @Override
+  default Optional<HlcTimestamp> changesTablesAt(HlcTimestamp now) {
+    return Optional.of(now);
+  }
+
+  @Override
   default boolean isSizeLimited() {
     return this instanceof CreateTable || this instanceof AddColumn || this instanceof CreateDomain;
   }

@@ -30,6 +30,7 @@ import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -134,6 +135,22 @@ class DirectoryGoldenTest {
     require("global-state-copy-plan", new GlobalStateCodec(), changed(Map.of()).with(plan));
   }
 
+  @Test
+  void history() throws Exception {
+    var history =
+        new TableHistory(
+            List.of(new TableHistory.Change(11, HlcTimestamp.of(1_000, 2), 7, Optional.empty())));
+    require(
+        "global-state-history",
+        new GlobalStateCodec(),
+        changed(Map.of())
+            .copy(
+                next -> {
+                  next.formatLevel = 4;
+                  next.history = history;
+                }));
+  }
+
   static GlobalDirectoryState changed(Map<Region, DepartureRecord> departures) {
     return GlobalDirectoryState.EMPTY.copy(
         next -> {
@@ -174,6 +191,9 @@ class DirectoryGoldenTest {
             List.of(new LoadCommand.OldTable(7, ORDERS)),
             load.loadedAt()));
     requireGlobal("drop-table", new TableCommand.DropTable(ORDERS, 7));
+    requireGlobal(
+        "timed",
+        new GlobalDirectoryCommand.Timed(load.loadedAt(), new TableCommand.DropTable(ORDERS, 7)));
     requireGlobal("create-domain", new TableCommand.CreateDomain(domain(EU, SA)));
     requireGlobal("drop-domain", new TableCommand.DropDomain(new DomainName("eu")));
   }
@@ -395,7 +415,8 @@ class DirectoryGoldenTest {
         LeasePolicy.NONE,
         AccessPolicy.NONE,
         Subjects.NONE,
-        Optional.empty());
+        Optional.empty(),
+        TableHistory.NONE);
   }
 
   static void requireGlobal(String name, GlobalDirectoryCommand command) throws Exception {

@@ -18,6 +18,7 @@ import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.Ttl;
@@ -282,6 +283,45 @@ class DefinitionsTest {
 
     assertThat(directory.table("users").columns()).isEqualTo(next.columns());
     assertThat(directory.table("users").firstId()).isEqualTo(users.id());
+  }
+
+  @Test
+  void timed_change_keepsWhatItReplacedForTheLongestWindow() {
+    TableSpec users = directory.table("users");
+    HlcTimestamp at = HlcTimestamp.of(1_000, 0);
+
+    directory.apply(new GlobalDirectoryCommand.Timed(at, change(users)));
+    assertThat(directory.state.history().changes())
+        .containsExactly(
+            new TableHistory.Change(directory.state.version(), at, users.id(), Optional.of(users)));
+
+    HlcTimestamp later = HlcTimestamp.of(Duration.ofDays(2).toMillis(), 0);
+    directory.apply(new GlobalDirectoryCommand.Timed(later, create(table("new", Links.NONE))));
+    assertThat(directory.state.history().changes())
+        .containsExactly(
+            new TableHistory.Change(
+                directory.state.version(), later, directory.table("new").id(), Optional.empty()));
+  }
+
+  @Test
+  void timed_changesBeyondAMegabyte_forgetWholeStatements() {
+    List<TableSpec> large =
+        Stream.of("users", "emails")
+            .map(directory::table)
+            .map(
+                table ->
+                    table.with(table.attributes().withDefinition(Bytes.wrap(new byte[60_000]))))
+            .toList();
+
+    for (int i = 0; i < 12; i++) {
+      directory.apply(
+          new GlobalDirectoryCommand.Timed(
+              HlcTimestamp.of(i, 0), command(List.of(), large, List.of())));
+    }
+
+    assertThat(directory.state.history().changes())
+        .hasSize(16)
+        .allMatch(change -> change.at().millis() >= 4);
   }
 
   private static TableSpec table(String name, Links links) {

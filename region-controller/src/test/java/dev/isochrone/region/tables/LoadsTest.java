@@ -274,7 +274,8 @@ class LoadsTest {
             global,
             null,
             new GlobalStateCodec(),
-            stalls),
+            stalls,
+            () -> 0),
         (cluster, regions, version) -> {
           surveyedVersion = version;
           return completedFuture(frozen);

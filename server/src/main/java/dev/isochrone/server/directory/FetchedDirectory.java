@@ -4,6 +4,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.subject.Subjects;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.encryption.RegionKeys;
 import java.util.Optional;
@@ -27,6 +28,7 @@ public record FetchedDirectory(
     States states,
     AccessPolicy access,
     Subjects subjects,
+    TableHistory history,
     Optional<RegionKeys> keys) {
   /** Encoded directories; empty in copies from the first release, and if they are very large. */
   public record States(Bytes global, Bytes region) {
@@ -44,7 +46,7 @@ public record FetchedDirectory(
   /** The same versions with another policy. */
   FetchedDirectory with(AccessPolicy other) {
     return new FetchedDirectory(
-        directory, region, globalVersion, regionVersion, states, other, subjects, keys);
+        directory, region, globalVersion, regionVersion, states, other, subjects, history, keys);
   }
 
   /**

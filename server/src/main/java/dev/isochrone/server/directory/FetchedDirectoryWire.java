@@ -15,6 +15,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.subject.SubjectCodec;
 import dev.isochrone.model.subject.Subjects;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Move;
 import dev.isochrone.placement.NodeEntry;
@@ -23,6 +24,7 @@ import dev.isochrone.server.encryption.RegionKeys;
 import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.backup.CatalogWire;
 import dev.isochrone.wire.cluster.DirectoryWire;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -44,7 +46,8 @@ public final class FetchedDirectoryWire {
             .setGlobalVersion(copy.globalVersion())
             .setRegionVersion(copy.regionVersion())
             .setRegionState(ProtoBytes.toProto(copy.states().region()))
-            .setGlobalState(ProtoBytes.toProto(copy.states().global()));
+            .setGlobalState(ProtoBytes.toProto(copy.states().global()))
+            .setTableHistory(ProtoBytes.toProto(CatalogWire.encode(copy.history())));
     if (copy.access().version() > 0) {
       proto.setAccessPolicy(ProtoBytes.toProto(AccessCodec.encode(copy.access())));
     }
@@ -95,6 +98,8 @@ public final class FetchedDirectoryWire {
     Directory directory = DirectoryWire.fromProto(answer.getDirectory()).orThrow();
     AccessPolicy access = access(answer.getAccessPolicy());
     Subjects subjects = subjects(answer.getSubjects());
+    TableHistory history =
+        FieldPath.of("table_history").decode(answer.getTableHistory(), CatalogWire::decodeHistory);
     Optional<RegionKeys> keys =
         answer.getRegionKeys().isEmpty()
             ? Optional.empty()
@@ -112,6 +117,7 @@ public final class FetchedDirectoryWire {
                         ProtoBytes.fromProto(answer.getRegionState())),
                     access,
                     subjects,
+                    history,
                     keys));
   }
 

@@ -8,6 +8,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.subject.Subjects;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.NodeEntry;
@@ -47,6 +48,7 @@ final class Copies {
         FetchedDirectory.States.NONE,
         AccessPolicy.NONE,
         Subjects.NONE,
+        TableHistory.NONE,
         Optional.empty());
   }
 

@@ -291,6 +291,7 @@ class DirectoryCacheTest {
         copy.states(),
         copy.access(),
         copy.subjects(),
+        copy.history(),
         keys);
   }
 }

@@ -148,7 +148,8 @@ final class Controller extends Server implements DepartureCalls {
             global,
             region,
             new GlobalStateCodec(),
-            new Stalls(id(), scheduler::nanos));
+            new Stalls(id(), scheduler::nanos),
+            clock);
     SortedMap<NodeId, Region> voters = new TreeMap<>();
     world.firstVoters().forEach(voter -> voters.put(voter.id(), voter.site.region()));
     RegionFailovers failovers =

@@ -49,7 +49,10 @@ public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, Ph
       throws RefusedException {
     List<TableSpec> created = tables("created", request.getCreatedList());
     List<TableSpec> changed = tables("changed", request.getChangedList());
-    HlcTimestamp now = HlcTimestamp.of(clock.millis(), 0);
+    HlcTimestamp now =
+        request.getHlc() == 0
+            ? HlcTimestamp.of(clock.millis(), 0)
+            : FieldPath.of("hlc").hlc(request.getHlc());
     return controlPlane.change(
         cluster(request.getClusterId()),
         FieldPath.of("request")

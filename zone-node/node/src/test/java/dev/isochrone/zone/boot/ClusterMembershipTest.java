@@ -26,6 +26,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.subject.Subjects;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.NodeEntry;
@@ -138,6 +139,7 @@ class ClusterMembershipTest {
                   FetchedDirectory.States.NONE,
                   AccessPolicy.NONE,
                   Subjects.NONE,
+                  TableHistory.NONE,
                   Optional.empty())));
       observer.onCompleted();
     }

@@ -166,7 +166,8 @@ public record SecurityFeature(
                         copy.access(),
                         copy.subjects(),
                         now,
-                        copy.globalVersion()))
+                        copy.globalVersion(),
+                        copy.history().after(versionMin)))
             .orElseGet(
                 () ->
                     new Catalog(node.directory().get(), AccessPolicy.NONE, Subjects.NONE, now, 0));

@@ -67,6 +67,7 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
         ChangeTablesRequest.newBuilder()
             .setClusterId(node.cluster().hex())
             .setRequest(newId())
+            .setHlc(node.clock().now().next().packed())
             .setBasis(new SqlTables(change.basis().all()).digest())
             .addAllCreated(Lists.transform(change.created(), TableWire::toProto))
             .addAllChanged(Lists.transform(change.changed(), TableWire::toProto))

@@ -1,0 +1,127 @@
+package dev.isochrone.model.table;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The last changes of the tables in use, with their times and the definitions that they replaced. A
+ * backup learns from it what has happened between two of its rounds: docs/adr/0113.
+ *
+ * <p>Controllers compute it in apply, so its bounds and estimates never change within a format
+ * level.
+ *
+ * @param changes the oldest first. It has all changes of a version, or none
+ */
+public record TableHistory(List<Change> changes) {
+  public static final TableHistory NONE = new TableHistory(List.of());
+
+  private static final int BYTES_MAX = 1 << 20;
+
+  /** About the size of a name with its type. */
+  private static final int NAME_BYTES = 64;
+
+  /**
+   * A table has come into use, has left it, or has got another name, columns or attributes.
+   *
+   * @param version of the first global directory with this change
+   * @param at by the clock of the server that asked for it, so times need not ascend
+   * @param before empty if the table was not in use
+   */
+  public record Change(long version, HlcTimestamp at, int tableId, Optional<TableSpec> before) {
+    /** Takes the change back in the tables in use, which are given by their ids. */
+    public void undo(Map<Integer, TableSpec> tables) {
+      tables.compute(tableId, (id, after) -> before.orElse(null));
+    }
+  }
+
+  public TableHistory {
+    changes = List.copyOf(changes);
+  }
+
+  /**
+   * Adds the changes of a command. It forgets the oldest ones beyond about a megabyte, and those
+   * before the longest window of any table, for which no backup can get the rows any more.
+   */
+  public TableHistory plus(long version, HlcTimestamp at, SqlTables before, SqlTables after) {
+    List<Change> all = new ArrayList<>(changes);
+    Map<Integer, TableSpec> old = before.inUseById();
+    for (int id : changedIds(old, after.inUseById())) {
+      all.add(new Change(version, at, id, Optional.ofNullable(old.get(id))));
+    }
+    long windowMillis =
+        after.all().stream()
+            .mapToLong(table -> table.attributes().history().toMillis())
+            .max()
+            .orElse(0);
+    TableHistory next = new TableHistory(all);
+    long bytes = 0;
+    for (int i = all.size() - 1; i >= 0; i--) {
+      Change change = all.get(i);
+      bytes += NAME_BYTES + change.before.map(TableHistory::estimateBytes).orElse(0L);
+      if (bytes > BYTES_MAX || change.at.millis() + windowMillis < at.millis()) {
+        return next.after(change.version);
+      }
+    }
+    return next;
+  }
+
+  /** The changes that a directory of this version lacks. */
+  public TableHistory after(long version) {
+    return new TableHistory(changes.stream().filter(change -> change.version > version).toList());
+  }
+
+  /** The ids of the tables that one side lacks, or has with another name, columns or attributes. */
+  public static SortedSet<Integer> changedIds(
+      Map<Integer, TableSpec> before, Map<Integer, TableSpec> after) {
+    SortedSet<Integer> ids = new TreeSet<>(after.keySet());
+    before.forEach(
+        (id, old) -> {
+          TableSpec next = after.get(id);
+          if (next != null && hasSameDefinition(old, next)) {
+            ids.remove(id);
+          } else {
+            ids.add(id);
+          }
+        });
+    return ids;
+  }
+
+  private static boolean hasSameDefinition(TableSpec old, TableSpec next) {
+    return old.versions().schema() == next.versions().schema()
+        && old.name().equals(next.name())
+        && old.attributes().equals(next.attributes());
+  }
+
+  private static long estimateBytes(TableSpec table) {
+    HomeRule rule = table.placement().rule();
+    long names =
+        2L
+            + table.key().size()
+            + table.columns().size()
+            + rule.homes().size()
+            + table.attributes().links().parents().size();
+    return names * NAME_BYTES + table.attributes().definition().length() + estimateBytes(rule);
+  }
+
+  private static long estimateBytes(HomeRule rule) {
+    if (rule instanceof HomeRule.ByValue byValue) {
+      return byValue.regions().keySet().stream()
+          .mapToLong(value -> NAME_BYTES + 3L * value.length())
+          .sum();
+    } else if (rule instanceof HomeRule.ByRange byRange) {
+      return byRange.spans().stream()
+          .flatMap(span -> Stream.concat(span.from().stream(), span.to().stream()))
+          .mapToLong(bound -> NAME_BYTES + KeyTuple.encode(new Key(List.of(bound))).length())
+          .sum();
+    }
+    return 0;
+  }
+}
