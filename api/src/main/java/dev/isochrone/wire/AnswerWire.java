@@ -152,7 +152,7 @@ public final class AnswerWire {
     return new ReadAnswer(
         header,
         answer.getFound()
-            ? Optional.of(DocumentWire.read(answer.getDocument(), FieldPath.of("document")))
+            ? Optional.of(DocumentWire.readShown(answer.getDocument(), FieldPath.of("document")))
             : Optional.empty(),
         List.of(),
         context,
@@ -167,6 +167,6 @@ public final class AnswerWire {
         VersionWire.read(sibling.getVersion(), path.field("version")),
         sibling.getDeleted()
             ? Optional.empty()
-            : Optional.of(DocumentWire.read(sibling.getDocument(), path.field("document"))));
+            : Optional.of(DocumentWire.readShown(sibling.getDocument(), path.field("document"))));
   }
 }

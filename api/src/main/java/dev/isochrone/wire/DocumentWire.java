@@ -14,6 +14,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableAttributes;
 import java.math.BigDecimal;
 import java.util.Map;
 import java.util.SortedMap;
@@ -28,6 +29,10 @@ public final class DocumentWire {
   /** More than the longest decimal that fits into a document, with all zeros written out. */
   private static final int DECIMAL_CHARS_MAX = 6_400;
 
+  /** A row that is shown gains at most the names and values in its table's definition. */
+  private static final int SHOWN_BYTES_MAX =
+      DocumentCodec.BYTES_MAX + TableAttributes.DEFINITION_BYTES_MAX;
+
   private DocumentWire() {}
 
   /**
@@ -35,9 +40,13 @@ public final class DocumentWire {
    * INVALID_DOCUMENT} if that is impossible.
    */
   public static Outcome<dev.isochrone.api.v1.Document> toPacked(Document document) {
+    return toPacked(document, DocumentCodec.BYTES_MAX);
+  }
+
+  private static Outcome<dev.isochrone.api.v1.Document> toPacked(Document document, int bytesMax) {
     try {
       Bytes bytes = DocumentCodec.encode(document);
-      return bytes.length() > DocumentCodec.BYTES_MAX
+      return bytes.length() > bytesMax
           ? Outcome.refused(tooLarge(FieldPath.of("document"), bytes.length()).refusal())
           : Outcome.done(
               dev.isochrone.api.v1.Document.newBuilder()
@@ -55,7 +64,7 @@ public final class DocumentWire {
    */
   public static dev.isochrone.api.v1.Document packStored(Document stored) {
     try {
-      return toPacked(stored).orThrow();
+      return toPacked(stored, SHOWN_BYTES_MAX).orThrow();
     } catch (RefusedException e) {
       throw new IllegalStateException("can't encode a stored document: " + e.refusal().code());
     }
@@ -75,7 +84,19 @@ public final class DocumentWire {
     };
   }
 
-  static Document packed(ByteString bytes, FieldPath path) throws RefusedException {
+  /** Reads a document of an answer, which may be larger than a stored one. */
+  public static Document readShown(dev.isochrone.api.v1.Document document, FieldPath path)
+      throws RefusedException {
+    return document.hasPacked()
+        ? shown(document.getPacked(), path.field("packed"))
+        : read(document, path);
+  }
+
+  static Document shown(ByteString packed, FieldPath path) throws RefusedException {
+    return path.decode(packed, bytes -> DocumentCodec.decode(bytes, SHOWN_BYTES_MAX));
+  }
+
+  private static Document packed(ByteString bytes, FieldPath path) throws RefusedException {
     if (bytes.size() > DocumentCodec.BYTES_MAX) {
       throw tooLarge(path, bytes.size());
     }

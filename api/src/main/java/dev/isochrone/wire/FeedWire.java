@@ -134,10 +134,10 @@ public final class FeedWire {
     return new RowChange(
         typed.key(),
         change.hasBefore()
-            ? Optional.of(DocumentWire.read(change.getBefore(), path.field("before")))
+            ? Optional.of(DocumentWire.readShown(change.getBefore(), path.field("before")))
             : none,
         change.hasAfter()
-            ? Optional.of(DocumentWire.read(change.getAfter(), path.field("after")))
+            ? Optional.of(DocumentWire.readShown(change.getAfter(), path.field("after")))
             : none,
         VersionWire.read(change.getVersion(), path.field("version")),
         path.field("hlc").hlc(change.getHlc()),

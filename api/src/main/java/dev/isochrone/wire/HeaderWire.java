@@ -19,7 +19,10 @@ public final class HeaderWire {
 
   public static dev.isochrone.api.v1.RequestHeader toProto(RequestHeader header) {
     dev.isochrone.api.v1.RequestHeader.Builder proto =
-        operationHeader(header).setRequestId(header.requestId()).setNoForward(header.noForward());
+        operationHeader(header)
+            .setRequestId(header.requestId())
+            .setNoForward(header.noForward())
+            .setSqlColumns(true);
     header.callerRegion().ifPresent(region -> proto.setCallerRegion(region.name()));
     return proto.build();
   }

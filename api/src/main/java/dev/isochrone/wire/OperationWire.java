@@ -163,13 +163,31 @@ public final class OperationWire {
    * number form it.
    */
   public static String requestId(Operation operation) {
+    return header(operation).getRequestId();
+  }
+
+  /** The operation's own header. */
+  public static dev.isochrone.api.v1.RequestHeader header(Operation operation) {
     return switch (operation.getOperationCase()) {
-      case PUT -> operation.getPut().getHeader().getRequestId();
-      case PATCH -> operation.getPatch().getHeader().getRequestId();
-      case DELETE -> operation.getDelete().getHeader().getRequestId();
-      case GET -> operation.getGet().getHeader().getRequestId();
-      case WRITE -> operation.getWrite().getHeader().getRequestId();
-      case OPERATION_NOT_SET -> "";
+      case PUT -> operation.getPut().getHeader();
+      case PATCH -> operation.getPatch().getHeader();
+      case DELETE -> operation.getDelete().getHeader();
+      case GET -> operation.getGet().getHeader();
+      case WRITE -> operation.getWrite().getHeader();
+      case OPERATION_NOT_SET -> dev.isochrone.api.v1.RequestHeader.getDefaultInstance();
+    };
+  }
+
+  /** Whether the operation neither has nor asks for a document with typed fields. */
+  public static boolean isPacked(Operation operation) {
+    return switch (operation.getOperationCase()) {
+      case GET -> operation.getGet().getPacked();
+      case PUT -> operation.getPut().getDocument().hasPacked();
+      case WRITE ->
+          operation.getWrite().getRowList().stream()
+              .noneMatch(row -> row.getDocument().hasFields());
+      case PATCH -> operation.getPatch().getSet().hasPacked();
+      case DELETE, OPERATION_NOT_SET -> true;
     };
   }
 

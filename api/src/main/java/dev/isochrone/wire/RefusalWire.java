@@ -76,7 +76,7 @@ public final class RefusalWire {
     proto.setShowsCurrent(true);
     row.version().map(VersionWire::toProto).ifPresent(proto::setCurrentVersion);
     row.document()
-        .flatMap(document -> DocumentWire.toPacked(document).toOptional())
+        .map(DocumentWire::packStored)
         .ifPresent(packed -> proto.setCurrentRow(packed.getPacked()));
   }
 
@@ -96,7 +96,7 @@ public final class RefusalWire {
                     refusal.getCurrentRow().isEmpty()
                         ? Optional.empty()
                         : Optional.of(
-                            DocumentWire.packed(
+                            DocumentWire.shown(
                                 refusal.getCurrentRow(), FieldPath.of("current_row")))))
         .toOptional();
   }

@@ -23,6 +23,7 @@ import dev.isochrone.model.scan.ScanPage;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.DomainName;
 import java.time.Duration;
 import java.util.List;
@@ -128,6 +129,24 @@ public final class ScanWire {
     return proto.build();
   }
 
+  /** Translates the stored documents of a page that a node has made. */
+  public static dev.isochrone.api.v1.ScanPage show(
+      dev.isochrone.api.v1.ScanPage page, ColumnView view) {
+    var shown = page.toBuilder();
+    for (var row : shown.getRowBuilderList()) {
+      try {
+        var document = view.show(DocumentWire.read(row.getDocument(), FieldPath.of("document")));
+        row.setDocument(
+            row.getDocument().hasPacked()
+                ? DocumentWire.packStored(document)
+                : DocumentWire.toFields(document));
+      } catch (RefusedException e) {
+        throw new IllegalStateException("can't decode a stored document", e);
+      }
+    }
+    return shown.build();
+  }
+
   private static Sibling sibling(EncodedSibling sibling, boolean packed) throws FormatException {
     Sibling.Builder proto =
         Sibling.newBuilder()
@@ -183,7 +202,7 @@ public final class ScanWire {
     Version version = VersionWire.read(row.getVersion(), path.field("version"));
     var context = RequestWire.context(row.getCausalContext(), path.field("causal_context"));
     if (row.getSiblingCount() == 0) {
-      var document = DocumentWire.read(row.getDocument(), path.field("document"));
+      var document = DocumentWire.readShown(row.getDocument(), path.field("document"));
       return new ScannedRow(typed.key(), Optional.of(document), version, List.of(), context);
     }
     FieldPath sibling = path.field("sibling");

@@ -42,7 +42,10 @@ public record StreamHeader(Optional<Region> callerRegion, boolean noForward, Str
 
   public Operations.Opening toProto() {
     Operations.Opening.Builder proto =
-        Operations.Opening.newBuilder().setNoForward(noForward).setRequestCaller(clientName);
+        Operations.Opening.newBuilder()
+            .setNoForward(noForward)
+            .setRequestCaller(clientName)
+            .setSqlColumns(true);
     callerRegion.ifPresent(region -> proto.setCallerRegion(region.name()));
     return proto.build();
   }

@@ -95,7 +95,7 @@ public final class TransactionWire {
 
   public static Optional<Document> document(StatementResult.Row row) throws RefusedException {
     return row.hasDocument()
-        ? Optional.of(DocumentWire.read(row.getDocument(), ROW.field("document")))
+        ? Optional.of(DocumentWire.readShown(row.getDocument(), ROW.field("document")))
         : Optional.empty();
   }
 
@@ -130,7 +130,7 @@ public final class TransactionWire {
       throws RefusedException {
     return new ScannedRow(
         path.field("key").decode(row.getKey().getPacked(), KeyTuple::decode),
-        DocumentWire.read(row.getDocument(), path.field("document")),
+        DocumentWire.readShown(row.getDocument(), path.field("document")),
         version(row).orElse(uncommitted));
   }
 

@@ -77,7 +77,7 @@ public final class VersionsWire {
         VersionWire.read(entry.getVersion(), path.field("version")),
         path.field("hlc").hlc(entry.getHlc()),
         entry.hasDocument()
-            ? Optional.of(DocumentWire.read(entry.getDocument(), path.field("document")))
+            ? Optional.of(DocumentWire.readShown(entry.getDocument(), path.field("document")))
             : Optional.empty());
   }
 

@@ -65,9 +65,22 @@ public final class Backups {
     return catalog;
   }
 
-  /** Returns a feed, also that of a dropped table under the name by which it is kept. */
+  /**
+   * Scans the stored documents of a table, or of the domain that the options name if it has
+   * residency by home.
+   */
+  public RowScan scan(TableName table, ScanOptions options) {
+    return client.scan(
+        new RowScan.Scanned(table, ScanRange.ALL, Optional.empty(), /* isByColumn= */ false),
+        options);
+  }
+
+  /**
+   * Returns a feed of stored documents, also that of a dropped table under the name by which it is
+   * kept.
+   */
   public Feed feed(TableName table, FeedScope scope, FeedStart start) {
-    return client.feed(table, scope, start);
+    return client.feed(table, scope, start).stored();
   }
 
   /** Creates a table whose rows belong to the subjects of another one, given by its first id. */

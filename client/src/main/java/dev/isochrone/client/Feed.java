@@ -45,6 +45,7 @@ public final class Feed {
   private final TableName table;
   private final FeedScope scope;
   private FeedStart start;
+  private boolean isByColumn = true;
 
   /** The node that has answered last is asked first, until a nearer one gets another chance. */
   private Optional<NodeId> preferred = Optional.empty();
@@ -63,6 +64,12 @@ public final class Feed {
     this.scope = scope;
     this.start = start;
     this.preferredUntil = dispatcher.deadlineAfter(PREFERRED_FOR);
+  }
+
+  /** Makes this feed return documents as they are stored. */
+  Feed stored() {
+    isByColumn = false;
+    return this;
   }
 
   /**
@@ -150,10 +157,11 @@ public final class Feed {
 
   private FeedPage ask(List<Endpoint> nodes, FeedRequest request, TimeLimit deadline)
       throws RefusedException {
+    var message = FeedWire.toProto(request).toBuilder();
+    message.getHeaderBuilder().setSqlColumns(isByColumn);
     return IsochroneClient.join(
         client
-            .failoverCall(
-                FeedsGrpc.getReadMethod(), FeedWire.toProto(request), FeedWire::fromProto, deadline)
+            .failoverCall(FeedsGrpc.getReadMethod(), message.build(), FeedWire::fromProto, deadline)
             .send(nodes.stream().map(Address::of).toList()));
   }
 

@@ -8,19 +8,23 @@ import dev.isochrone.model.document.JavaValues;
 import dev.isochrone.model.document.MappingException;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
+import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** Converts the rows of a {@link TypedTable}. Every mismatch is a {@link MappingException}. */
 interface RowMapping<T> {
   /** Returns the fields of a row together with its key columns. */
-  Document toFields(TableSpec table, T row);
+  Document toFields(ColumnView view, T row);
 
-  T toRow(TableSpec table, Key key, Document document);
+  T toRow(ColumnView view, Key key, Document document);
 
   /** Whether a row shows all fields of its document, so that a field that it lacks was removed. */
   boolean showsAllFields();
@@ -28,11 +32,11 @@ interface RowMapping<T> {
   /** Rows as records, whose components are the key columns and the fields. */
   record Records<T extends Record>(Class<T> type) implements RowMapping<T> {
     /** Checks that the table's rows can be written and read as this type. */
-    static <T extends Record> Records<T> of(TableSpec table, Class<T> type) {
+    static <T extends Record> Records<T> of(ColumnView view, Class<T> type) {
       JavaValues.requireSupported(type);
+      TableSpec table = view.table();
       List<String> key = table.key().stream().map(KeyColumn::name).toList();
-      if (Arrays.stream(type.getRecordComponents()).filter(it -> key.contains(it.getName())).count()
-          < key.size()) {
+      if (!components(type).map(view::resolve).toList().containsAll(key)) {
         throw new MappingException(
             "%s needs a component for each key column of %s: %s"
                 .formatted(type.getSimpleName(), table.name(), String.join(", ", key)));
@@ -40,16 +44,33 @@ interface RowMapping<T> {
       return new Records<>(type);
     }
 
+    /** Whether each component has the name of a column. Otherwise the view may be outdated. */
+    static boolean namesColumns(ColumnView view, Class<? extends Record> type) {
+      return components(type)
+          .allMatch(name -> view.fieldOf(name).isPresent() && view.resolve(name).equals(name));
+    }
+
+    private static Stream<String> components(Class<? extends Record> type) {
+      return Arrays.stream(type.getRecordComponents()).map(RecordComponent::getName);
+    }
+
     @Override
-    public Document toFields(TableSpec table, T row) {
+    public Document toFields(ColumnView view, T row) {
       return Document.from(row);
     }
 
     @Override
-    public T toRow(TableSpec table, Key key, Document document) {
-      Map<String, Value> fields = new HashMap<>(document.fields());
+    public T toRow(ColumnView view, Key key, Document document) {
+      TableSpec table = view.table();
+      Map<String, Value> fields = new HashMap<>();
+      BiConsumer<String, Value> add =
+          (name, value) -> {
+            fields.put(name, value);
+            view.aliasOf(name).ifPresent(alias -> fields.putIfAbsent(alias, value));
+          };
+      document.fields().forEach(add);
       for (int i = 0; i < table.key().size(); i++) {
-        fields.put(table.key().get(i).name(), key.parts().get(i).toValue());
+        add.accept(table.key().get(i).name(), key.parts().get(i).toValue());
       }
       return Document.of(fields).as(type);
     }
@@ -63,18 +84,18 @@ interface RowMapping<T> {
   /** Rows as the JSON objects of import and export. */
   record Json() implements RowMapping<String> {
     @Override
-    public Document toFields(TableSpec table, String row) {
+    public Document toFields(ColumnView view, String row) {
       try {
-        return JsonRowReader.keyAndFields(table, row);
+        return JsonRowReader.keyAndFields(view, row);
       } catch (ConversionException e) {
         throw new MappingException(String.valueOf(e.getMessage()));
       }
     }
 
     @Override
-    public String toRow(TableSpec table, Key key, Document document) {
+    public String toRow(ColumnView view, Key key, Document document) {
       try {
-        return new JsonRowWriter(table).line(key, document).stripTrailing();
+        return new JsonRowWriter(view.table()).line(key, document).stripTrailing();
       } catch (ConversionException e) {
         throw new MappingException(String.valueOf(e.getMessage()));
       }

@@ -79,7 +79,11 @@ public final class RowScan implements AutoCloseable {
    *
    * @param session the session that reads, if any
    */
-  record Scanned(TableName table, ScanRange range, Optional<Session> session) {}
+  record Scanned(TableName table, ScanRange range, Optional<Session> session, boolean isByColumn) {
+    Scanned(TableName table, ScanRange range, Optional<Session> session) {
+      this(table, range, session, /* isByColumn= */ true);
+    }
+  }
 
   /**
    * The pages of a scan in a transaction, or of one over several domains. They choose their servers
@@ -355,8 +359,9 @@ public final class RowScan implements AutoCloseable {
   private void open(Endpoint endpoint) throws RefusedException {
     server = endpoint;
     isNewStream = true;
-    stream =
-        ScanStream.open(dispatcher.channels().to(endpoint), ScanWire.toProto(request(route())));
+    var message = ScanWire.toProto(request(route())).toBuilder();
+    message.getHeaderBuilder().setSqlColumns(scanned.isByColumn());
+    stream = ScanStream.open(dispatcher.channels().to(endpoint), message.build());
   }
 
   private ScanRequest request(ScanRoute scanRoute) throws RefusedException {

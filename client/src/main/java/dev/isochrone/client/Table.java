@@ -6,6 +6,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
 import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.key.Key;
@@ -40,6 +41,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -200,7 +202,7 @@ public final class Table {
   }
 
   /** Computes the document that replaces what a read returned. */
-  private interface Replacement {
+  interface Replacement {
     Document of(ReadAnswer read) throws RefusedException;
   }
 
@@ -208,15 +210,13 @@ public final class Table {
    * The condition orders the writers of one region. The context keeps versions of other regions
    * that arrive after the read: they can be older than the version of the condition.
    */
-  private WriteAnswer rewrite(KeyForm key, Replacement replacement) throws RefusedException {
+  WriteAnswer rewrite(KeyForm key, Replacement replacement) throws RefusedException {
     TimeLimit deadline = client.newDeadline();
     ReadAnswer read = get(key);
     while (true) {
-      Condition unchanged = Condition.on(read.header().version());
-      RowWrite write =
-          new RowWrite(key, Optional.of(replacement.of(read)), unchanged, read.context());
+      Document next = replacement.of(read);
       try {
-        return execute(singleRow(write));
+        return replace(key, read, next);
       } catch (RefusedException refused) {
         if (refused.refusal().kind() != RefusalKind.READ_AGAIN || deadline.isExpired()) {
           throw refused;
@@ -225,6 +225,38 @@ public final class Table {
       // The default consistency may return the outdated version again.
       read = get(key, Consistency.strongestOf(client.findTable(name).placement().locality()));
     }
+  }
+
+  /**
+   * A table of SQL gets only what has changed, because the other columns may have been renamed or
+   * dropped since the read.
+   */
+  private WriteAnswer replace(KeyForm key, ReadAnswer read, Document next) throws RefusedException {
+    Condition unchanged = Condition.on(read.header().version());
+    Optional<Document> former =
+        read.document()
+            .filter(
+                any ->
+                    client
+                        .directory()
+                        .table(name)
+                        .filter(spec -> spec.attributes().hasDefinition())
+                        .isPresent());
+    if (former.isPresent() && next.fields().keySet().containsAll(former.get().fields().keySet())) {
+      SortedMap<String, Value> changes = new TreeMap<>(next.fields());
+      former.get().fields().forEach(changes::remove);
+      try {
+        return execute(
+            singleRow(
+                RowWrite.patch(key, Patch.assigning(new Document(changes))).onlyIf(unchanged)));
+      } catch (RefusedException e) {
+        // Nodes of 0.3.0 take no patch of such a table.
+        if (e.refusal().code() != RefusalCode.INVALID_REQUEST) {
+          throw e;
+        }
+      }
+    }
+    return execute(singleRow(new RowWrite(key, Optional.of(next), unchanged, read.context())));
   }
 
   /**

@@ -181,7 +181,7 @@ public final class Transaction implements AutoCloseable {
     List<Optional<T>> rows = new ArrayList<>();
     for (Optional<Document> document : read(table.untyped(), forms, isForUpdate)) {
       Key key = keys.get(rows.size());
-      rows.add(document.map(found -> table.toRow(key, found)));
+      rows.add(table.toRows(key, document.stream().toList()).stream().findFirst());
     }
     return rows;
   }
@@ -284,9 +284,11 @@ public final class Transaction implements AutoCloseable {
   }
 
   public <T> List<T> lookUp(TypedTable<T> table, String index, Key values) throws RefusedException {
-    return lookUp(table.untyped(), index, values, /* limit= */ 0).stream()
-        .map(row -> table.toRow(row.key(), row.document().orElseThrow()))
-        .toList();
+    List<T> rows = new ArrayList<>();
+    for (ScannedRow row : lookUp(table.untyped(), index, values, /* limit= */ 0)) {
+      rows.addAll(table.toRows(row.key(), row.documents()));
+    }
+    return rows;
   }
 
   /** Replaces the whole row. */

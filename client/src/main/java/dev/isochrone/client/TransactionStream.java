@@ -106,7 +106,8 @@ final class TransactionStream {
         TransactionRequest.newBuilder()
             .addAllStatement(statements)
             .setTimeoutMillis((int) Math.max(1, Math.min(millis, Integer.MAX_VALUE)))
-            .setPacked(true);
+            .setPacked(true)
+            .setSqlColumns(true);
     String current = channels.token();
     if (!current.equals(token)) {
       token = current;

@@ -1,5 +1,6 @@
 package dev.isochrone.client;
 
+import dev.isochrone.model.LastResult;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.JavaValues;
 import dev.isochrone.model.document.MappingException;
@@ -17,6 +18,7 @@ import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Placement;
@@ -53,6 +55,7 @@ public final class TypedTable<T> {
   private final Table table;
   private final TableSpec firstSpec;
   private final RowMapping<T> mapping;
+  private final Function<TableSpec, ColumnView> views = new LastResult<>(ColumnView::of);
 
   private TypedTable(IsochroneClient client, Table table, TableSpec spec, RowMapping<T> mapping) {
     this.client = client;
@@ -63,8 +66,13 @@ public final class TypedTable<T> {
 
   static <T extends Record> TypedTable<T> ofRecords(
       IsochroneClient client, Table table, Class<T> type) throws RefusedException {
-    TableSpec spec = client.findTable(table.name());
-    return new TypedTable<>(client, table, spec, RowMapping.Records.of(spec, type));
+    TableSpec known = client.findTable(table.name());
+    TableSpec spec =
+        known.attributes().hasDefinition()
+                && !RowMapping.Records.namesColumns(ColumnView.of(known), type)
+            ? client.refreshDirectory().table(table.name()).orElse(known)
+            : known;
+    return new TypedTable<>(client, table, spec, RowMapping.Records.of(ColumnView.of(spec), type));
   }
 
   static TypedTable<String> ofJson(IsochroneClient client, Table table) throws RefusedException {
@@ -105,9 +113,10 @@ public final class TypedTable<T> {
    */
   public WriteAnswer update(Key key, Function<List<T>, T> change) throws RefusedException {
     Key complete = complete(key);
-    return table.update(
+    return table.rewrite(
         new KeyForm.Typed(complete),
-        documents -> {
+        read -> {
+          List<Document> documents = read.documents();
           Row changed = split(change.apply(toRows(complete, documents)));
           if (!complete(changed.key()).equals(complete)) {
             throw new MappingException("an update can't change the key; put the new row instead");
@@ -176,10 +185,21 @@ public final class TypedTable<T> {
           "the key of %s has %s columns, not %s"
               .formatted(spec.name(), spec.key().size(), key.parts().size()));
     }
-    return mapping.toRow(spec, complete(key), document);
+    return mapping.toRow(views.apply(spec), complete(key), document);
   }
 
-  private List<T> toRows(Key key, List<Document> documents) {
+  /**
+   * Fetches the directory if a field is unknown: it may be a component's column under a new name.
+   */
+  List<T> toRows(Key key, List<Document> documents) throws RefusedException {
+    TableSpec spec = spec();
+    if (!spec.columns().isEmpty()
+        && spec.attributes().isTransactional()
+        && !documents.stream()
+            .flatMap(document -> document.fields().keySet().stream())
+            .allMatch(views.apply(spec)::isKnown)) {
+      var unused = client.refreshDirectory();
+    }
     return documents.stream().map(document -> toRow(key, document)).toList();
   }
 
@@ -194,12 +214,13 @@ public final class TypedTable<T> {
   private record Row(Key key, Document document) {}
 
   private Row split(T row) {
-    TableSpec spec = spec();
-    SortedMap<String, Value> fields = new TreeMap<>(mapping.toFields(spec, row).fields());
+    ColumnView view = views.apply(spec());
+    SortedMap<String, Value> fields = new TreeMap<>(mapping.toFields(view, row).fields());
     List<KeyPart> key = new ArrayList<>();
-    for (KeyColumn column : spec.key()) {
+    for (KeyColumn column : view.table().key()) {
+      String name = view.aliasOf(column.name()).filter(fields::containsKey).orElse(column.name());
       try {
-        key.add(KeyPart.of(fields.remove(column.name())));
+        key.add(KeyPart.of(fields.remove(name)));
       } catch (MappingException e) {
         throw e.in(column.name());
       }

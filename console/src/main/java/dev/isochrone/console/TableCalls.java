@@ -5,6 +5,7 @@ import dev.isochrone.diagnosis.RowCounts;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRuleText;
@@ -34,7 +35,7 @@ final class TableCalls {
   record Summary(
       TableName name, String home, Set<DomainName> domains, Optional<ConflictPolicy> policy) {
     static Summary of(TableSpec table) {
-      TableSpec.Placement placement = table.placement();
+      TableSpec.Placement placement = ColumnView.describe(table).placement();
       return new Summary(
           table.name(), HomeRuleText.of(placement.rule()), placement.domains(), placement.policy());
     }
@@ -101,7 +102,9 @@ final class TableCalls {
     Optional<Table> table = visit.node().sql().schema(visit.caller()).table(spec.name());
     return new Definition(
         Summary.of(spec),
-        spec.key().stream().map(KeyColumn::name).collect(Collectors.joining("/")),
+        ColumnView.describe(spec).key().stream()
+            .map(KeyColumn::name)
+            .collect(Collectors.joining("/")),
         spec.placement().copies().toString(),
         spec.attributes().history(),
         spec.attributes().isTransactional(),

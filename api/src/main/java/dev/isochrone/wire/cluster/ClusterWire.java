@@ -9,6 +9,10 @@ import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.AnswerHeader.HomeOf;
+import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.ColumnView;
+import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.FieldPath;
@@ -16,9 +20,12 @@ import dev.isochrone.wire.HeaderWire;
 import dev.isochrone.wire.KeyWire;
 import dev.isochrone.wire.RequestWire;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Converts cluster descriptions and row locations to and from protobuf; for the status of nodes see
@@ -28,7 +35,30 @@ public final class ClusterWire {
   private ClusterWire() {}
 
   public static DescribeAnswer toProto(ClusterDescription description) {
-    return toProto(description, DirectoryWire::toProto);
+    return toProto(description, ClusterWire::describe);
+  }
+
+  /** A directory with the names of columns, for callers that can't read definitions. */
+  public static dev.isochrone.api.v1.Directory describe(Directory directory) {
+    var proto = DirectoryWire.toProto(directory).toBuilder();
+    for (var table : proto.getTableBuilderList()) {
+      directory
+          .table(table.getId())
+          .filter(spec -> spec.attributes().hasDefinition())
+          .map(ClusterWire::columnNames)
+          .ifPresent(table::putAllColumnName);
+    }
+    return proto.build();
+  }
+
+  private static Map<String, String> columnNames(TableSpec table) {
+    ColumnView view = ColumnView.of(table);
+    Map<String, String> names = new TreeMap<>();
+    Stream.concat(
+            table.key().stream().map(KeyColumn::name), table.columns().stream().map(Column::name))
+        .forEach(field -> names.put(field, view.nameOf(field).orElse("")));
+    names.entrySet().removeIf(name -> name.getKey().equals(name.getValue()));
+    return names;
   }
 
   /** The same with a function that may have the directory's message already. */

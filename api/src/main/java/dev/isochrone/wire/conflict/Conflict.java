@@ -7,6 +7,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.row.Settlement;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.ConflictPolicy;
 import java.util.Optional;
 
@@ -65,6 +66,21 @@ public record Conflict(
   /** Whether the version is lost, and can still be replayed or dropped. */
   public boolean isOpen() {
     return !withdrawn && settled.isEmpty();
+  }
+
+  /** The conflict with the row that SQL would see in its stored document. */
+  public Conflict shownBy(ColumnView view) {
+    return new Conflict(
+        id,
+        key,
+        loser,
+        document.map(view::show),
+        winner,
+        policy,
+        withdrawn,
+        late,
+        settled,
+        committedAt);
   }
 
   /** The conflict after this settlement. */

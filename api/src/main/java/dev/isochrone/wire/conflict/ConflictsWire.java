@@ -207,7 +207,7 @@ public final class ConflictsWire {
         ((KeyForm.Typed) key).key(),
         writing(conflict.getLoser(), path.field("loser")),
         conflict.hasDocument()
-            ? Optional.of(DocumentWire.read(conflict.getDocument(), path.field("document")))
+            ? Optional.of(DocumentWire.readShown(conflict.getDocument(), path.field("document")))
             : Optional.empty(),
         writing(conflict.getWinner(), path.field("winner")),
         new Conflict.Policy(

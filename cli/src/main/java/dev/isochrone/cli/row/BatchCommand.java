@@ -7,7 +7,7 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Session;
 import dev.isochrone.client.Table;
 import dev.isochrone.model.table.Column;
-import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.ColumnView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,7 +62,12 @@ public final class BatchCommand extends ClientCommand {
     Optional<Session> openSession = session.open(client);
     Table target = concern.applyTo(SessionOption.table(client, openSession, table));
     List<Column> columns =
-        client.directory().table(target.name()).map(TableSpec::columns).orElse(List.of());
+        client
+            .directory()
+            .table(target.name())
+            .map(ColumnView::of)
+            .map(ColumnView::writable)
+            .orElse(List.of());
     RowPrinter.write(output, target.write(BatchJson.parse(columns, lines)), openSession);
     return ExitCode.DONE;
   }

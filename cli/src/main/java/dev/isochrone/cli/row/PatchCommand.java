@@ -12,7 +12,7 @@ import dev.isochrone.model.document.Value;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.request.Patch;
 import dev.isochrone.model.table.Column;
-import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.ColumnView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +69,12 @@ public final class PatchCommand extends ClientCommand {
     Optional<Session> openSession = session.open(client);
     Table table = concern.applyTo(SessionOption.table(client, openSession, row.table()));
     List<Column> columns =
-        client.directory().table(table.name()).map(TableSpec::columns).orElse(List.of());
+        client
+            .directory()
+            .table(table.name())
+            .map(ColumnView::of)
+            .map(ColumnView::writable)
+            .orElse(List.of());
     Patch patch = Patch.EMPTY;
     for (Operand each : parse("--set", assigned, columns)) {
       patch = patch.set(each.field(), each.value());

@@ -12,7 +12,7 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.table.Column;
-import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.ColumnView;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +75,12 @@ public final class PutCommand extends ClientCommand {
     Optional<Session> openSession = session.open(client);
     Table table = concern.applyTo(SessionOption.table(client, openSession, row.table()));
     List<Column> columns =
-        client.directory().table(table.name()).map(TableSpec::columns).orElse(List.of());
+        client
+            .directory()
+            .table(table.name())
+            .map(ColumnView::of)
+            .map(ColumnView::writable)
+            .orElse(List.of());
     Document content = JsonRowReader.document(columns, json);
     WriteAnswer answer =
         merge

@@ -19,6 +19,7 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableSpec;
 import java.util.List;
 import java.util.Optional;
@@ -146,7 +147,7 @@ public final class TransactionCommands implements AutoCloseable {
       throws InputException, RefusedException, ConversionException {
     Begun open = open();
     Table table = open.client().table(row.table());
-    Document document = JsonRowReader.document(open.spec(table).columns(), json);
+    Document document = JsonRowReader.document(ColumnView.of(open.spec(table)).writable(), json);
     open.transaction().put(table, row.key(), document);
     open.transaction().flush();
   }

@@ -11,6 +11,7 @@ import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
@@ -92,7 +93,7 @@ public final class WhereCommand extends ClientCommand {
 
   /** Describes the rule that selects the row's home region. */
   static String rule(TableSpec table, int homeEpoch) {
-    HomeRule rule = table.placement().rule();
+    HomeRule rule = ColumnView.describe(table).placement().rule();
     if (homeEpoch >= HomeVersions.FIRST) {
       return "moved there at home version " + homeEpoch + "; see 'isochrone home list'";
     } else if (homeEpoch > 1) {

@@ -7,6 +7,7 @@ import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
@@ -85,9 +86,11 @@ final class AlterCommand extends ClientCommand {
     }
 
     TableSpec tableSpec = after;
+    TableAttributes.Change made =
+        change.ttl().isPresent() ? change.with(after.attributes().ttl()) : change;
     print(
-        before,
-        after,
+        ColumnView.describe(before),
+        ColumnView.describe(after),
         SchemaPropagation.await(
             client,
             directory ->
@@ -95,7 +98,7 @@ final class AlterCommand extends ClientCommand {
                     || directory
                         .table(tableSpec.id())
                         .filter(spec -> spec.columns().containsAll(columns))
-                        .filter(spec -> change.isMetBy(spec.attributes()))
+                        .filter(spec -> made.isMetBy(spec.attributes()))
                         .filter(
                             spec ->
                                 following.isEmpty()

@@ -9,6 +9,7 @@ import dev.isochrone.client.Table;
 import dev.isochrone.diagnosis.RowCounts;
 import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.importer.format.DocumentJson;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableSpec;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -56,6 +57,7 @@ final class DescribeCommand extends Subcommand {
           client
               .directory()
               .table(named.name())
+              .map(ColumnView::describe)
               .orElseThrow(); // client.table() has checked that it exists.
       switch (form) {
         case YAML -> out.print(TablePrinter.yaml(table));

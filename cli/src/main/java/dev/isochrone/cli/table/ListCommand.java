@@ -8,6 +8,7 @@ import dev.isochrone.cli.row.MomentText;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.diagnosis.RowCounts;
 import dev.isochrone.diagnosis.StatusResponses;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.HomeRuleText;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.config.TablePart;
@@ -75,7 +76,8 @@ final class ListCommand extends ClientCommand {
         .add("TABLE", "table", TableSpec::name)
         .json("id", TableSpec::id)
         .add("LOCALITY", "locality", table -> OptionValues.format(table.placement().locality()))
-        .add("HOME", "home", table -> HomeRuleText.of(table.placement().rule()))
+        .add(
+            "HOME", "home", table -> HomeRuleText.of(ColumnView.describe(table).placement().rule()))
         .json("partitioning", table -> OptionValues.format(table.placement().partitioning()))
         .add("POLICY", "policy", table -> table.placement().policy().map(OptionValues::format))
         .add("RESIDENCY", "residency", table -> TablePart.formatResidency(table.placement()))

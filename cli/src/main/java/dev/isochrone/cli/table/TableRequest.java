@@ -2,6 +2,7 @@ package dev.isochrone.cli.table;
 
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Inputs;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Partitioning;
@@ -91,7 +92,9 @@ record TableRequest(TableName name, TablePart part, String source) {
   }
 
   /** Returns the properties in which a table differs from this request and its resolved form. */
-  List<String> unmetBy(TableSpec table, TableSpec requested) {
+  List<String> unmetBy(TableSpec stored, TableSpec requested) {
+    TableSpec table =
+        differences(stored, requested).isEmpty() ? stored : ColumnView.describe(stored);
     List<String> differences = new ArrayList<>(differences(table, requested));
     if (!part.attributes().isMetBy(table.attributes())) {
       differences.add("history, ttl or transactional");

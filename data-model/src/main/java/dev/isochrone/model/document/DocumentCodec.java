@@ -50,9 +50,14 @@ public final class DocumentCodec {
 
   /** Decodes a document and validates it. */
   public static Document decode(Bytes bytes) throws FormatException {
-    if (bytes.length() > BYTES_MAX) {
+    return decode(bytes, BYTES_MAX);
+  }
+
+  /** The same with another limit of its size. */
+  public static Document decode(Bytes bytes, int bytesMax) throws FormatException {
+    if (bytes.length() > bytesMax) {
       throw FormatException.malformed(
-          "the document has " + bytes.length() + " bytes, more than " + BYTES_MAX);
+          "the document has " + bytes.length() + " bytes, more than " + bytesMax);
     }
     return new Document(read(bytes), bytes);
   }

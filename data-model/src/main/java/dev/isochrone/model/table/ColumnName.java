@@ -11,8 +11,12 @@ final class ColumnName {
 
   private ColumnName() {}
 
+  static boolean isValid(String name) {
+    return FORM.matcher(name).matches();
+  }
+
   static void check(String name) {
-    if (!FORM.matcher(name).matches()) {
+    if (!isValid(name)) {
       throw new IllegalArgumentException("not a column name: " + name);
     }
   }

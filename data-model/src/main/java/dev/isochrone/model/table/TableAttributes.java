@@ -12,8 +12,8 @@ import java.util.Optional;
  * @param history the window: how long replaced versions stay readable, in whole seconds; zero for
  *     no history
  * @param isTransactional whether transactions may use the table
- * @param definition what SQL knows about the table, in a form that only its engine reads; empty for
- *     a table that SQL did not create
+ * @param definition what SQL knows about the table, for its engine and for {@link ColumnView};
+ *     empty for a table that SQL did not create
  */
 public record TableAttributes(
     Duration history,

@@ -23,11 +23,13 @@ import dev.isochrone.model.Zone;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Ttl;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.region.core.ControlPlane.ClusterInit;
 import dev.isochrone.region.directory.DirectoryView;
@@ -264,12 +266,25 @@ public final class DirectoriesWire {
     if (table == null) {
       throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name).asException();
     }
+    TableAttributes next =
+        TableAttributesWire.read(
+                request.getAttributes(), table.attributes(), FieldPath.of("attributes"))
+            .readableAt(state.formatLevel());
     return new TableCommand.SetAttributes(
         name,
         FieldPath.of("table_id").nonNegative(request.getTableId()),
-        TableAttributesWire.read(
-                request.getAttributes(), table.attributes(), FieldPath.of("attributes"))
-            .readableAt(state.formatLevel()));
+        request.getAttributes().hasTtl() ? next.with(byField(table, next.ttl())) : next);
+  }
+
+  /** A caller names the column of a ttl, and the directory stores its field. */
+  private static Ttl byField(TableSpec table, Ttl ttl) throws RefusedException {
+    ColumnView view = ColumnView.of(table);
+    if (ttl.column().filter(view::isKnown).isEmpty()) {
+      return ttl;
+    }
+    Optional<String> field = ttl.column().flatMap(view::fieldOf);
+    FieldPath.of("ttl").require(field.isPresent(), "its column was dropped");
+    return new Ttl(ttl.length(), field);
   }
 
   static dev.isochrone.placement.ResidencyDomain domain(ResidencyDomain domain)

@@ -25,7 +25,6 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
-import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableSpec;
@@ -144,7 +143,7 @@ final class ChainReader {
             .withLevel(hasFeed() ? ReadLevel.asOf(chain.from()) : FROM_LEADERS)
             .resumeFrom(chain.resume());
     try (RowScan scan =
-        rowsOfTable.scan(ScanRange.ALL, domain.map(options::inDomain).orElse(options))) {
+        client.backups().scan(rowsOfTable.name(), domain.map(options::inDomain).orElse(options))) {
       long readBytes = 0;
       Bytes pageStart = scan.resumeToken();
       for (Optional<ScannedRow> next = scan.next(); next.isPresent(); next = scan.next()) {

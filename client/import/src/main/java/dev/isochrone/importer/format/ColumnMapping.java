@@ -2,6 +2,7 @@ package dev.isochrone.importer.format;
 
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
 import java.util.Collections;
@@ -15,6 +16,7 @@ import java.util.TreeMap;
 
 /** Maps the columns of a file to key and document fields. */
 public final class ColumnMapping {
+  private final ColumnView view;
   private final TableSpec table;
   private final List<String> key;
   private final SortedMap<String, ValueType> types;
@@ -71,8 +73,9 @@ public final class ColumnMapping {
   }
 
   private ColumnMapping(
-      TableSpec table, List<String> key, SortedMap<String, ValueType> types, Options options) {
-    this.table = table;
+      ColumnView view, List<String> key, SortedMap<String, ValueType> types, Options options) {
+    this.view = view;
+    this.table = view.table();
     this.key = key;
     this.types = types;
     this.ignored = options.ignored();
@@ -81,7 +84,9 @@ public final class ColumnMapping {
   }
 
   /** Creates a mapping and checks the options against the table. */
-  public static ColumnMapping of(TableSpec table, Options options) throws ConversionException {
+  public static ColumnMapping of(TableSpec stored, Options options) throws ConversionException {
+    ColumnView view = ColumnView.of(stored);
+    TableSpec table = view.table();
     List<String> key = options.key().isEmpty() ? names(table) : options.key();
     if (key.size() != table.key().size() || new HashSet<>(key).size() != key.size()) {
       throw new ConversionException(
@@ -93,7 +98,7 @@ public final class ColumnMapping {
               + describeKey(table));
     }
     SortedMap<String, ValueType> types = new TreeMap<>();
-    table.columns().forEach(column -> types.put(column.name(), column.type()));
+    view.writable().forEach(column -> types.put(column.name(), column.type()));
     for (Map.Entry<String, ValueType> option : options.types().entrySet()) {
       ValueType declared = types.putIfAbsent(option.getKey(), option.getValue());
       if (declared != null && declared != option.getValue()) {
@@ -112,7 +117,7 @@ public final class ColumnMapping {
             column + ": a key column has the type that the table declares and can't be skipped");
       }
     }
-    return new ColumnMapping(table, key, Collections.unmodifiableSortedMap(types), options);
+    return new ColumnMapping(view, key, Collections.unmodifiableSortedMap(types), options);
   }
 
   Empty empty() {
@@ -130,7 +135,9 @@ public final class ColumnMapping {
 
   /** Returns the target of a column of the file. */
   Target target(String column) throws InvalidLineException {
-    int index = key.indexOf(column);
+    int index =
+        key.indexOf(
+            key.contains(column) || ignored.contains(column) ? column : view.resolve(column));
     if (index >= 0) {
       return new Target.OfKey(index, table.key().get(index));
     } else if (ignored.contains(column)) {
@@ -139,7 +146,7 @@ public final class ColumnMapping {
       throw new InvalidLineException(
               "this is the name of a key column, but --key assigns another column to it")
           .inColumn(column);
-    } else if (!table.columns().isEmpty() && !declares(column)) {
+    } else if (!table.columns().isEmpty() && !view.isKnown(column)) {
       throw new InvalidLineException(
               "not declared by table "
                   + table.name()
@@ -149,10 +156,6 @@ public final class ColumnMapping {
           .inColumn(column);
     }
     return new Target.OfDocument(column, Optional.ofNullable(types.get(column)));
-  }
-
-  private boolean declares(String column) {
-    return table.columns().stream().anyMatch(declared -> declared.name().equals(column));
   }
 
   private List<String> declared() {

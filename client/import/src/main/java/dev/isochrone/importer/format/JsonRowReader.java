@@ -6,7 +6,8 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.table.Column;
-import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.ColumnView;
+import dev.isochrone.model.table.KeyColumn;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -80,9 +81,13 @@ public final class JsonRowReader implements RowReader {
   }
 
   /** Like {@link #document}, for an object that also contains the table's key columns. */
-  public static Document keyAndFields(TableSpec table, String text) throws ConversionException {
-    List<Column> columns = new ArrayList<>(table.columns());
-    table.key().forEach(key -> columns.add(new Column(key.name(), ValueText.of(key.type()))));
+  public static Document keyAndFields(ColumnView view, String text) throws ConversionException {
+    List<Column> columns = new ArrayList<>(view.writable());
+    for (KeyColumn key : view.table().key()) {
+      columns.add(new Column(key.name(), ValueText.of(key.type())));
+      view.aliasOf(key.name())
+          .ifPresent(alias -> columns.add(new Column(alias, ValueText.of(key.type()))));
+    }
     return document(columns, text);
   }
 

@@ -6,15 +6,27 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyText;
+import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableSpec;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Writes rows as JSON lines, the key columns first. */
 public final class JsonRowWriter implements RowWriter {
   private final TableSpec table;
 
+  /** In a table of SQL, an import would give absent columns their defaults. */
+  private final Document nulls;
+
   public JsonRowWriter(TableSpec table) {
-    this.table = table;
+    this.table = ColumnView.describe(table);
+    this.nulls =
+        table.attributes().hasDefinition()
+            ? Document.of(
+                this.table.columns().stream()
+                    .collect(Collectors.toMap(Column::name, column -> Value.Null.NULL)))
+            : Document.EMPTY;
   }
 
   @Override
@@ -23,7 +35,8 @@ public final class JsonRowWriter implements RowWriter {
     for (int i = 0; i < table.key().size(); i++) {
       object.set(table.key().get(i).name(), TypedJson.node(key.parts().get(i).toValue()));
     }
-    for (Map.Entry<String, Value> field : document.fields().entrySet()) {
+    Document row = nulls.fields().isEmpty() ? document : nulls.with(document);
+    for (Map.Entry<String, Value> field : row.fields().entrySet()) {
       if (object.has(field.getKey())) {
         throw new ConversionException(
             "row "

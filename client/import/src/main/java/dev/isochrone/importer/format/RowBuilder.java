@@ -22,6 +22,9 @@ final class RowBuilder {
   }
 
   void key(ColumnMapping.Target.OfKey ofKey, Value value) throws InvalidLineException {
+    if (parts[ofKey.index()] != null) {
+      throw new InvalidLineException("the line also has this key column under its other name");
+    }
     parts[ofKey.index()] = ValueText.part(ofKey.column(), value);
   }
 

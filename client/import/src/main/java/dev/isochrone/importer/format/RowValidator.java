@@ -7,6 +7,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -24,7 +25,7 @@ public record RowValidator(Directory directory, TableSpec table) {
     if (place(key) instanceof Outcome.Refused<RowPlace> refused) {
       Refusal refusal = refused.refusal();
       InvalidLineException exception = new InvalidLineException(refusal.message());
-      List<KeyColumn> deciding = table.placement().rule().columns();
+      List<KeyColumn> deciding = ColumnView.describe(table).placement().rule().columns();
       throw refusal.code() == RefusalCode.NO_HOME && deciding.size() == 1
           ? exception.inColumn(deciding.get(0).name())
           : exception;

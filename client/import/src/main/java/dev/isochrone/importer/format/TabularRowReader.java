@@ -137,7 +137,8 @@ public final class TabularRowReader implements RowReader {
         throw new ConversionException("column " + column + ": " + e.reason());
       }
     }
-    if (!seen.containsAll(mapping.key())) {
+    if (places.stream().filter(ColumnMapping.Target.OfKey.class::isInstance).distinct().count()
+        < mapping.key().size()) {
       throw new ConversionException(
           "the key columns "
               + mapping.key()

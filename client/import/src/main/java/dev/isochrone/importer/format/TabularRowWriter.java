@@ -8,6 +8,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableSpec;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,7 +28,13 @@ public final class TabularRowWriter implements RowWriter {
 
   private final FieldFormat format;
   private final TableSpec table;
+  private final ColumnView view;
+
+  /** Whether absent columns are nulls of SQL, which an import must not replace by defaults. */
+  private final boolean isOfSql;
+
   private final Set<String> columns;
+  private final Set<String> listed;
   private final boolean ignoreUnlisted;
   private final Set<String> declared;
   private final SortedMap<String, Set<ValueType>> undeclared = new TreeMap<>();
@@ -35,11 +42,14 @@ public final class TabularRowWriter implements RowWriter {
   private long formulaCells;
 
   private TabularRowWriter(
-      FieldFormat format, TableSpec table, List<String> columns, boolean ignoreUnlisted) {
+      FieldFormat format, TableSpec stored, List<String> columns, boolean ignoreUnlisted) {
     this.format = format;
-    this.table = table;
+    this.view = ColumnView.of(stored);
+    this.table = view.table();
+    this.isOfSql = stored.attributes().hasDefinition() && !stored.columns().isEmpty();
     this.declared = new LinkedHashSet<>(table.columns().stream().map(Column::name).toList());
     this.columns = columns.isEmpty() ? declared : new LinkedHashSet<>(columns);
+    this.listed = Set.copyOf(this.columns.stream().map(view::resolve).toList());
     this.ignoreUnlisted = ignoreUnlisted;
   }
 
@@ -69,7 +79,8 @@ public final class TabularRowWriter implements RowWriter {
           table.name() + " declares no columns; choose them with --columns, or export JSON lines");
     }
     if (columns.size() != Set.copyOf(columns).size()
-        || table.key().stream().anyMatch(column -> columns.contains(column.name()))) {
+        || ColumnView.describe(table).key().stream()
+            .anyMatch(column -> columns.contains(column.name()))) {
       throw new ConversionException(
           "--columns "
               + String.join(",", columns)
@@ -104,11 +115,21 @@ public final class TabularRowWriter implements RowWriter {
       cells.add(cell(part.toValue()));
     }
     for (String column : columns) {
-      cells.add(cell(key, column, document.fields().get(column)));
+      String name = view.resolve(column);
+      cells.add(cell(key, name, document.fields().get(name)));
     }
-    if (!ignoreUnlisted && !columns.containsAll(document.fields().keySet())) {
-      List<String> others = new ArrayList<>(document.fields().keySet());
-      others.removeAll(columns);
+    if (!ignoreUnlisted && !listed.containsAll(document.fields().keySet())) {
+      requireListed(key, document);
+    }
+    return format.line(cells);
+  }
+
+  private void requireListed(Key key, Document document) throws ConversionException {
+    List<String> others = new ArrayList<>(document.fields().keySet());
+    others.removeIf(
+        name ->
+            listed.contains(name) || (isOfSql && document.fields().get(name) == Value.Null.NULL));
+    if (!others.isEmpty()) {
       throw new ConversionException(
           "row "
               + KeyText.format(key)
@@ -117,12 +138,11 @@ public final class TabularRowWriter implements RowWriter {
               + "; add them to --columns, skip them with --ignore-unlisted-columns, or export JSON"
               + " lines");
     }
-    return format.line(cells);
   }
 
   private Cell cell(Key key, String column, @Nullable Value value) throws ConversionException {
     if (value == null) {
-      return Cell.Empty.EMPTY;
+      return isOfSql ? Cell.Null.NULL : Cell.Empty.EMPTY;
     } else if (value == Value.Null.NULL) {
       return Cell.Null.NULL;
     }

@@ -8,6 +8,7 @@ import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.DeclaredColumns;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
@@ -51,7 +52,19 @@ public final class DocumentWriter {
     this.writer = new RowWriter(library, context);
   }
 
-  /** Inserts or replaces a row. Absent fields get the defaults of their columns. */
+  /** The view by which this statement writes the table. */
+  public ColumnView view(TableSpec spec) {
+    return view(table(spec));
+  }
+
+  private static ColumnView view(Table table) {
+    return table.derived(ColumnView.class, () -> ColumnView.of(table.spec()));
+  }
+
+  /**
+   * Inserts or replaces a row, given by the names of its {@link #view}. Absent columns get their
+   * defaults.
+   */
   public void put(TableSpec spec, Key key, Document document) {
     Table table = table(spec);
     @Nullable Object[] row = toRow(table, key, document);
@@ -114,7 +127,12 @@ public final class DocumentWriter {
     return requireNonNull(StoredValues.decode(column.type(), part.toValue()));
   }
 
-  private @Nullable Object[] toRow(Table table, Key key, Document document) {
+  private @Nullable Object[] toRow(Table table, Key key, Document given) {
+    Optional<Refusal> invalid = DeclaredColumns.validate(view(table).table(), given);
+    if (invalid.isPresent()) {
+      throw SqlState.DATATYPE_MISMATCH.error("%s", invalid.get().message());
+    }
+    Document document = view(table).toStored(given);
     checkFields(table, key, document);
     @Nullable Object[] row = table.codec().decode(key, document);
     Defaults defaults = new Defaults(library, context);
@@ -145,10 +163,6 @@ public final class DocumentWriter {
   }
 
   private static void checkFields(Table table, Key key, Document document) {
-    Optional<Refusal> invalid = DeclaredColumns.validate(table.spec(), document);
-    if (invalid.isPresent()) {
-      throw SqlState.DATATYPE_MISMATCH.error("%s", invalid.get().message());
-    }
     List<String> keyFields = table.spec().key().stream().map(KeyColumn::name).toList();
     Set<String> unknown = new TreeSet<>(document.fields().keySet());
     for (int i = 0; i < table.columns().size(); i++) {
@@ -161,8 +175,6 @@ public final class DocumentWriter {
         checkForm(column, requireNonNull(document.fields().get(column.field())));
       }
     }
-    // A row that was read may still have the fields of dropped columns.
-    table.spec().columns().forEach(declared -> unknown.remove(declared.name()));
     if (!unknown.isEmpty()) {
       throw SqlState.UNDEFINED_COLUMN.error(
           "table \"%s\" has no field \"%s\"", table.name(), unknown.iterator().next());

@@ -144,7 +144,7 @@ final class NodeFeatures {
             new ResidencyFeature(gateway, replicas, comparisons.threads()),
             new ScanFeature(scans, () -> replicas.divideMemory(scans.limitMemory(scanBytes))),
             new ConflictsService(conflicts, scans, requestIds, gateway.redirects()),
-            new HistoryFeature(gateway, replicas, historyReads, requestIds),
+            new HistoryFeature(gateway, replicas, historyReads, requestIds, node.newRowViews()),
             feeds,
             erasure(gateway, replicas, historyReads),
             new MembershipFeature(node, security.audit()),

@@ -11,7 +11,7 @@ import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingCodec;
 import dev.isochrone.model.row.SiblingSet;
-import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.Ttl;
 import dev.isochrone.zone.routing.RowSealer;
 import dev.isochrone.zone.store.record.KeyedRow;
@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Computes when the rows of a table with a ttl expire. Pure. */
-record Deadlines(TableSpec table, RowSealer sealer) {
+record Deadlines(ColumnView view, RowSealer sealer) {
   private static final long NEVER = Long.MAX_VALUE;
 
   /**
@@ -29,22 +29,23 @@ record Deadlines(TableSpec table, RowSealer sealer) {
    * @throws RefusedException the row is sealed, and this node does not have its key yet
    */
   boolean hasExpired(KeyedRow row, long millis) throws FormatException, RefusedException {
-    Ttl ttl = table.attributes().ttl();
+    Ttl ttl = view.table().attributes().ttl();
     long start =
         ttl.column().isEmpty()
             ? row.row().version().stamp().at().millis()
             : timeIn(ttl.column().get(), row);
-    return start <= millis - ttl.length().toMillis();
+    return !ttl.isNone() && start <= millis - ttl.length().toMillis();
   }
 
   private long timeIn(String column, KeyedRow row) throws FormatException, RefusedException {
-    for (int i = 0; i < table.key().size(); i++) {
-      if (table.key().get(i).name().equals(column)) {
+    for (int i = 0; i < view.table().key().size(); i++) {
+      if (view.table().key().get(i).name().equals(column)) {
         return millis(
             ((KeyPart.Timestamp) KeyTuple.decode(row.key().tuple()).parts().get(i)).micros());
       }
     }
     return documents(row).stream()
+        .map(view::show)
         .mapToLong(
             document ->
                 document.fields().get(column) instanceof Value.Timestamp time
@@ -55,12 +56,12 @@ record Deadlines(TableSpec table, RowSealer sealer) {
   }
 
   private List<Document> documents(KeyedRow row) throws FormatException, RefusedException {
-    if (table.placement().locality().isHomed()) {
+    if (view.table().placement().locality().isHomed()) {
       return sealer.document(row.key(), RecordCodec.decode(row.key(), row.row().record())).stream()
           .toList();
     }
     SiblingSet siblings = SiblingCodec.decode(row.key(), row.row().record());
-    if (table.placement().isMerging()) {
+    if (view.table().placement().isMerging()) {
       return Elements.document(siblings).stream().toList();
     }
     List<Document> documents = new ArrayList<>();

@@ -10,6 +10,7 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingCodec;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
@@ -73,7 +74,7 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock) {
       if (delay.isEmpty()) {
         return Slice.NONE;
       }
-      Deadlines deadlines = new Deadlines(table, sealer);
+      Deadlines deadlines = new Deadlines(ColumnView.of(table), sealer);
       PartitionIdentity identity = snapshot.metadata().identity().orElseThrow();
       List<Mutation> deletions = new ArrayList<>();
       BoundedRows rows = new BoundedRows(snapshot.rows(range), READ_MAX);

@@ -15,10 +15,12 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.Patch;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.Placement;
@@ -27,6 +29,7 @@ import dev.isochrone.server.Threads;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.session.Engine;
+import dev.isochrone.zone.routing.RowViews;
 import dev.isochrone.zone.routing.TableLookup;
 import dev.isochrone.zone.transaction.Transaction;
 import java.time.Duration;
@@ -39,6 +42,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Serves requests of gRPC for tables that SQL defines, so that their constraints and indexes hold
@@ -81,9 +86,15 @@ public final class DefinedTables implements AutoCloseable {
    * Runs a plain write as a transaction. The caller must have been admitted to it.
    *
    * @param isMerge whether its fields are added to those of the row
+   * @param isByColumn see {@link RowViews#isByColumn}
    */
   public CompletableFuture<Outcome<WriteAnswer>> write(
-      Caller caller, TableSpec table, WriteRequest request, boolean isMerge, TimeLimit deadline) {
+      Caller caller,
+      TableSpec table,
+      WriteRequest request,
+      boolean isMerge,
+      boolean isByColumn,
+      TimeLimit deadline) {
     var grants = new TableGrants(context, caller.copy(), Optional.of(table.name()), "constraint");
     return on(
         plainWrites,
@@ -105,7 +116,8 @@ public final class DefinedTables implements AutoCloseable {
               return write(
                   new DocumentStatement(engine, stores.storeOf(grants), transaction, deadline),
                   request,
-                  isMerge);
+                  isMerge,
+                  new Naming(grants, isByColumn));
             } catch (SqlException e) {
               if (SqlErrors.toRefusal(e).kind() != RefusalKind.READ_AGAIN) {
                 throw e;
@@ -130,17 +142,23 @@ public final class DefinedTables implements AutoCloseable {
               IN_SESSION.formatted(table.name()))
           .asException();
     } else if (request.rows().stream()
-        .anyMatch(row -> row.patch().isPresent() || row.context().isPresent())) {
+        .anyMatch(
+            row ->
+                row.patch()
+                        .filter(patch -> !patch.equals(Patch.assigning(patch.assigned())))
+                        .isPresent()
+                    || row.context().isPresent())) {
       throw Refusal.of(
               RefusalCode.INVALID_REQUEST,
               "the rows of "
                   + table.name()
-                  + " have a home, so they take no patch and no causal context")
+                  + " have a home, so they take no causal context, and a patch can only set columns")
           .asException();
     }
   }
 
-  private WriteAnswer write(DocumentStatement statement, WriteRequest request, boolean isMerge)
+  private WriteAnswer write(
+      DocumentStatement statement, WriteRequest request, boolean isMerge, Naming naming)
       throws RefusedException {
     RequestHeader header = request.header();
     TableSpec table =
@@ -154,19 +172,20 @@ public final class DefinedTables implements AutoCloseable {
     for (RowWrite row : request.rows()) {
       keys.add(completeKey(table, row.key(), header.callerRegion()));
     }
+    ColumnView view = statement.columns(table);
     Map<Key, Optional<Document>> rows = new LinkedHashMap<>();
     for (Transaction.Row present : statement.lock(table, keys)) {
       RowWrite row = request.rows().get(rows.size());
-      checkCondition(row.condition(), present);
-      if (rows.put(
-              present.key(),
-              row.document()
-                  .map(
-                      fields ->
-                          isMerge
-                              ? present.document().orElse(Document.EMPTY).with(fields)
-                              : fields))
-          != null) {
+      checkCondition(row.condition(), present, stored -> naming.show(view, stored));
+      Optional<Document> given = row.patch().map(Patch::assigned).or(row::document);
+      Document kept =
+          present
+              .document()
+              .map(stored -> naming.kept(view, stored, row, isMerge))
+              .orElse(Document.EMPTY);
+      Optional<Document> next =
+          naming.resolve(view, present.key(), given, () -> present).map(kept::with);
+      if (rows.put(present.key(), next) != null) {
         throw Refusal.of(RefusalCode.INVALID_REQUEST, "two rows of the write have the same key")
             .asException();
       }
@@ -183,6 +202,46 @@ public final class DefinedTables implements AutoCloseable {
         : answer.withKey(keys.get(0));
   }
 
+  /**
+   * How a caller names the values in its documents: by their columns, or by their stored fields.
+   */
+  private record Naming(TableGrants grants, boolean isByColumn) {
+    Document show(ColumnView view, Document stored) {
+      return isByColumn ? view.show(stored) : stored;
+    }
+
+    /**
+     * The columns that stay unless the write names them. A client of 0.3.0 merges by writing back
+     * the version that it has read, without the values that the stored document only implies.
+     */
+    Document kept(ColumnView view, Document stored, RowWrite row, boolean isMerge) {
+      if (isMerge || row.patch().isPresent()) {
+        return view.show(stored);
+      }
+      return !isByColumn && row.condition() instanceof Condition.IsVersion
+          ? view.impliedBy(stored)
+          : Document.EMPTY;
+    }
+
+    Optional<Document> resolve(
+        ColumnView view, Key key, Optional<Document> given, Supplier<Transaction.Row> present)
+        throws RefusedException {
+      if (given.isEmpty()) {
+        return given;
+      }
+      // A caller that may only write must not learn from a refusal what the row has.
+      Supplier<Document> readable =
+          () ->
+              present
+                  .get()
+                  .document()
+                  .filter(any -> grants.canGet(view.table(), key))
+                  .orElse(Document.EMPTY);
+      return Optional.of(
+          isByColumn ? view.resolve(given.get()) : view.resolveStored(given.get(), readable));
+    }
+  }
+
   private AnswerHeader header(WriteRequest request, Home home, Version version) {
     return new AnswerHeader(
         context.node().clock().now(),
@@ -194,7 +253,8 @@ public final class DefinedTables implements AutoCloseable {
         request.header().id());
   }
 
-  private static void checkCondition(Condition condition, Transaction.Row present)
+  private static void checkCondition(
+      Condition condition, Transaction.Row present, UnaryOperator<Document> show)
       throws RefusedException {
     boolean holds =
         condition == Condition.None.NONE
@@ -207,7 +267,7 @@ public final class DefinedTables implements AutoCloseable {
               present.document().isEmpty()
                   ? "the row does not exist"
                   : "the row exists with another version")
-          .withCurrentRow(new Refusal.CurrentRow(present.version(), present.document()))
+          .withCurrentRow(new Refusal.CurrentRow(present.version(), present.document().map(show)))
           .asException();
     }
   }
@@ -222,6 +282,7 @@ public final class DefinedTables implements AutoCloseable {
       TableSpec table,
       KeyForm form,
       Optional<Document> document,
+      boolean isByColumn,
       TimeLimit deadline) {
     var grants =
         new TableGrants(
@@ -239,8 +300,16 @@ public final class DefinedTables implements AutoCloseable {
           }
           Key key = completeKey(table, form, Optional.of(transaction.callerRegion()));
           RowPlace unused = context.place(table, key).orThrow();
-          new DocumentStatement(engine, stores.storeOf(grants), transaction, deadline)
-              .write(table, Map.of(key, document));
+          var statement =
+              new DocumentStatement(engine, stores.storeOf(grants), transaction, deadline);
+          Optional<Document> row =
+              new Naming(grants, isByColumn)
+                  .resolve(
+                      statement.columns(table),
+                      key,
+                      document,
+                      () -> statement.lock(table, List.of(key)).get(0));
+          statement.write(table, Map.of(key, row));
           return key;
         });
   }

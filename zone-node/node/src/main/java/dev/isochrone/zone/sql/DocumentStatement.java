@@ -9,6 +9,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.session.Engine;
@@ -54,6 +55,10 @@ final class DocumentStatement {
     this.deadline = deadline;
     this.view = joined.join(transaction);
     this.writer = new DocumentWriter(engine.library(), engine.context(store, joined));
+  }
+
+  ColumnView columns(TableSpec table) {
+    return writer.view(table);
   }
 
   /** Puts rows, and deletes those without a document. If that fails, it has no effect. */

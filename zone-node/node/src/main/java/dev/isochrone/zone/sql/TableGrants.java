@@ -66,6 +66,10 @@ record TableGrants(
     admit("Data/Scan", toScan(table, scanned, ranges));
   }
 
+  boolean canGet(TableSpec table, Key key) {
+    return caller.meets(onRows(Action.READ, AuditLevel.ALL, table, List.of(key)));
+  }
+
   boolean canScan(TableSpec table) {
     return caller.meets(toScan(table, table, List.of(ScanRange.ALL)));
   }

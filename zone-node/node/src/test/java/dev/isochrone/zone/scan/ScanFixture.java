@@ -138,6 +138,7 @@ final class ScanFixture implements AutoCloseable {
                     ScanCall.serve(
                         scans,
                         forwarder,
+                        /* views= */ Optional.empty(),
                         stats,
                         id.isEmpty() ? "r-0" : id,
                         request,

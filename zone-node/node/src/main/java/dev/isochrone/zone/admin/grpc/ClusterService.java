@@ -21,7 +21,6 @@ import dev.isochrone.server.UnaryResponses;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.wire.cluster.ClusterWire;
-import dev.isochrone.wire.cluster.DirectoryWire;
 import dev.isochrone.wire.cluster.SampleWire;
 import dev.isochrone.wire.cluster.SplitWire;
 import dev.isochrone.wire.cluster.StatusWire;
@@ -47,7 +46,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase implements
   private final LoadSamples samples;
   private final Supplier<String> requestIds;
   private final Function<dev.isochrone.placement.Directory, Directory> encoded =
-      new LastResult<>(DirectoryWire::toProto);
+      new LastResult<>(ClusterWire::describe);
 
   public ClusterService(ClusterView view, LoadSamples samples, Supplier<String> requestIds) {
     this.view = view;

@@ -14,18 +14,23 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.UnaryResponses;
 import dev.isochrone.server.audit.AuditLevel;
 import dev.isochrone.wire.conflict.ConflictListQuery;
+import dev.isochrone.wire.conflict.ConflictPage;
 import dev.isochrone.wire.conflict.ConflictQuery;
 import dev.isochrone.wire.conflict.ConflictResult;
 import dev.isochrone.wire.conflict.ConflictsWire;
+import dev.isochrone.wire.conflict.SettleOrder;
 import dev.isochrone.zone.conflicts.ConflictSettler;
 import dev.isochrone.zone.conflicts.ConflictView;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.routing.Redirects;
+import dev.isochrone.zone.routing.RowViews;
+import dev.isochrone.zone.routing.ShownRows;
 import dev.isochrone.zone.scan.ScanManager;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -43,6 +48,7 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase impl
   private final ScanManager readExecutor;
   private final Supplier<String> requestIds;
   private final Redirects redirects;
+  private final RowViews views;
 
   /**
    * Creates the service.
@@ -59,6 +65,7 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase impl
     this.readExecutor = readExecutor;
     this.requestIds = requestIds;
     this.redirects = redirects;
+    this.views = new RowViews(settler.gateway()::directory, settler.formatLevel());
   }
 
   @Override
@@ -83,7 +90,9 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase impl
   public void list(ListConflictsRequest request, StreamObserver<ListConflictsAnswer> observer) {
     var query = ConflictsWire.fromProto(request, requestIds);
     UnaryResponses.send(
-        withEndpoint(read(query, view::list), query.map(ConflictListQuery::header)),
+        withEndpoint(
+            read(query, asked -> listShown(asked, request.getHeader().getSqlColumns())),
+            query.map(ConflictListQuery::header)),
         observer,
         request.getHeader().getRequestId(),
         ConflictsWire::toProto);
@@ -93,7 +102,9 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase impl
   public void show(ShowConflictRequest request, StreamObserver<ShowConflictAnswer> observer) {
     var query = ConflictsWire.fromProto(request, requestIds);
     UnaryResponses.send(
-        withEndpoint(read(query, view::show), query.map(ConflictQuery::header)),
+        withEndpoint(
+            read(query, asked -> findShown(asked, request.getHeader().getSqlColumns())),
+            query.map(ConflictQuery::header)),
         observer,
         request.getHeader().getRequestId(),
         ConflictsWire::toProto);
@@ -103,7 +114,7 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase impl
   public void settle(SettleConflictRequest request, StreamObserver<ShowConflictAnswer> observer) {
     var query = ConflictsWire.fromProto(request, requestIds);
     CompletableFuture<Outcome<ConflictResult>> result =
-        read(query, order -> Outcome.done(settler.settle(order)))
+        read(query, order -> Outcome.done(settleShown(order, request.getHeader().getSqlColumns())))
             .thenCompose(
                 begun ->
                     begun.fold(
@@ -116,6 +127,39 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase impl
         observer,
         request.getHeader().getRequestId(),
         ConflictsWire::toProto);
+  }
+
+  private Outcome<ConflictPage> listShown(ConflictListQuery query, boolean isByColumn) {
+    ShownRows rows = views.open(query.table(), isByColumn);
+    var limited =
+        new ConflictListQuery(
+            query.header(),
+            query.table(),
+            query.from(),
+            rows.pageRows(query.max()),
+            query.domain());
+    return rows.show(
+        view.list(limited),
+        (page, columns) ->
+            new ConflictPage(
+                page.header(),
+                page.conflicts().stream().map(each -> each.shownBy(columns)).toList(),
+                page.next()));
+  }
+
+  private Outcome<ConflictResult> findShown(ConflictQuery query, boolean isByColumn) {
+    return views.open(query.table(), isByColumn).show(view.show(query), ConflictsService::shown);
+  }
+
+  private CompletableFuture<Outcome<ConflictResult>> settleShown(
+      SettleOrder order, boolean isByColumn) {
+    ShownRows rows = views.open(order.conflict().table(), isByColumn);
+    return settler.settle(order).thenApply(outcome -> rows.show(outcome, ConflictsService::shown));
+  }
+
+  private static ConflictResult shown(ConflictResult result, ColumnView columns) {
+    return new ConflictResult(
+        result.header(), result.conflict().map(each -> each.shownBy(columns)));
   }
 
   private <A> CompletableFuture<Outcome<A>> withEndpoint(

@@ -6,16 +6,20 @@ import dev.isochrone.api.internal.v1.FeedPartsGrpc;
 import dev.isochrone.api.v1.FeedsGrpc;
 import dev.isochrone.api.v1.ReadFeedAnswer;
 import dev.isochrone.api.v1.ReadFeedRequest;
+import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedRequest;
+import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.server.Services;
 import dev.isochrone.wire.FeedWire;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.RequestWire;
 import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.wire.cluster.ForwardingGatewayWire;
 import dev.isochrone.wire.grpc.GrpcRefusals;
@@ -34,11 +38,14 @@ import dev.isochrone.zone.grpc.RowDemands;
 import dev.isochrone.zone.read.HistoryThreads;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.routing.RowViews;
+import dev.isochrone.zone.routing.ShownRows;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -62,6 +69,7 @@ public final class FeedsFeature implements NodeFeature {
   private final HistoryThreads threads;
   private final LagMeters meters;
   private final Feeds feeds;
+  private final RowViews views;
   private final Supplier<String> requestIds;
   private final ForwardingGateway self;
   private final Semaphore requests = new Semaphore(REQUESTS_MAX);
@@ -79,6 +87,7 @@ public final class FeedsFeature implements NodeFeature {
     node.stalls().addSource(groups::list);
     this.meters = new LagMeters(new LeaderRows(localNode, gateway, replicas), node.clock(), groups);
     this.gateway = gateway;
+    this.views = node.newRowViews();
     this.requestIds = requestIds;
     this.self = new ForwardingGateway(node.cluster(), localNode.node(), gateway.localRegion());
     this.feeds = new Feeds(localNode, gateway, replicas, node.clock(), this::ask, threads);
@@ -122,19 +131,42 @@ public final class FeedsFeature implements NodeFeature {
 
   private CompletableFuture<Outcome<ReadFeedAnswer>> read(ReadFeedRequest message)
       throws RefusedException {
-    FeedRequest request = FeedWire.fromProto(message, requestIds).orThrow();
+    ShownRows rows =
+        views.open(
+            RequestWire.table(message.getTable()),
+            views.isByColumn(message.getHeader().getSqlColumns(), message.getPacked()));
+    ReadFeedRequest limited =
+        message.toBuilder().setLimit(rows.pageRows(message.getLimit())).build();
+    FeedRequest request = FeedWire.fromProto(limited, requestIds).orThrow();
     if (!requests.tryAcquire()) {
       throw HistoryThreads.BUSY.asException();
     }
     return feeds
         .read(request)
         .whenComplete((outcome, failure) -> requests.release())
+        .thenApply(outcome -> rows.show(outcome, FeedsFeature::show))
         .thenApply(
             outcome ->
                 outcome.fold(
                     page -> Outcome.done(FeedWire.toProto(page, message.getPacked())),
                     refusal ->
                         Outcome.refused(gateway.redirects().complete(refusal, request.header()))));
+  }
+
+  private static FeedPage show(FeedPage page, ColumnView view) {
+    List<RowChange> changes =
+        page.changes().stream()
+            .map(
+                row ->
+                    new RowChange(
+                        row.key(),
+                        row.before().map(view::show),
+                        row.after().map(view::show),
+                        row.version(),
+                        row.time(),
+                        row.region()))
+            .toList();
+    return new FeedPage(changes, page.token(), page.upTo(), page.isResolved(), page.served());
   }
 
   private CompletableFuture<Outcome<FeedPart>> readPart(FeedPartRequest request)

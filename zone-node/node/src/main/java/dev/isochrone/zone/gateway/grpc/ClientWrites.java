@@ -20,19 +20,23 @@ import org.jspecify.annotations.Nullable;
 public record ClientWrites(Gateway gateway, Optional<DefinedTables> defined) {
   /** Puts or deletes rows. The caller is null for another gateway, which has seen no definition. */
   CompletableFuture<Outcome<WriteAnswer>> write(
-      @Nullable Caller caller, WriteRequest request, TimeLimit deadline) {
+      @Nullable Caller caller, WriteRequest request, boolean isByColumn, TimeLimit deadline) {
     Optional<TableSpec> table = findDefined(request);
     return caller == null || table.isEmpty()
         ? gateway.write(request, deadline)
-        : defined.orElseThrow().write(caller, table.get(), request, /* isMerge= */ false, deadline);
+        : defined
+            .orElseThrow()
+            .write(caller, table.get(), request, /* isMerge= */ false, isByColumn, deadline);
   }
 
   CompletableFuture<Outcome<WriteAnswer>> merge(
-      @Nullable Caller caller, WriteRequest request, TimeLimit deadline) {
+      @Nullable Caller caller, WriteRequest request, boolean isByColumn, TimeLimit deadline) {
     Optional<TableSpec> table = findDefined(request);
     return caller == null || table.isEmpty()
         ? gateway.merge(request, deadline)
-        : defined.orElseThrow().write(caller, table.get(), request, /* isMerge= */ true, deadline);
+        : defined
+            .orElseThrow()
+            .write(caller, table.get(), request, /* isMerge= */ true, isByColumn, deadline);
   }
 
   private Optional<TableSpec> findDefined(WriteRequest request) {

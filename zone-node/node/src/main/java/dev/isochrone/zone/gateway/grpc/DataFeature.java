@@ -39,7 +39,8 @@ public final class DataFeature implements NodeFeature {
             node.ticker(),
             node.stats(),
             new SlowRequestLog(name, node.config().observability().slowRequest(), node.ticker()),
-            new ClientWrites(gateway, Optional.of(defined)));
+            new ClientWrites(gateway, Optional.of(defined)),
+            node.newRowViews());
     this.streams = new OperationStreams(context);
     this.scans = scans;
     var self = new ForwardingGateway(node.cluster(), node.self().id(), gateway.localRegion());

@@ -33,6 +33,7 @@ import dev.isochrone.zone.health.stats.RequestKind;
 import dev.isochrone.zone.health.stats.RequestStats;
 import dev.isochrone.zone.health.stats.SlowRequest;
 import dev.isochrone.zone.health.stats.SlowRequestLog;
+import dev.isochrone.zone.routing.ShownRows;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.scan.grpc.ScanCall;
 import dev.isochrone.zone.scan.grpc.ScanForwarder;
@@ -42,7 +43,6 @@ import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** {@code isochrone.v1.Data}: reads and writes rows for clients. */
@@ -77,7 +77,11 @@ public final class DataService extends DataGrpc.DataImplBase {
     String id = requestId(request.getHeader());
     Outcome<WriteRequest> put = RequestWire.fromProto(request, () -> id);
     UnaryResponses.send(
-        write(RequestClassifier.ofPut(request.getCondition()), id, put, this::write),
+        write(
+            RequestClassifier.ofPut(request.getCondition()),
+            id,
+            put,
+            writer(request.getHeader(), request.getDocument().hasPacked())),
         observer,
         id,
         answer -> AnswerWire.toPut(answer, sessionToken(put.map(WriteRequest::header))));
@@ -88,7 +92,7 @@ public final class DataService extends DataGrpc.DataImplBase {
     String id = requestId(request.getHeader());
     Outcome<WriteRequest> merge = RequestWire.fromProto(request, () -> id);
     UnaryResponses.send(
-        write(RequestKind.MERGE, id, merge, this::merge),
+        write(RequestKind.MERGE, id, merge, merger(request)),
         observer,
         id,
         answer -> AnswerWire.toPut(answer, sessionToken(merge.map(WriteRequest::header))));
@@ -99,7 +103,11 @@ public final class DataService extends DataGrpc.DataImplBase {
     String id = requestId(request.getHeader());
     Outcome<WriteRequest> patch = RequestWire.fromProto(request, () -> id);
     UnaryResponses.send(
-        write(RequestKind.PATCH, id, patch, this::write),
+        write(
+            RequestKind.PATCH,
+            id,
+            patch,
+            writer(request.getHeader(), request.getSet().hasPacked())),
         observer,
         id,
         answer -> AnswerWire.toPut(answer, sessionToken(patch.map(WriteRequest::header))));
@@ -110,7 +118,11 @@ public final class DataService extends DataGrpc.DataImplBase {
     String id = requestId(request.getHeader());
     Outcome<WriteRequest> delete = RequestWire.fromProto(request, () -> id);
     UnaryResponses.send(
-        write(RequestClassifier.ofDelete(request.getCondition()), id, delete, this::write),
+        write(
+            RequestClassifier.ofDelete(request.getCondition()),
+            id,
+            delete,
+            writer(request.getHeader(), /* isPacked= */ false)),
         observer,
         id,
         answer -> AnswerWire.toDelete(answer, sessionToken(delete.map(WriteRequest::header))));
@@ -121,9 +133,10 @@ public final class DataService extends DataGrpc.DataImplBase {
       dev.isochrone.api.v1.WriteRequest request,
       StreamObserver<dev.isochrone.api.v1.WriteAnswer> observer) {
     String id = requestId(request.getHeader());
+    boolean isPacked = request.getRowList().stream().anyMatch(row -> row.getDocument().hasPacked());
     Outcome<WriteRequest> batch = RequestWire.fromProto(request, () -> id);
     UnaryResponses.send(
-        write(RequestKind.BATCH, id, batch, this::write),
+        write(RequestKind.BATCH, id, batch, writer(request.getHeader(), isPacked)),
         observer,
         id,
         answer -> AnswerWire.toWrite(answer, sessionToken(batch.map(WriteRequest::header))));
@@ -173,7 +186,8 @@ public final class DataService extends DataGrpc.DataImplBase {
                     kind,
                     () ->
                         outcome.fold(
-                            this::read,
+                            read ->
+                                read(read, isByColumn(request.getHeader(), request.getPacked())),
                             refusal ->
                                 CompletableFuture.completedFuture(Outcome.refused(refusal))))),
         observer,
@@ -183,10 +197,11 @@ public final class DataService extends DataGrpc.DataImplBase {
                 answer, request.getPacked(), sessionToken(outcome.map(ReadRequest::header))));
   }
 
-  private CompletableFuture<Outcome<ReadAnswer>> read(ReadRequest request) {
+  private CompletableFuture<Outcome<ReadAnswer>> read(ReadRequest request, boolean isByColumn) {
+    ShownRows rows = streams.context().views().open(request.table(), isByColumn);
     return gateway
         .read(request, CallDeadlines.of(gateway.ticker()))
-        .thenApply(outcome -> gateway.redirects().complete(outcome, request));
+        .thenApply(outcome -> gateway.redirects().complete(rows.show(outcome), request));
   }
 
   @Override
@@ -194,6 +209,7 @@ public final class DataService extends DataGrpc.DataImplBase {
     ScanCall.serve(
         scans,
         Optional.of(scanForwarder),
+        Optional.of(streams.context().views()),
         stats,
         requestId(request.getHeader()),
         request,
@@ -201,10 +217,7 @@ public final class DataService extends DataGrpc.DataImplBase {
   }
 
   private CompletableFuture<Outcome<WriteAnswer>> write(
-      RequestKind kind,
-      String id,
-      Outcome<WriteRequest> request,
-      BiFunction<WriteRequest, TimeLimit, CompletableFuture<Outcome<WriteAnswer>>> writer) {
+      RequestKind kind, String id, Outcome<WriteRequest> request, Writer writer) {
     return slowRequestLog.measure(
         () ->
             new SlowRequest.Details(
@@ -226,12 +239,30 @@ public final class DataService extends DataGrpc.DataImplBase {
                         refusal -> CompletableFuture.completedFuture(Outcome.refused(refusal)))));
   }
 
-  private CompletableFuture<Outcome<WriteAnswer>> write(WriteRequest request, TimeLimit deadline) {
-    return streams.context().writes().write(AccessInterceptor.CALLER.get(), request, deadline);
+  private interface Writer {
+    CompletableFuture<Outcome<WriteAnswer>> apply(WriteRequest request, TimeLimit deadline);
   }
 
-  private CompletableFuture<Outcome<WriteAnswer>> merge(WriteRequest request, TimeLimit deadline) {
-    return streams.context().writes().merge(AccessInterceptor.CALLER.get(), request, deadline);
+  private Writer writer(RequestHeader header, boolean isPacked) {
+    boolean isByColumn = isByColumn(header, isPacked);
+    return (request, deadline) ->
+        streams
+            .context()
+            .writes()
+            .write(AccessInterceptor.CALLER.get(), request, isByColumn, deadline);
+  }
+
+  private Writer merger(PutRequest merge) {
+    boolean isByColumn = isByColumn(merge.getHeader(), merge.getDocument().hasPacked());
+    return (request, deadline) ->
+        streams
+            .context()
+            .writes()
+            .merge(AccessInterceptor.CALLER.get(), request, isByColumn, deadline);
+  }
+
+  private boolean isByColumn(RequestHeader header, boolean isPacked) {
+    return streams.context().views().isByColumn(header.getSqlColumns(), isPacked);
   }
 
   /** What the session had seen before a request that was answered, and so is valid. */

@@ -62,6 +62,7 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
       ScanCall.serve(
           scans,
           /* forwarder= */ Optional.empty(),
+          /* views= */ Optional.empty(),
           streams.context().stats().gateways(),
           id,
           request.getScan(),

@@ -23,6 +23,7 @@ import dev.isochrone.wire.StreamHeader;
 import dev.isochrone.zone.health.stats.MessageStats;
 import dev.isochrone.zone.health.stats.RequestOutcome;
 import dev.isochrone.zone.read.RowReads;
+import dev.isochrone.zone.routing.ShownRows;
 import dev.isochrone.zone.security.grpc.OperationGuard;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
@@ -64,24 +65,32 @@ final class OperationStream {
   private final Runnable flush = this::flush;
   private final String requestId;
   private volatile StreamHeader header = StreamHeader.EMPTY; // Written by the event loop only.
+  private volatile boolean asksForColumns; // The same.
 
-  @GuardedBy("lock") private AnswerBatch batch = new AnswerBatch();
+  @GuardedBy("lock")
+  private AnswerBatch batch = new AnswerBatch();
 
   /**
    * The statistics of the collected answers, including those for callers that have disconnected.
    */
-  @GuardedBy("lock") private final MessageStats stats;
+  @GuardedBy("lock")
+  private final MessageStats stats;
 
-  @GuardedBy("lock") private final SlowOperationBuffer slowOperations;
+  @GuardedBy("lock")
+  private final SlowOperationBuffer slowOperations;
 
-  @GuardedBy("lock") private int unanswered;
+  @GuardedBy("lock")
+  private int unanswered;
 
   /** Whether the next message has not been requested yet. */
-  @GuardedBy("lock") private boolean isPaused;
+  @GuardedBy("lock")
+  private boolean isPaused;
 
-  @GuardedBy("lock") private boolean isClosing;
+  @GuardedBy("lock")
+  private boolean isClosing;
 
-  @GuardedBy("lock") private boolean isEnded;
+  @GuardedBy("lock")
+  private boolean isEnded;
 
   OperationStream(
       OperationStreams.Context context,
@@ -138,6 +147,7 @@ final class OperationStream {
         return;
       }
       header = ((Outcome.Done<StreamHeader>) parsed).value();
+      asksForColumns = message.getOpening().getSqlColumns();
     }
     guard.ifPresent(present -> present.onMessage(message));
     long arrivalNanos = context.ticker().nanos(); // Read once for all operations.
@@ -170,6 +180,7 @@ final class OperationStream {
   private void execute(List<Operation> operations, long arrivalNanos) {
     List<Operation> reads = new ArrayList<>();
     List<RowReads.PendingRead> pendingReads = new ArrayList<>();
+    List<ShownRows> shown = new ArrayList<>();
     for (Operation operation : operations) {
       Optional<Refusal> refusal =
           guard.isPresent() ? guard.get().admit(operation) : Optional.empty();
@@ -202,12 +213,8 @@ final class OperationStream {
           Outcome<ReadRequest> read = RequestWire.fromProto(operation.getGet(), this::requestId);
           if (read instanceof Outcome.Done<ReadRequest> done) {
             reads.add(operation);
-            ReadRequest request =
-                done.value()
-                    .withHeader(
-                        OperationWire.withStreamHeader(
-                            header, done.value().header(), idOf(operation)));
-            pendingReads.add(new RowReads.PendingRead(request, deadline(operation, arrivalNanos)));
+            shown.add(context.views().open(done.value().table(), isByColumn(operation)));
+            pendingReads.add(pendingRead(operation, done.value(), arrivalNanos));
           } else {
             addRefusal(operation, ((Outcome.Refused<ReadRequest>) read).refusal(), arrivalNanos);
           }
@@ -228,8 +235,27 @@ final class OperationStream {
               pendingReads,
               (index, outcome) ->
                   addRead(
-                      reads.get(index), pendingReads.get(index).request(), outcome, arrivalNanos));
+                      reads.get(index),
+                      pendingReads.get(index).request(),
+                      shown.get(index).show(outcome),
+                      arrivalNanos));
     }
+  }
+
+  private RowReads.PendingRead pendingRead(
+      Operation operation, ReadRequest read, long arrivalNanos) {
+    RequestHeader whole = OperationWire.withStreamHeader(header, read.header(), idOf(operation));
+    return new RowReads.PendingRead(read.withHeader(whole), deadline(operation, arrivalNanos));
+  }
+
+  private boolean isByColumn(Operation operation) {
+    return !isForwarded
+        && (asksForColumns
+            || context
+                .views()
+                .isByColumn(
+                    OperationWire.header(operation).getSqlColumns(),
+                    OperationWire.isPacked(operation)));
   }
 
   private void write(Operation operation, Outcome<WriteRequest> request, long arrivalNanos) {
@@ -246,6 +272,7 @@ final class OperationStream {
             .write(
                 guard.map(OperationGuard::caller).orElse(null),
                 write,
+                isByColumn(operation),
                 deadline(operation, arrivalNanos))
             .whenComplete(
                 (outcome, failure) -> {
@@ -366,7 +393,8 @@ final class OperationStream {
    * Sends answers. This may run on an apply thread, so an error of one call must not propagate and
    * stop the replica.
    */
-  @GuardedBy("lock") private void send(OperationAnswers answers) {
+  @GuardedBy("lock")
+  private void send(OperationAnswers answers) {
     try {
       caller.onNext(answers);
     } catch (RuntimeException e) {

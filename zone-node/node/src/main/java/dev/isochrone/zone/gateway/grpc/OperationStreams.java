@@ -4,6 +4,7 @@ import dev.isochrone.api.internal.v1.ForwardedOperations;
 import dev.isochrone.api.v1.OperationAnswers;
 import dev.isochrone.api.v1.Operations;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.wire.cluster.ForwardingGatewayWire;
@@ -11,6 +12,7 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.health.stats.NodeStats;
 import dev.isochrone.zone.health.stats.SlowRequestLog;
 import dev.isochrone.zone.partition.replica.ResponseBatch;
+import dev.isochrone.zone.routing.RowViews;
 import dev.isochrone.zone.security.grpc.AccessInterceptor;
 import dev.isochrone.zone.security.grpc.OperationGuard;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -46,7 +48,8 @@ public final class OperationStreams implements AutoCloseable {
       Ticker ticker,
       NodeStats stats,
       SlowRequestLog slowRequestLog,
-      ClientWrites writes) {
+      ClientWrites writes,
+      RowViews views) {
     /** For a gateway without SQL. */
     public Context(
         Gateway gateway,
@@ -62,7 +65,8 @@ public final class OperationStreams implements AutoCloseable {
           ticker,
           stats,
           slowRequestLog,
-          new ClientWrites(gateway, Optional.empty()));
+          new ClientWrites(gateway, Optional.empty()),
+          new RowViews(gateway::directory, () -> FormatLevel.FIRST));
     }
   }
 

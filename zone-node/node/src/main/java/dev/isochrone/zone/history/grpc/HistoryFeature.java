@@ -11,7 +11,9 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.VersionPage;
 import dev.isochrone.model.request.VersionsRequest;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.Threads;
@@ -24,7 +26,10 @@ import dev.isochrone.zone.grpc.CallDeadlines;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.grpc.RowDemands;
 import dev.isochrone.zone.replicas.ReplicaManager;
+import dev.isochrone.zone.routing.RowViews;
+import dev.isochrone.zone.routing.ShownRows;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -36,7 +41,11 @@ import java.util.function.Supplier;
  * @param threads from {@link #newThreads}; the gateway uses them, too
  */
 public record HistoryFeature(
-    Gateway gateway, ReplicaManager replicas, ExecutorService threads, Supplier<String> requestIds)
+    Gateway gateway,
+    ReplicaManager replicas,
+    ExecutorService threads,
+    Supplier<String> requestIds,
+    RowViews views)
     implements NodeFeature {
   private static final int THREADS = 4;
   private static final int WAITING_MAX = 4_096;
@@ -64,11 +73,29 @@ public record HistoryFeature(
 
   private CompletableFuture<Outcome<ListVersionsAnswer>> list(ListVersionsRequest message)
       throws RefusedException {
-    VersionsRequest request = VersionsWire.fromProto(message, requestIds).orThrow();
+    ShownRows rows =
+        views.open(
+            RequestWire.table(message.getTable()),
+            views.isByColumn(message.getHeader().getSqlColumns(), message.getPacked()));
+    ListVersionsRequest limited =
+        message.toBuilder().setLimit(rows.pageRows(message.getLimit())).build();
+    VersionsRequest request = VersionsWire.fromProto(limited, requestIds).orThrow();
     return gateway
         .listVersions(request, CallDeadlines.of(gateway.ticker()))
         .thenApply(outcome -> gateway.redirects().complete(outcome, request.asStrongRead()))
+        .thenApply(outcome -> rows.show(outcome, HistoryFeature::show))
         .thenApply(outcome -> outcome.map(page -> VersionsWire.toProto(page, message.getPacked())));
+  }
+
+  private static VersionPage show(VersionPage page, ColumnView view) {
+    List<VersionPage.Entry> versions =
+        page.versions().stream()
+            .map(
+                row ->
+                    new VersionPage.Entry(
+                        row.version(), row.time(), row.document().map(view::show)))
+            .toList();
+    return new VersionPage(page.header(), versions, page.next(), page.completeFrom());
   }
 
   private CompletableFuture<Outcome<PurgeAnswer>> purge(PurgeRequest request)

@@ -13,6 +13,8 @@ import dev.isochrone.wire.ScanWire;
 import dev.isochrone.zone.health.stats.RequestKind;
 import dev.isochrone.zone.health.stats.RequestOutcome;
 import dev.isochrone.zone.health.stats.RequestStats;
+import dev.isochrone.zone.routing.RowViews;
+import dev.isochrone.zone.routing.ShownRows;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.scan.ScanManager;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -31,14 +33,18 @@ public final class ScanCall {
   private final Optional<ScanForwarder> forwarder;
   private final ScanPages pages;
 
-  @GuardedBy("this") private @Nullable Scan scan;
+  @GuardedBy("this")
+  private @Nullable Scan scan;
 
-  @GuardedBy("this") private boolean isReading;
+  @GuardedBy("this")
+  private boolean isReading;
 
-  @GuardedBy("this") private boolean isEnded;
+  @GuardedBy("this")
+  private boolean isEnded;
 
   /** The refusal that ends the stream after the page that is being read. */
-  @GuardedBy("this") private @Nullable Refusal pendingRefusal;
+  @GuardedBy("this")
+  private @Nullable Refusal pendingRefusal;
 
   private ScanCall(ScanManager scans, Optional<ScanForwarder> forwarder, ScanPages pages) {
     this.scans = scans;
@@ -51,27 +57,48 @@ public final class ScanCall {
    *
    * @param forwarder gets what this node can't read, if the request allows that; empty for a scan
    *     that was forwarded already
+   * @param views empty if the caller is a server, which gets stored documents
    */
   public static void serve(
       ScanManager scans,
       Optional<ScanForwarder> forwarder,
+      Optional<RowViews> views,
       RequestStats stats,
       String requestId,
       dev.isochrone.api.v1.ScanRequest message,
       ServerCallStreamObserver<ScanPage> observer) {
-    ScanRequest request;
+    ScanRequest asked;
     try {
-      request = ScanWire.fromProto(message, () -> requestId).orThrow();
+      asked = ScanWire.fromProto(message, () -> requestId).orThrow();
     } catch (RefusedException e) {
       stats.record(RequestKind.SCAN, RequestOutcome.of(e.refusal().code()), stats.nanos());
       UnaryResponses.refuse(observer, e.refusal(), requestId);
       return;
     }
-    var pages = new ScanPages(request, message.getPacked(), scans.redirects(), stats, observer);
+    boolean asksForColumns = message.getHeader().getSqlColumns();
+    Optional<ShownRows> shown =
+        views.map(
+            all -> all.open(asked.table(), all.isByColumn(asksForColumns, message.getPacked())));
+    ScanRequest request = shown.map(rows -> withPageRows(asked, rows)).orElse(asked);
+    var pages =
+        new ScanPages(request, message.getPacked(), shown, scans.redirects(), stats, observer);
     var call = new ScanCall(scans, forwarder.filter(any -> !request.header().noForward()), pages);
     pages.onReady(call::readIfReady);
     observer.setOnCancelHandler(call::cancel);
     var unused = scans.open(request, call::end).whenComplete(call::onOpened);
+  }
+
+  private static ScanRequest withPageRows(ScanRequest asked, ShownRows shown) {
+    var limits =
+        new ScanRequest.Limits(asked.limits().rows(), shown.pageRows(asked.limits().pageRows()));
+    return new ScanRequest(
+        asked.header(),
+        asked.table(),
+        asked.range(),
+        asked.level(),
+        limits,
+        asked.resume(),
+        asked.domain());
   }
 
   private void onOpened(@Nullable Outcome<Scan> outcome, @Nullable Throwable failure) {
@@ -121,6 +148,9 @@ public final class ScanCall {
           pages.send(ScanWire.toProto(read.value(), pages.isPacked()));
         }
       }
+      onPageDone(current);
+    } catch (RefusedException e) {
+      endAfterPage(e.refusal());
       onPageDone(current);
     } catch (FormatException e) {
       endAfterPage(Scan.corrupt());

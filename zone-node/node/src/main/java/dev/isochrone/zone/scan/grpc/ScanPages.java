@@ -4,7 +4,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import dev.isochrone.api.v1.ScanPage;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.scan.ResumeToken;
 import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.server.UnaryResponses;
@@ -13,6 +15,7 @@ import dev.isochrone.wire.ScanWire;
 import dev.isochrone.zone.health.stats.RequestKind;
 import dev.isochrone.zone.health.stats.RequestOutcome;
 import dev.isochrone.zone.health.stats.RequestStats;
+import dev.isochrone.zone.routing.ShownRows;
 import dev.isochrone.zone.scan.ScanRedirects;
 import io.grpc.Context;
 import io.grpc.Status;
@@ -28,6 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class ScanPages {
   private final ScanRequest request;
   private final boolean isPacked;
+  private final Optional<ShownRows> shown;
   private final ScanRedirects redirects;
   private final RequestStats stats;
   private final ServerCallStreamObserver<ScanPage> observer;
@@ -36,23 +40,29 @@ final class ScanPages {
   private final AtomicBoolean isEnded = new AtomicBoolean();
   private volatile Runnable onReady = () -> {};
 
-  @GuardedBy("this") private boolean hasPages;
+  @GuardedBy("this")
+  private boolean hasPages;
 
-  @GuardedBy("this") private long rows;
+  @GuardedBy("this")
+  private long rows;
 
-  @GuardedBy("this") private Optional<ResumeToken> resume;
+  @GuardedBy("this")
+  private Optional<ResumeToken> resume;
 
-  @GuardedBy("this") private ByteString sessionToken = ByteString.EMPTY;
+  @GuardedBy("this")
+  private ByteString sessionToken = ByteString.EMPTY;
 
   /** Must be called while gRPC starts the call. */
   ScanPages(
       ScanRequest request,
       boolean isPacked,
+      Optional<ShownRows> shown,
       ScanRedirects redirects,
       RequestStats stats,
       ServerCallStreamObserver<ScanPage> observer) {
     this.request = request;
     this.isPacked = isPacked;
+    this.shown = shown;
     this.redirects = redirects;
     this.stats = stats;
     this.observer = observer;
@@ -85,12 +95,16 @@ final class ScanPages {
   }
 
   /**
-   * Sends a page.
+   * Sends a page of stored documents, translated if the caller needs that.
    *
    * @throws FormatException one of its tokens is damaged
    */
-  void send(ScanPage page) throws FormatException {
-    observer.onNext(advance(page));
+  void send(ScanPage page) throws FormatException, RefusedException {
+    observer.onNext(
+        advance(
+            shown.isEmpty()
+                ? page
+                : shown.get().show(Outcome.done(page), ScanWire::show).orThrow()));
   }
 
   private synchronized ScanPage advance(ScanPage page) throws FormatException {

@@ -10,6 +10,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.cluster.ForwardingGatewayWire;
@@ -192,6 +193,8 @@ final class ScanRelay {
         pages.send(page);
         asked.clear();
         requestWhenReady();
+      } catch (RefusedException e) {
+        refuse(e.refusal());
       } catch (FormatException | RuntimeException e) {
         end(() -> pages.fail(e));
       }

@@ -19,6 +19,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.scan.ScanRequest;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.access.Caller;
@@ -35,6 +36,8 @@ import dev.isochrone.wire.TransactionWire;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.RowDemands;
+import dev.isochrone.zone.routing.RowViews;
+import dev.isochrone.zone.routing.ShownRows;
 import dev.isochrone.zone.routing.TableLookup;
 import dev.isochrone.zone.sql.DefinedTables;
 import dev.isochrone.zone.transaction.Transaction;
@@ -68,6 +71,7 @@ final class StatementRunner {
   private final Gateway gateway;
   private final Transactions transactions;
   private final DefinedTables defined;
+  private final RowViews views;
   private final Caller caller;
 
   /** The stream's last transaction, which may have ended. */
@@ -80,11 +84,13 @@ final class StatementRunner {
       Gateway gateway,
       Transactions transactions,
       DefinedTables defined,
+      RowViews views,
       Caller caller) {
     this.node = node;
     this.gateway = gateway;
     this.transactions = transactions;
     this.defined = defined;
+    this.views = views;
     this.caller = caller;
   }
 
@@ -119,6 +125,12 @@ final class StatementRunner {
     if (refusal.isPresent()) {
       throw refusal.get().asException();
     }
+  }
+
+  private static List<Transaction.Row> show(List<Transaction.Row> rows, ColumnView view) {
+    return rows.stream()
+        .map(row -> new Transaction.Row(row.key(), row.document().map(view::show), row.version()))
+        .toList();
   }
 
   /** One request, and its answer so far. */
@@ -260,9 +272,11 @@ final class StatementRunner {
       if (get.getForUpdate() && !mayLock) {
         require(admit("Data/Put", lock));
       }
+      ShownRows shown = shownRows(table);
       return (mayLock
               ? begun().get(rows, get.getForUpdate(), deadline)
               : begun().getUnlocked(rows, deadline))
+          .thenApply(outcome -> shown.show(outcome, StatementRunner::show))
           .thenApply(outcome -> outcome.map(read -> toResult(read).build()));
     }
 
@@ -271,24 +285,32 @@ final class StatementRunner {
       ScanRequest plain =
           ScanWire.fromProto(TransactionWire.toPlainScan(scan), () -> "scan").orThrow();
       Bytes resume = ProtoBytes.fromProto(scan.getResumeToken());
+      ShownRows shown = shownRows(plain.table());
+      int pageRows = shown.pageRows(plain.limits().pageRows());
       return begun()
-          .scan(plain.table(), plain.range(), resume, plain.limits().pageRows(), deadline)
+          .scan(plain.table(), plain.range(), resume, pageRows, deadline)
+          .thenApply(
+              outcome ->
+                  shown.show(
+                      outcome,
+                      (page, view) -> new Transaction.Page(show(page.rows(), view), page.resume())))
           .thenApply(outcome -> outcome.map(this::toResult));
     }
 
     private CompletableFuture<Outcome<StatementResult>> put(Statement.Put put)
         throws RefusedException {
       Document document = DocumentWire.read(put.getDocument(), FieldPath.of("document"));
-      return write(put.getTable(), put.getKey(), Optional.of(document));
+      boolean isByColumn = views.isByColumn(request.getSqlColumns(), put.getDocument().hasPacked());
+      return write(put.getTable(), put.getKey(), Optional.of(document), isByColumn);
     }
 
     private CompletableFuture<Outcome<StatementResult>> delete(Statement.Delete delete)
         throws RefusedException {
-      return write(delete.getTable(), delete.getKey(), Optional.empty());
+      return write(delete.getTable(), delete.getKey(), Optional.empty(), /* isByColumn= */ true);
     }
 
     private CompletableFuture<Outcome<StatementResult>> write(
-        String table, dev.isochrone.api.v1.Key key, Optional<Document> document)
+        String table, dev.isochrone.api.v1.Key key, Optional<Document> document, boolean isByColumn)
         throws RefusedException {
       RowName row = row(RequestWire.table(table), KeyWire.read(key, KEY));
       Transaction open = begun();
@@ -297,7 +319,7 @@ final class StatementRunner {
         open.dependOn(spec); // It may get a definition before the write looks it up again.
       }
       return (spec.attributes().hasDefinition()
-              ? defined.write(caller, open, spec, row.key(), document, deadline)
+              ? defined.write(caller, open, spec, row.key(), document, isByColumn, deadline)
               : open.write(row, document, deadline))
           .thenApply(outcome -> outcome.map(this::toResult));
     }
@@ -308,15 +330,18 @@ final class StatementRunner {
       Key values =
           ScanWire.bound(lookup.getValues(), path)
               .orElseThrow(() -> path.refused(RefusalCode.INVALID_REQUEST, "are required"));
+      ShownRows shown = shownRows(RequestWire.table(lookup.getTable()));
       var wanted =
           new DefinedTables.Lookup(
-              find(RequestWire.table(lookup.getTable())),
-              lookup.getIndex(),
-              values,
-              lookup.getLimit());
+              find(shown.table()), lookup.getIndex(), values, lookup.getLimit());
       return defined
           .lookUp(caller, begun(), wanted, deadline)
+          .thenApply(outcome -> shown.show(outcome, StatementRunner::show))
           .thenApply(outcome -> outcome.map(rows -> toResult(rows).build()));
+    }
+
+    private ShownRows shownRows(TableName table) {
+      return views.open(table, views.isByColumn(request.getSqlColumns(), request.getPacked()));
     }
 
     private TableSpec find(TableName table) throws RefusedException {

@@ -17,6 +17,7 @@ import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.Permission;
 import dev.isochrone.zone.grpc.Permissions;
+import dev.isochrone.zone.routing.RowViews;
 import dev.isochrone.zone.security.grpc.AccessInterceptor;
 import dev.isochrone.zone.sql.DefinedTables;
 import dev.isochrone.zone.transaction.OpenTransaction;
@@ -35,12 +36,14 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
   private final Gateway gateway;
   private final Transactions transactions;
   private final DefinedTables defined;
+  private final RowViews views;
   private final LoopTurns turns;
   private final Set<StatementStream> streams = ConcurrentHashMap.newKeySet();
 
   public TransactionsService(
       NodeParts node, Gateway gateway, Transactions transactions, DefinedTables defined) {
     this.defined = defined;
+    this.views = node.newRowViews();
     this.node = node;
     this.gateway = gateway;
     this.transactions = transactions;
@@ -63,7 +66,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
     Caller caller = Objects.requireNonNull(AccessInterceptor.CALLER.get());
     StatementStream stream =
         new StatementStream(
-            new StatementRunner(node, gateway, transactions, defined, caller),
+            new StatementRunner(node, gateway, transactions, defined, views, caller),
             turns,
             (ServerCallStreamObserver<TransactionAnswer>) answers,
             streams::remove);

@@ -1,0 +1,65 @@
+package dev.isochrone.model.table;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.document.Value;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The head of a table's definition, which clients and servers read without the SQL engine:
+ * docs/formats.md, "SQL definitions". Later formats must keep this head.
+ *
+ * @param columns without the dropped ones
+ * @param knownFields how many of the table's declared columns the definition accounts for
+ */
+record SqlColumns(List<Entry> columns, int knownFields) {
+  private static final int TABLE = 1;
+
+  /**
+   * One column.
+   *
+   * @param field the stored key column or field; empty if the column shows the whole document
+   * @param missing the value in rows that lack the field
+   */
+  record Entry(String name, boolean isNotNull, boolean hasDefault, String field, Value missing) {}
+
+  /** Empty if the definition is absent, damaged, or not that of a table. */
+  static Optional<SqlColumns> decode(Bytes definition) {
+    if (definition.length() < 2 || definition.at(1) != TABLE) {
+      return Optional.empty();
+    }
+    try {
+      ByteReader in = new ByteReader(definition);
+      in.skip(2 + Long.BYTES); // Format, kind and id.
+      skipText(in); // The stored name.
+      skipText(in); // The name in SQL.
+      for (int comments = in.count(1); comments > 0; comments--) {
+        in.skip(Integer.BYTES);
+        skipText(in);
+      }
+      List<Entry> columns = in.list(1, SqlColumns::entry);
+      in.skip(Integer.BYTES); // The last number of a column.
+      return Optional.of(new SqlColumns(columns, in.nonNegativeInt("known fields")));
+    } catch (FormatException e) {
+      return Optional.empty(); // SQL does not show such a table either.
+    }
+  }
+
+  private static Entry entry(ByteReader in) throws FormatException {
+    String name = in.string();
+    boolean isEnum = in.u32() == 0;
+    in.skip(isEnum ? Long.BYTES + 1 : Integer.BYTES); // The rest of the type.
+    in.skip(Short.BYTES); // The number.
+    boolean isNotNull = in.u8() != 0;
+    boolean hasDefault = !in.string().isEmpty();
+    in.skip(1); // Whether it is an identity.
+    return new Entry(name, isNotNull, hasDefault, in.string(), DocumentCodec.decodeValue(in));
+  }
+
+  private static void skipText(ByteReader in) throws FormatException {
+    in.skip(in.count(1));
+  }
+}

@@ -1,0 +1,56 @@
+package dev.isochrone.zone.routing;
+
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.LastResult;
+import dev.isochrone.model.table.ColumnView;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Decides whether a client gets the columns of SQL or stored documents: docs/adr/0112. Only the
+ * port for clients translates; servers exchange stored documents. Thread-safe; never blocks.
+ */
+public final class RowViews {
+  private final Supplier<Directory> directory;
+  private final IntSupplier formatLevel;
+  private final Function<Directory, Map<Integer, ColumnView>> byTableId =
+      new LastResult<>(any -> new ConcurrentHashMap<>());
+
+  public RowViews(Supplier<Directory> directory, IntSupplier formatLevel) {
+    this.directory = directory;
+    this.formatLevel = formatLevel;
+  }
+
+  /**
+   * Whether a request means columns. Packed documents are stored ones unless it says otherwise,
+   * because the backups of 0.3.0 read them.
+   */
+  public boolean isByColumn(boolean asksForColumns, boolean isPacked) {
+    return asksForColumns || (!isPacked && FormatFeature.SQL_COLUMNS.isOn(formatLevel.getAsInt()));
+  }
+
+  /** Call it before the request reads its rows. */
+  public ShownRows open(TableName table, boolean isByColumn) {
+    return new ShownRows(this, directory(), table, isByColumn);
+  }
+
+  Directory directory() {
+    return directory.get();
+  }
+
+  /** Empty if the documents of this table of the directory need no translation. */
+  Optional<ColumnView> find(Directory known, TableSpec table) {
+    return table.attributes().hasDefinition()
+        ? Optional.of(
+                byTableId.apply(known).computeIfAbsent(table.id(), id -> ColumnView.of(table)))
+            .filter(view -> !view.showsStored())
+        : Optional.empty();
+  }
+}

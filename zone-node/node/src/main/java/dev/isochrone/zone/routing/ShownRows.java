@@ -1,0 +1,71 @@
+package dev.isochrone.zone.routing;
+
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.table.ColumnView;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * Translates the rows that one request reads, by the newest definition of their table. Tables of
+ * SQL have homes, so their rows have no siblings.
+ *
+ * @param before the directory before the rows were read
+ */
+public record ShownRows(RowViews views, Directory before, TableName table, boolean isByColumn) {
+  /** Pages are cut by their stored size, and must still fit into a message when they are shown. */
+  private static final int PAGE_GROWTH_BYTES_MAX = 1 << 20;
+
+  private static final Refusal REPLACED =
+      Refusal.later(
+          RefusalCode.NOT_READY, "another table has taken the name during the read", Duration.ZERO);
+
+  /** Reduces the number of rows in a page, for which 0 means the server's maximum. */
+  public int pageRows(int wanted) {
+    if (!isByColumn || wanted < 0 || viewIn(before).isEmpty()) {
+      return wanted;
+    }
+    // The definition contains all names and values that a row can gain.
+    int growth = before.table(table).orElseThrow().attributes().definition().length();
+    return Math.min(wanted == 0 ? Integer.MAX_VALUE : wanted, PAGE_GROWTH_BYTES_MAX / growth);
+  }
+
+  /** Calls {@code translate} only if the rows need it. */
+  public <T> Outcome<T> show(Outcome<T> read, BiFunction<T, ColumnView, T> translate) {
+    if (!isByColumn) {
+      return read;
+    }
+    Directory now = views.directory();
+    Optional<TableSpec> found = now.table(table);
+    Optional<ColumnView> view = found.isEmpty() ? viewIn(before) : views.find(now, found.get());
+    if (now.version() != before.version()
+        && found.isPresent()
+        && before.table(table).filter(former -> former.id() != found.get().id()).isPresent()
+        && (view.isPresent() || viewIn(before).isPresent())) {
+      return read.flatMap(any -> Outcome.refused(REPLACED));
+    }
+    return view.isEmpty() ? read : read.map(rows -> translate.apply(rows, view.get()));
+  }
+
+  public Outcome<ReadAnswer> show(Outcome<ReadAnswer> read) {
+    return show(
+        read,
+        (row, view) ->
+            new ReadAnswer(
+                row.header(),
+                row.document().map(view::show),
+                row.siblings(),
+                row.context(),
+                row.moment()));
+  }
+
+  private Optional<ColumnView> viewIn(Directory directory) {
+    return directory.table(table).flatMap(spec -> views.find(directory, spec));
+  }
+}
