@@ -20,6 +20,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Properties;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -99,6 +100,26 @@ class SqlLoginsTest {
 
   private static void assertFails(ThrowingCallable call, String state) {
     assertThatThrownBy(call).hasFieldOrPropertyWithValue("SQLState", state);
+  }
+
+  @Test
+  void cancel_atAnotherNode_endsTheStatement() throws Exception {
+    Address own = cluster.servers().sqlAddress(cluster.node(EU).id());
+    Address other = cluster.servers().sqlAddress(cluster.node(US).id());
+    String options =
+        "sslmode=require&user=alice&%s&socketFactory=%s&socketFactoryArg=%s"
+            .formatted(password(PASSWORD), DivertingSockets.class.getName(), other);
+    try (Sql sql = Sql.connect(own, options)) {
+      var state = sql.start("SELECT count(*) FROM generate_series(1, 1000000000000)");
+
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(
+              () -> {
+                sql.connection().unwrap(PGConnection.class).cancelQuery();
+                assertThat(state).isCompletedWithValue("57014");
+              });
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.isochrone.chaos.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.api.v1.DataGrpc;
@@ -34,6 +35,8 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,6 +120,7 @@ class BalancersTest {
     List<Thread> readers = new ArrayList<>();
     try {
       await().atMost(DEADLINE).ignoreExceptions().until(() -> readBySql(balancer.front()));
+      assertCancels(balancer.front());
       IntStream.range(0, CHANNELS)
           .forEach(
               i -> readers.add(Threads.daemon("grpc-reader", () -> readByGrpc(balancer.front()))));
@@ -213,11 +217,26 @@ class BalancersTest {
     channel.shutdownNow();
   }
 
+  /** The balancer sends the request to cancel to a node with fewer connections. */
+  private static void assertCancels(Address front) throws SQLException {
+    try (Connection connection = connect(front);
+        Statement statement = connection.createStatement()) {
+      statement.execute("SET statement_timeout = '1min'");
+      statement.setQueryTimeout(2);
+      assertThatThrownBy(
+              () -> statement.execute("SELECT count(*) FROM generate_series(1, 1000000000000)"))
+          .hasMessageContaining("due to user request");
+    }
+  }
+
+  private static Connection connect(Address front) throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://%s:%s/test?user=test&sslmode=disable"
+            .formatted(front.host(), front.port() + 4));
+  }
+
   private static boolean readBySql(Address front) throws Exception {
-    try (Connection connection =
-            DriverManager.getConnection(
-                "jdbc:postgresql://%s:%s/test?user=test&sslmode=disable"
-                    .formatted(front.host(), front.port() + 4));
+    try (Connection connection = connect(front);
         ResultSet row =
             connection.createStatement().executeQuery("SELECT * FROM cities WHERE id = 'lyon'")) {
       return row.next();

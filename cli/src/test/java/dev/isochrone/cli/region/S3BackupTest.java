@@ -22,6 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
+import software.amazon.awssdk.services.s3.model.ObjectLockLegalHoldStatus;
+import software.amazon.awssdk.services.s3.model.ObjectVersion;
 
 /** A backup process and a real store, SeaweedFS, which are both killed. */
 @Tag("full")
@@ -43,9 +46,10 @@ class S3BackupTest {
     String place = "s3://backups/of/test?endpoint=http://127.0.0.1:" + port;
     String backUp = "backup run --to " + place + " KEY --interval 300ms";
     try (Killable store = startStore(port);
+        S3Client s3 = connect(port);
         BackedUpCluster cluster = new BackedUpCluster(dir, "eu-west")) {
       cluster.runAll("table create notes --key id:int64 --pinned eu-west\nput notes 1 {}");
-      createBucket(port);
+      createBucket(s3, /* hasLock= */ false);
       assertSucceeds(cluster.start(backUp + " --once", CREDENTIALS));
       try (Killable first = cluster.start(backUp, CREDENTIALS)) {
         done(cluster.run("put notes 2 {}"));
@@ -71,25 +75,72 @@ class S3BackupTest {
     }
   }
 
+  @Test
+  void prune_inABucketWithObjectLock_destroysOldVersionsOnceTheyAreFree() throws Exception {
+    int port = FreePorts.baseFor(1);
+    String place = "s3://backups/p?region=us-east-1&endpoint=http://127.0.0.1:" + port + " KEY";
+    Killable store = startStore(port);
+    try (store;
+        S3Client s3 = connect(port);
+        BackedUpCluster cluster = new BackedUpCluster(dir, "eu-west")) {
+      cluster.runAll("table create notes --key id:int64 --pinned eu-west\nput notes 1 {}");
+      createBucket(s3, /* hasLock= */ true);
+      assertSucceeds(cluster.start("backup run --once --to " + place, CREDENTIALS));
+      ObjectVersion rows = versions(s3, "p/rows/").versions().get(0);
+      hold(s3, rows, ObjectLockLegalHoldStatus.ON);
+      cluster.runAll("table drop notes --yes --purge");
+
+      Killable held = cluster.start("backup run --once --keep 1ms --to " + place, CREDENTIALS);
+      assertSucceeds(held);
+      assertThat(held.output()).contains("keeps versions of pruned files: Object Lock");
+      hold(s3, rows, ObjectLockLegalHoldStatus.OFF);
+      assertSucceeds(cluster.start("backup run --once --keep 1ms --to " + place, CREDENTIALS));
+
+      assertThat(versions(s3, "p/").deleteMarkers()).isEmpty();
+      assertThat(versions(s3, "p/").versions())
+          .allMatch(ObjectVersion::isLatest)
+          .noneMatch(version -> version.key().equals(rows.key()));
+      assertSucceeds(cluster.start("backup verify --from " + place, CREDENTIALS));
+    }
+  }
+
+  private static ListObjectVersionsResponse versions(S3Client s3, String prefix) {
+    return s3.listObjectVersions(list -> list.bucket("backups").prefix(prefix));
+  }
+
+  private static void hold(S3Client s3, ObjectVersion file, ObjectLockLegalHoldStatus status) {
+    s3.putObjectLegalHold(
+        put ->
+            put.bucket("backups")
+                .key(file.key())
+                .versionId(file.versionId())
+                .legalHold(hold -> hold.status(status)));
+  }
+
   private static void assertSucceeds(Killable command) throws IOException, InterruptedException {
     try (command) {
       assertThat(command.await()).as("%s", command.output()).isZero();
     }
   }
 
-  private static void createBucket(int port) {
-    try (S3Client client =
-        S3Client.builder()
-            .endpointOverride(URI.create("http://127.0.0.1:" + port))
-            .forcePathStyle(true)
-            .region(Region.US_EAST_1)
-            .credentialsProvider(() -> AwsBasicCredentials.create("isochrone", "only-for-tests"))
-            .build()) {
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .ignoreExceptions()
-          .until(() -> client.createBucket(create -> create.bucket("backups")) != null);
-    }
+  private static S3Client connect(int port) {
+    return S3Client.builder()
+        .endpointOverride(URI.create("http://127.0.0.1:" + port))
+        .forcePathStyle(true)
+        .region(Region.US_EAST_1)
+        .credentialsProvider(() -> AwsBasicCredentials.create("isochrone", "only-for-tests"))
+        .build();
+  }
+
+  private static void createBucket(S3Client s3, boolean hasLock) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(
+            () ->
+                s3.createBucket(
+                        create -> create.bucket("backups").objectLockEnabledForBucket(hasLock))
+                    != null);
   }
 
   private Killable startStore(int port) throws IOException {
