@@ -155,6 +155,11 @@ public final class GroupMember implements AutoCloseable {
     return definition;
   }
 
+  /** Whether the group has no other member. A member that has died counts for up to 10 s. */
+  public boolean isAlone() throws RefusedException {
+    return group.members().keySet().stream().allMatch(self::equals);
+  }
+
   /** The shards that this member reads now. */
   public Set<Integer> shards() {
     return shards;

@@ -1,5 +1,7 @@
 package dev.isochrone.cli.feed;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.model.document.Document;
@@ -7,42 +9,113 @@ import dev.isochrone.model.document.Value;
 import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.table.TableSpec;
 import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** Writes changes as Debezium does with the JSON converter and without schemas. Pure. */
-record DebeziumEnvelope(String cluster, TableSpec table) {
-  /** The key columns. Equal rows have equal bytes, and so one partition of the topic. */
-  ObjectNode key(RowChange change) {
-    return withKey(change, Document.EMPTY);
+/** Writes changes as Debezium does with the JSON converter. Pure. */
+record DebeziumEnvelope(String cluster, TableSpec table, boolean hasSchemas) {
+  /** The rows of which a record has only the key columns. */
+  enum Omitted {
+    NOTHING,
+    BEFORE,
+    BOTH
   }
 
-  ObjectNode value(RowChange change, Instant now) {
+  /** Debezium's name for the topic of a table. */
+  String topic() {
+    return "isochrone." + table.name();
+  }
+
+  /** The key columns. Equal rows have equal bytes, and so one partition of the topic. */
+  ObjectNode key(RowChange change) {
+    Document key = withKey(change, Document.EMPTY);
+    if (!hasSchemas) {
+      return DocumentJson.toJson(key);
+    }
+    ConnectStruct struct = ConnectStruct.of(topic() + ".Key", List.of(), List.of(key));
+    return withSchema(struct.schema(/* isOptional= */ false), struct.payload(key));
+  }
+
+  ObjectNode value(RowChange change, Omitted omitted, Instant now) {
+    Optional<Document> before =
+        change
+            .before()
+            .map(row -> withKey(change, omitted == Omitted.NOTHING ? row : Document.EMPTY));
+    Optional<Document> after =
+        change.after().map(row -> withKey(change, omitted == Omitted.BOTH ? Document.EMPTY : row));
+    Optional<ConnectStruct> struct =
+        hasSchemas
+            ? Optional.of(
+                ConnectStruct.of(
+                    topic() + ".Value",
+                    table.columns(),
+                    Stream.concat(before.stream(), after.stream()).toList()))
+            : Optional.empty();
+    Function<Document, ObjectNode> toJson =
+        struct.isPresent() ? struct.get()::payload : DocumentJson::toJson;
     ObjectNode envelope = DocumentJson.object();
-    envelope.set("before", change.before().map(row -> withKey(change, row)).orElse(null));
-    envelope.set("after", change.after().map(row -> withKey(change, row)).orElse(null));
-    envelope
-        .putObject("source")
-        .put("connector", "isochrone")
-        .put("name", cluster)
-        .put("ts_ms", change.time().millis())
-        .put("snapshot", "false")
-        .put("db", table.name().namespace())
-        .put("table", table.name().table())
-        .put("region", change.region().name())
-        .put("home_epoch", change.version().homeEpoch())
-        .put("hlc", change.version().stamp().at().packed());
-    return envelope
-        .put("op", change.after().isEmpty() ? "d" : change.before().isEmpty() ? "c" : "u")
-        .put("ts_ms", now.toEpochMilli());
+    envelope.set("before", before.map(toJson).orElse(null));
+    envelope.set("after", after.map(toJson).orElse(null));
+    envelope.set("source", source(change, omitted));
+    envelope.put("op", after.isEmpty() ? "d" : before.isEmpty() ? "c" : "u");
+    envelope.put("ts_ms", now.toEpochMilli());
+    return struct
+        .map(rows -> withSchema(describe(".Envelope", envelope, rows), envelope))
+        .orElse(envelope);
+  }
+
+  private ObjectNode source(RowChange change, Omitted omitted) {
+    long hlc = change.version().stamp().at().packed();
+    ObjectNode source =
+        DocumentJson.object()
+            .put("connector", "isochrone")
+            .put("name", cluster)
+            .put("ts_ms", change.time().millis())
+            .put("snapshot", "false")
+            .put("db", table.name().namespace())
+            .put("table", table.name().table())
+            .put("region", change.region().name())
+            .put("home_epoch", change.version().homeEpoch())
+            .put("hlc", hlc)
+            .put("hlc_text", Long.toString(hlc)); // A double can't hold the number.
+    return omitted == Omitted.NOTHING
+        ? source
+        : source.put("omitted", omitted.name().toLowerCase(Locale.ROOT));
+  }
+
+  /** The schema of an envelope or its source. Transformations recognise the end of its name. */
+  private ObjectNode describe(String suffix, JsonNode payload, ConnectStruct rows) {
+    ObjectNode struct = DocumentJson.object().put("type", "struct").put("name", topic() + suffix);
+    ArrayNode fields = struct.putArray("fields");
+    for (Map.Entry<String, JsonNode> field : payload.properties()) {
+      ObjectNode schema =
+          switch (field.getKey()) {
+            case "before", "after" -> rows.schema(/* isOptional= */ true);
+            case "source" -> describe(".Source", field.getValue(), rows);
+            default ->
+                DocumentJson.object().put("type", field.getValue().isNumber() ? "int64" : "string");
+          };
+      fields.add(schema.put("field", field.getKey()));
+    }
+    return struct;
+  }
+
+  private static ObjectNode withSchema(ObjectNode schema, ObjectNode payload) {
+    return DocumentJson.object().<ObjectNode>set("schema", schema).set("payload", payload);
   }
 
   /** A key column wins over a field of its name. */
-  private ObjectNode withKey(RowChange change, Document row) {
+  private Document withKey(RowChange change, Document row) {
     SortedMap<String, Value> fields = new TreeMap<>(row.fields());
     for (int i = 0; i < table.key().size(); i++) {
       fields.put(table.key().get(i).name(), change.key().parts().get(i).toValue());
     }
-    return DocumentJson.toJson(new Document(fields));
+    return new Document(fields);
   }
 }

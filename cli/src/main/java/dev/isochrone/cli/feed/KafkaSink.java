@@ -3,6 +3,7 @@ package dev.isochrone.cli.feed;
 import com.google.common.base.Splitter;
 import com.google.common.base.Throwables;
 import dev.isochrone.cli.command.InputException;
+import dev.isochrone.cli.feed.DebeziumEnvelope.Omitted;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.model.feed.RowChange;
@@ -13,24 +14,32 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApplicationRecoverableException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
+import org.apache.kafka.common.errors.OutOfOrderSequenceException;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -48,7 +57,7 @@ final class KafkaSink implements AutoCloseable {
       Pattern.compile("(localhost|\\[::1]|127(\\.\\d{1,3}){3}):\\d+");
 
   /** Two rows of 1 MiB, which JSON makes larger. */
-  private static final int REQUEST_BYTES_MAX = 16 << 20;
+  static final int REQUEST_BYTES_MAX = 16 << 20;
 
   /** Failures after which a new producer can go on. */
   private static final List<Class<?>> PASSING =
@@ -56,7 +65,13 @@ final class KafkaSink implements AutoCloseable {
           RetriableException.class,
           ApplicationRecoverableException.class,
           TransactionAbortableException.class,
-          InvalidTxnStateException.class);
+          InvalidTxnStateException.class,
+          OutOfOrderSequenceException.class);
+
+  private static final List<Class<?>> FENCED =
+      List.of(ProducerFencedException.class, InvalidProducerEpochException.class);
+  private static final List<Class<?>> TOO_LARGE =
+      List.of(RecordTooLargeException.class, RecordBatchTooLargeException.class);
 
   /**
    * Where changes go.
@@ -101,6 +116,7 @@ final class KafkaSink implements AutoCloseable {
   private final Properties settings = new Properties();
   private @Nullable Producer<String, String> producer;
   private boolean hasValidSettings;
+  private boolean isFenced;
 
   /** All sinks of one group have the same id. */
   KafkaSink(Target target, String id, DebeziumEnvelope envelope, PhysicalClock clock) {
@@ -111,9 +127,16 @@ final class KafkaSink implements AutoCloseable {
     settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, id);
   }
 
-  /** Debezium's name for the topic of a table. */
   String topic() {
-    return target.topic.orElse("isochrone." + envelope.table().name());
+    return target.topic.orElse(envelope.topic());
+  }
+
+  /**
+   * Whether the brokers have ended the last connection's epoch. They do so for a newer sink, but
+   * also for a transaction that took too long, and their errors don't tell which.
+   */
+  boolean isFenced() {
+    return isFenced;
   }
 
   /**
@@ -122,7 +145,7 @@ final class KafkaSink implements AutoCloseable {
    * @throws RefusedException the brokers are away
    * @throws InputException the brokers or the settings will never accept it
    */
-  void connect() throws RefusedException, InputException {
+  void connect() throws RefusedException, InputException, InterruptedException {
     if (producer != null) {
       return;
     }
@@ -130,6 +153,8 @@ final class KafkaSink implements AutoCloseable {
       producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
       hasValidSettings = true;
       producer.initTransactions();
+      isFenced = false;
+      createTopic();
     } catch (KafkaException e) {
       if (producer == null && hasValidSettings) { // The names of the brokers don't resolve now.
         throw away(e);
@@ -138,43 +163,75 @@ final class KafkaSink implements AutoCloseable {
         throw new InputException(
             "Kafka can't parse --kafka-config; check sasl.jaas.config"); // Its message quotes that.
       }
-      fail(e);
+      throw disconnect(e);
+    }
+  }
+
+  /** A topic that the brokers create by themselves takes only 1 MiB in a record. */
+  private void createTopic() throws InterruptedException {
+    NewTopic roomy =
+        new NewTopic(topic(), Optional.empty(), Optional.empty())
+            .configs(
+                Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, Integer.toString(REQUEST_BYTES_MAX)));
+    try (Admin admin = Admin.create(target.settings)) {
+      admin.createTopics(List.of(roomy)).all().get();
+    } catch (ExecutionException | KafkaException e) {
+      // It exists, or the sink may not create it. Sending shows whether that matters.
     }
   }
 
   /**
    * Returns when all replicas in sync have the changes. Throws like {@link #connect}; some may have
    * arrived then.
+   *
+   * @return false if a record is too large. The transaction is aborted, and the sink stays
+   *     connected
    */
-  void send(List<RowChange> changes) throws RefusedException, InputException, InterruptedException {
+  boolean send(List<RowChange> changes, Omitted omitted)
+      throws RefusedException, InputException, InterruptedException {
     Producer<String, String> connected = Objects.requireNonNull(producer);
+    AtomicBoolean isTooLarge = new AtomicBoolean();
     try {
       connected.beginTransaction();
-      for (ProducerRecord<String, String> record : toRecords(changes)) {
-        Future<?> answer = connected.send(record);
+      for (ProducerRecord<String, String> record : toRecords(changes, omitted)) {
+        Future<?> answer =
+            connected.send(
+                record,
+                (place, failure) -> {
+                  if (failure != null && hasCause(failure, TOO_LARGE)) {
+                    isTooLarge.set(true); // The errors of the records behind it can hide this one.
+                  }
+                });
         if (answer.isDone()) {
           answer.get(); // Without brokers, each further record would wait for them anew.
         }
       }
       connected.commitTransaction();
+      return true;
     } catch (ExecutionException | KafkaException e) {
-      fail(e);
+      if (!isTooLarge.get() && !hasCause(e, TOO_LARGE)) {
+        throw disconnect(e);
+      }
+    }
+    try {
+      connected.abortTransaction();
+      return false;
+    } catch (KafkaException e) {
+      throw disconnect(e);
     }
   }
 
-  private void fail(Exception failure) throws RefusedException, InputException {
+  private static boolean hasCause(Exception failure, List<Class<?>> kinds) {
+    return Throwables.getCausalChain(failure).stream()
+        .anyMatch(cause -> kinds.stream().anyMatch(kind -> kind.isInstance(cause)));
+  }
+
+  /** Returns the refusal for a failure that can pass, and throws for any other. */
+  private RefusedException disconnect(Exception failure) throws InputException {
     close();
-    List<Throwable> causes = Throwables.getCausalChain(failure);
-    if (causes.stream()
-        .anyMatch(
-            cause ->
-                cause instanceof ProducerFencedException
-                    || cause instanceof InvalidProducerEpochException)) {
-      throw new InputException(
-          "another sink has taken over this group, or this one was paused for a minute; run only one");
-    } else if (causes.stream()
-        .anyMatch(cause -> PASSING.stream().anyMatch(kind -> kind.isInstance(cause)))) {
-      throw away(failure);
+    isFenced = hasCause(failure, FENCED);
+    if (isFenced || hasCause(failure, PASSING)) {
+      return away(failure);
     }
     throw new InputException(
         "Kafka: "
@@ -194,13 +251,14 @@ final class KafkaSink implements AutoCloseable {
    * A deletion is followed by a record without a value, with which a compacted topic forgets the
    * row.
    */
-  private List<ProducerRecord<String, String>> toRecords(List<RowChange> changes) {
+  private List<ProducerRecord<String, String>> toRecords(List<RowChange> changes, Omitted omitted) {
     Instant now = Instant.ofEpochMilli(clock.millis());
     List<ProducerRecord<String, String>> records = new ArrayList<>();
     for (RowChange change : changes) {
       String key = DocumentJson.text(envelope.key(change));
       records.add(
-          new ProducerRecord<>(topic(), key, DocumentJson.text(envelope.value(change, now))));
+          new ProducerRecord<>(
+              topic(), key, DocumentJson.text(envelope.value(change, omitted, now))));
       if (change.after().isEmpty()) {
         records.add(new ProducerRecord<>(topic(), key, null));
       }

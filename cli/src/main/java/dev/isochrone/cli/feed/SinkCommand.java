@@ -2,6 +2,7 @@ package dev.isochrone.cli.feed;
 
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Inputs;
+import dev.isochrone.cli.feed.DebeziumEnvelope.Omitted;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.client.GroupMember;
 import dev.isochrone.client.IsochroneClient;
@@ -42,6 +43,9 @@ import picocli.CommandLine.Parameters;
 final class SinkCommand extends FollowingCommand {
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
+  /** After so many, the sink reads the batch again, because the group may have been reset. */
+  private static final int OVERSIZED_ATTEMPTS_MAX = 120;
+
   @Parameters(paramLabel = "NAME", description = "The group, from 'isochrone feed create'.")
   private String name = "";
 
@@ -58,6 +62,17 @@ final class SinkCommand extends FollowingCommand {
       description = "Properties of Kafka's producer, as for TLS and SASL.")
   private @Nullable Path settings;
 
+  @Option(
+      names = "--schemas",
+      description = "Add Kafka Connect's schemas, which Debezium's transformations need.")
+  private boolean hasSchemas;
+
+  @Option(
+      names = "--omit-oversized",
+      description =
+          "If the topic refuses a record for its size, send it without the old row, or with only the key, and mark it (default: wait).")
+  private boolean canOmit;
+
   private long sent;
 
   @Override
@@ -71,11 +86,9 @@ final class SinkCommand extends FollowingCommand {
                 "isochrone-" + client.directory().cluster().id().hex() + "-" + name,
                 envelope(client, member.definition()),
                 PhysicalClock.system())) {
-      err()
-          .println(
-              "sending the changes of %s to the topic %s; 'isochrone feed list' shows the lag"
-                  .formatted(member.definition().table(), sink.topic()));
-      err().flush();
+      report(
+          "sending the changes of %s to the topic %s; 'isochrone feed list' shows the lag"
+              .formatted(member.definition().table(), sink.topic()));
       while (wanted() > 0) {
         if (unlessPassing(() -> Optional.of(forward(member, sink))).isEmpty()) {
           LockSupport.parkNanos(RETRY_PAUSE.toNanos());
@@ -88,20 +101,67 @@ final class SinkCommand extends FollowingCommand {
   /** Returns whether the group has moved. */
   private boolean forward(GroupMember member, KafkaSink sink)
       throws RefusedException, InterruptedException, InputException {
+    if (sink.isFenced() && !member.isAlone()) {
+      throw new InputException("another sink has taken over this group; run only one");
+    }
     sink.connect(); // Before the position is read, so that no earlier sink can still pass it.
     Optional<GroupMember.Batch> batch = member.poll();
     if (batch.isEmpty()) {
       return false;
     }
     List<RowChange> changes = batch.get().page().changes();
-    sink.send(changes);
+    if (!send(sink, changes)) {
+      return false;
+    }
     boolean isCommitted = batch.get().commit();
     sent += changes.size();
     count(changes.size());
     return isCommitted;
   }
 
-  private static DebeziumEnvelope envelope(IsochroneClient client, GroupRows.Definition feed)
+  /**
+   * Returns whether all changes have arrived. Only the brokers know what is too large once it is
+   * compressed, so the sink finds such a change by halving the batch.
+   */
+  private boolean send(KafkaSink sink, List<RowChange> changes)
+      throws RefusedException, InterruptedException, InputException {
+    if (sink.send(changes, Omitted.NOTHING)) {
+      return true;
+    }
+    int half = changes.size() / 2;
+    return half == 0
+        ? sendOversized(sink, changes.get(0))
+        : send(sink, changes.subList(0, half)) && send(sink, changes.subList(half, changes.size()));
+  }
+
+  private boolean sendOversized(KafkaSink sink, RowChange change)
+      throws RefusedException, InterruptedException, InputException {
+    List<RowChange> alone = List.of(change);
+    String problem =
+        "the change with version %s is too large for the topic %s"
+            .formatted(change.version(), sink.topic());
+    if (canOmit && (sink.send(alone, Omitted.BEFORE) || sink.send(alone, Omitted.BOTH))) {
+      report("warning: " + problem + ", so its record has source.omitted");
+      return true;
+    }
+    report(
+        "waiting: %s; raise its max.message.bytes to %s, check max.request.size in --kafka-config, or use --omit-oversized"
+            .formatted(problem, KafkaSink.REQUEST_BYTES_MAX));
+    for (int attempt = 0; attempt < OVERSIZED_ATTEMPTS_MAX && wanted() > 0; attempt++) {
+      LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+      if (sink.send(alone, Omitted.NOTHING)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void report(String line) {
+    err().println(line);
+    err().flush();
+  }
+
+  private DebeziumEnvelope envelope(IsochroneClient client, GroupRows.Definition feed)
       throws RefusedException, InputException {
     TableName name = client.table(feed.table().toString()).name();
     Directory directory = client.directory();
@@ -122,7 +182,7 @@ final class SinkCommand extends FollowingCommand {
         throw new InputException(problem.get());
       }
     }
-    return new DebeziumEnvelope(directory.cluster().name(), table);
+    return new DebeziumEnvelope(directory.cluster().name(), table, hasSchemas);
   }
 
   private Properties readSettings() throws IOException {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.client.Table;
 import dev.isochrone.local.FreePorts;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.testing.InstalledTools;
@@ -22,10 +23,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +45,7 @@ class KafkaSinkTest {
   private final Map<String, Long> table = new TreeMap<>();
   private final Map<String, Long> mirror = new TreeMap<>();
   private final Set<Long> unseen = new HashSet<>();
+  private final Set<String> omissions = new HashSet<>();
   private long writes;
 
   @TempDir private Path dir;
@@ -82,6 +88,72 @@ class KafkaSinkTest {
     }
   }
 
+  @Test
+  void run_withLargeRowsAndAnEndedEpoch_skipsNothingAndGoesOn() throws Exception {
+    int port = FreePorts.baseFor(1);
+    String address = "127.0.0.1:" + port;
+    Killable broker = startBroker(port);
+    try (broker;
+        BackedUpCluster cluster = new BackedUpCluster(dir, "eu-west");
+        Admin admin = Admin.create(Map.of("bootstrap.servers", address));
+        Consumer<String, String> topic = subscribe(address)) {
+      cluster.runAll(
+          "table create orders --key id:int64 --pinned eu-west\nfeed create sink orders");
+      Table orders = cluster.client.table("orders");
+      String run = "feed run sink --to kafka://" + address;
+      try (Killable sink = cluster.start(run, Map.of())) {
+        writeLargeUpdate(orders);
+        awaitMirror(topic, sink);
+
+        // The broker does the same to a transaction that takes too long.
+        String id = "isochrone-" + cluster.client.directory().cluster().id().hex() + "-sink";
+        admin.fenceProducers(List.of(id)).all().get();
+        write(orders, 20);
+        awaitMirror(topic, sink);
+
+        limitRecords(admin, 1_500_000);
+        writeLargeUpdate(orders);
+        eventually(() -> assertThat(sink.output()).contains("raise its max.message.bytes"));
+        limitRecords(admin, 16 << 20);
+        awaitMirror(topic, sink);
+        assertThat(omissions).isEmpty();
+      }
+      limitRecords(admin, 1_500_000);
+      writeLargeUpdate(orders);
+      try (Killable sink = cluster.start(run + " --omit-oversized", Map.of())) {
+        awaitMirror(topic, sink);
+        assertThat(omissions).containsExactly("before");
+      }
+    }
+  }
+
+  /** Between small changes, updates a row that can't be compressed below 900 kB. */
+  private void writeLargeUpdate(Table orders) throws RefusedException {
+    long id = 100 + writes;
+    for (int i = 0; i < 2; i++) {
+      byte[] noise = new byte[900_000];
+      random.nextBytes(noise);
+      orders.put(Long.toString(id), Document.of(Map.of("n", ++writes, "noise", Bytes.wrap(noise))));
+      table.put("{\"id\":" + id + "}", writes);
+      unseen.add(writes);
+      write(orders, 20);
+    }
+  }
+
+  private static void limitRecords(Admin admin, int bytesMax) throws Exception {
+    var topic = new ConfigResource(ConfigResource.Type.TOPIC, "isochrone.default.orders");
+    var limit = new ConfigEntry("max.message.bytes", Integer.toString(bytesMax));
+    admin
+        .incrementalAlterConfigs(
+            Map.of(topic, List.of(new AlterConfigOp(limit, AlterConfigOp.OpType.SET))))
+        .all()
+        .get();
+    eventually(
+        () ->
+            assertThat(admin.describeConfigs(List.of(topic)).all().get().values())
+                .allMatch(config -> config.get(limit.name()).value().equals(limit.value())));
+  }
+
   private void awaitMirror(Consumer<String, String> topic, Killable sink) {
     eventually(
         () -> {
@@ -113,6 +185,7 @@ class KafkaSinkTest {
         continue;
       }
       JsonNode change = JSON.readTree(record.value());
+      omissions.addAll(change.get("source").findValuesAsText("omitted"));
       JsonNode after = change.get("after");
       assertThat(change.at("/source/table").asText()).isEqualTo("orders");
       assertThat(change.get("op").asText())
@@ -130,7 +203,13 @@ class KafkaSinkTest {
 
   private static Consumer<String, String> subscribe(String address) {
     Map<String, Object> settings =
-        Map.of("bootstrap.servers", address, "auto.offset.reset", "earliest");
+        Map.of(
+            "bootstrap.servers",
+            address,
+            "auto.offset.reset",
+            "earliest",
+            "allow.auto.create.topics",
+            false);
     var consumer =
         new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
     consumer.assign(
