@@ -89,6 +89,7 @@ class S3BackupTest {
       ObjectVersion rows = versions(s3, "p/rows/").versions().get(0);
       hold(s3, rows, ObjectLockLegalHoldStatus.ON);
       cluster.runAll("table drop notes --yes --purge");
+      cluster.runAll("table create kept --key id:int64 --pinned eu-west\nput kept 2 {}");
 
       Killable held = cluster.start("backup run --once --keep 1ms --to " + place, CREDENTIALS);
       assertSucceeds(held);
@@ -100,7 +101,8 @@ class S3BackupTest {
       assertThat(versions(s3, "p/").versions())
           .allMatch(ObjectVersion::isLatest)
           .noneMatch(version -> version.key().equals(rows.key()));
-      assertSucceeds(cluster.start("backup verify --from " + place, CREDENTIALS));
+      assertSucceeds(cluster.start("restore --table kept --as back --from " + place, CREDENTIALS));
+      assertThat(cluster.rows("back")).containsOnlyKeys("2");
     }
   }
 
