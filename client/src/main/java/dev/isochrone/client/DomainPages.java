@@ -2,6 +2,8 @@ package dev.isochrone.client;
 
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.scan.ScanPage;
 import dev.isochrone.model.scan.ScanRange;
@@ -21,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class DomainPages implements RowScan.Pages {
   private final Supplier<Directory> directory;
-  private final TableSpec table;
   private final ScanRange range;
   private final ScanOptions options;
   private final Function<ScanOptions, RowScan> open;
+  private TableSpec table;
   private long rows;
   private @Nullable RowScan scan;
 
@@ -59,6 +61,7 @@ final class DomainPages implements RowScan.Pages {
             .orElse(spec.placement().homeDomains());
     DomainToken from = DomainToken.decode(resume, domains, spec.versions().rule());
     Outcome<ScanPage<ScannedRow>> outcome = FieldPath.toOutcome(() -> read(from));
+    requireSameTable(resume);
     int ruleVersion = directory.get().table(table.id()).orElse(spec).versions().rule();
     if (resume.isEmpty() && ruleVersion != from.ruleVersion()) {
       close(); // The directory was old, and no row was returned yet.
@@ -71,6 +74,19 @@ final class DomainPages implements RowScan.Pages {
       close();
     }
     return new ScanPage<>(page.header(), page.rows(), from.after(page.resume(), domains));
+  }
+
+  /** Nodes check this only within a domain, because the next domain begins without their token. */
+  private void requireSameTable(Bytes resume) throws RefusedException {
+    TableSpec present = directory.get().table(table.name()).orElse(table);
+    if (present.id() != table.id() && !resume.equals(options.resume())) {
+      throw Refusal.of(
+              RefusalCode.INVALID_REQUEST,
+              "another table has taken the name " + table.name() + " during the scan; begin again")
+          .asException();
+    } else if (present.placement().isResidentByHome()) {
+      table = present; // The directory may have been old before the first page.
+    }
   }
 
   private ScanPage<ScannedRow> read(DomainToken from) throws RefusedException {

@@ -326,6 +326,15 @@ public final class IsochroneClient implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns the table that has the name now. Requests that send only its id need this, because the
+   * client's directory may be older than a rename.
+   */
+  TableSpec findCurrentTable(TableName name) throws RefusedException {
+    var unused = refreshDirectory();
+    return findTable(name);
+  }
+
   /** Returns the table. Fetches a newer directory first if the current one lacks it. */
   TableSpec findTable(TableName name) throws RefusedException {
     Optional<TableSpec> table = directory().table(name);

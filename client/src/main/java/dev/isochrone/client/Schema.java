@@ -147,7 +147,7 @@ public final class Schema {
     return client.askAnyNode(
         FollowingGrpc.getSetFollowUsersMethod(),
         SetFollowUsersRequest.newBuilder()
-            .setTableId(client.findTable(table).id())
+            .setTableId(client.findCurrentTable(table).id())
             .setFollowUsers(FollowUsersWire.toProto(settings))
             .build(),
         Schema::table);

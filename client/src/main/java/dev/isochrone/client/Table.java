@@ -634,8 +634,7 @@ public final class Table {
    *     the rows
    */
   public Erased erase(Key prefix) throws RefusedException, InterruptedException {
-    var unused = client.refreshDirectory(); // The name may belong to another table by now.
-    return new Erasure(client, client.findTable(name), prefix).run();
+    return new Erasure(client, client.findCurrentTable(name), prefix).run();
   }
 
   /**

@@ -77,7 +77,7 @@ public final class Traffic {
   }
 
   private int tableId(Optional<TableName> table) throws RefusedException {
-    return table.isPresent() ? client.findTable(table.get()).id() : 0;
+    return table.isPresent() ? client.findCurrentTable(table.get()).id() : 0;
   }
 
   private List<RegionEntry> findRegions(Optional<Region> region) throws RefusedException {

@@ -3,10 +3,12 @@ package dev.isochrone.chaos.access;
 import static dev.isochrone.chaos.access.SecuredCluster.EU;
 import static dev.isochrone.chaos.access.SecuredCluster.LOCAL;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.api.v1.DataGrpc;
 import dev.isochrone.api.v1.GetRequest;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.RowScan;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.backup.BackupTables;
 import dev.isochrone.model.backup.ErasureRecord;
@@ -15,7 +17,9 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.Dropped;
+import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.server.encryption.WrappingKeys;
 import dev.isochrone.wire.KeyWire;
@@ -34,10 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An erased row returns nowhere, and an erasure takes no other row. All tests share one backup. */
+/** Erasures and clients tell tables apart, whatever their names. All tests share one backup. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("ci")
-class ErasedRowsTest {
+class TableIdentityTest {
   private SecuredCluster cluster;
   private IsochroneClient client;
   private Sql sql;
@@ -69,7 +73,8 @@ class ErasedRowsTest {
         "INSERT INTO users VALUES (7, 'former'), (8, 'taken')",
         "CREATE TABLE orders (id int PRIMARY KEY, buyer int REFERENCES users)",
         "INSERT INTO orders VALUES (1, 7), (2, 8), (3, NULL)",
-        "CREATE MATERIALIZED VIEW mails AS SELECT email FROM users");
+        "CREATE MATERIALIZED VIEW mails AS SELECT email FROM users",
+        "CREATE MATERIALIZED VIEW heads WITH (refresh = 'continuous') AS SELECT count(*) FROM users");
     backUp();
     sql.run(
         "BEGIN",
@@ -164,12 +169,12 @@ class ErasedRowsTest {
   @Test
   void restore_toMomentWithIndexViewAndChildren_hasErasedValuesInNone() throws Exception {
     sql.run(
-        "DROP MATERIALIZED VIEW mails",
+        "DROP MATERIALIZED VIEW mails, heads",
         "DROP TABLE orders",
         "ALTER TABLE users DROP CONSTRAINT mail");
     erase("users 7");
     sql.run("DROP TABLE users");
-    String restore = restore("users --table orders --table mails");
+    String restore = restore("users --table orders --table mails --table heads");
 
     assertRefused(restore, "in 1 of its rows; add --waive foreign-keys");
     assertThat(cluster.administer(restore + " --waive foreign-keys"))
@@ -187,6 +192,9 @@ class ErasedRowsTest {
     assertThat(sql.rows("SELECT conname FROM pg_constraint WHERE NOT convalidated"))
         .containsExactly("orders_buyer_fkey");
     assertThat(sql.state("INSERT INTO orders VALUES (4, 7)")).isEqualTo("23503");
+    await()
+        .atMost(SecuredCluster.DEADLINE)
+        .until(() -> sql.rows("TABLE heads"), List.of("2")::equals);
   }
 
   @Test
@@ -223,6 +231,44 @@ class ErasedRowsTest {
 
       assertThat(SecuredCluster.refusalOf(() -> data.get(get.setTable(kept).build())))
           .contains(RefusalCode.NOT_PERMITTED);
+    }
+  }
+
+  @Test
+  void undrop_ofPlainTableWhoseSuccessorErasedRows_isRefused() throws Exception {
+    cluster.administer("table create plain --key id:int64 --pinned eu-west", "put plain 7 {}");
+    int id = idOf("plain");
+    cluster.administer(
+        "table truncate plain --yes", "erase plain 7 --yes", "table drop plain --yes");
+
+    assertRefused("table undrop plain --id " + id, "--waive-erasures");
+  }
+
+  @Test
+  void setFollowUsers_afterTablesSwappedNames_changesTheNamedTable() throws Exception {
+    createWithRows("east");
+    createWithRows("west");
+    int id = idOf("west");
+    swap("east", "west");
+
+    FollowUsers settings = FollowUsers.OFF.with(FollowUsers.Mode.DRY_RUN);
+    assertThat(client.schema().setFollowUsers(TableName.parse("east"), settings).id())
+        .isEqualTo(id);
+  }
+
+  @Test
+  void scan_tableIsReplacedBetweenTwoDomains_doesNotContinueInTheNewOne() throws Exception {
+    String create = "table create split --key region,id --residency by-home";
+    cluster.administer(
+        "residency create eu --regions eu-west",
+        "residency create us --regions us-east",
+        create,
+        "put split eu-west/old {}");
+    try (RowScan scan = client.table("split").scan(ScanRange.ALL)) {
+      assertThat(scan.next()).isPresent();
+      cluster.administer("table drop split --yes", create, "put split us-east/new {}");
+
+      assertThat(SecuredCluster.refusalOf(scan::next)).contains(RefusalCode.INVALID_REQUEST);
     }
   }
 
