@@ -45,7 +45,7 @@ record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, T
   }
 
   ConflictPage list(Bytes from, int max) throws RefusedException {
-    TableSpec spec = client.findTable(table);
+    TableSpec spec = client.findLiveOrKept(table);
     SortedSet<DomainName> domains = spec.placement().homeDomains();
     if (domains.isEmpty()) {
       return list(client.servingNodes(table), Optional.empty(), from, max);
@@ -83,7 +83,7 @@ record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, T
 
   /** An id is a format byte and a {@link ConflictId}, whose key stays in its residency domain. */
   private List<Address> nodesThatMayHold(Bytes id) throws RefusedException {
-    TableSpec spec = client.findTable(table);
+    TableSpec spec = client.findLiveOrKept(table);
     if (!spec.placement().isResidentByHome() || id.isEmpty()) {
       return client.servingNodes(table);
     }

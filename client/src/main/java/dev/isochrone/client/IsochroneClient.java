@@ -7,7 +7,6 @@ import dev.isochrone.api.v1.ListTransactionsRequest;
 import dev.isochrone.api.v1.StatusRequest;
 import dev.isochrone.api.v1.TransactionsGrpc;
 import dev.isochrone.client.routing.Route;
-import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
@@ -24,6 +23,7 @@ import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -169,7 +169,7 @@ public final class IsochroneClient implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "not a table name: " + name).asException();
     }
-    return new Table(this, findTable(parsed).name());
+    return new Table(this, findLiveOrKept(parsed).name());
   }
 
   /**
@@ -348,6 +348,15 @@ public final class IsochroneClient implements AutoCloseable {
           .asException();
     }
     return table.get();
+  }
+
+  /** The same, or a dropped table by the name under which it is kept, for its conflicts. */
+  TableSpec findLiveOrKept(TableName name) throws RefusedException {
+    Optional<TableSpec> kept =
+        name.namespace().equals(Dropped.NAMESPACE)
+            ? schema().droppedTables().stream().filter(each -> each.name().equals(name)).findAny()
+            : Optional.empty();
+    return kept.isPresent() ? kept.get() : findTable(name);
   }
 
   /** Returns the deadline of a request that starts now. */
@@ -753,12 +762,12 @@ public final class IsochroneClient implements AutoCloseable {
    * their region.
    */
   List<Address> servingNodes(TableName name) throws RefusedException {
-    RoutingTable routes = dispatcher.directories().routingTable();
-    Optional<TableSpec> table = routes.directory().table(name);
-    if (table.isEmpty()) {
-      throw Route.noSuchTable(routes.directory(), name).asException();
-    }
-    return routes.servingNodes(table.get(), dispatcher.nextRotation()).stream()
+    TableSpec table = findLiveOrKept(name);
+    return dispatcher
+        .directories()
+        .routingTable()
+        .servingNodes(table, dispatcher.nextRotation())
+        .stream()
         .map(Address::of)
         .toList();
   }

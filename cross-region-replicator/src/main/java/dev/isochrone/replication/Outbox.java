@@ -1,6 +1,7 @@
 package dev.isochrone.replication;
 
 import dev.isochrone.model.row.ChangeBatch;
+import java.util.Optional;
 
 /** Changes of a partition that peer regions have not acknowledged yet. Thread-safe. */
 public interface Outbox {
@@ -16,6 +17,11 @@ public interface Outbox {
    * @param from exclusive
    */
   OutboxSlice read(long from, int bytesMax);
+
+  /** Says why the peer may not get these changes yet; empty if it may. The link tries again. */
+  default Optional<String> findWait(OutboxSlice slice) {
+    return Optional.empty();
+  }
 
   /**
    * Returns whether the partition is known to have closed the times that the peer names as its

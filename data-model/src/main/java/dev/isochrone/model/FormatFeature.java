@@ -83,7 +83,9 @@ public enum FormatFeature {
   /** Tables have an ancestry, by which erasures reach their predecessors. */
   ANCESTRY(4),
   /** The global directory has the times of the last changes of tables. */
-  TABLE_HISTORY(4);
+  TABLE_HISTORY(4),
+  /** A new table begins with the heirs of failed-over and removed regions. */
+  NEW_TABLES_INHERIT(4);
 
   private final int level;
 

@@ -117,6 +117,9 @@ public enum MutatedClass {
   /** Only the heir can record late writes, so they vanish with it. */
   LATE_WRITES_LEFT_TO_HEIR("HeirContext", "rules.freeze().failed().isEmpty()", "true"),
 
+  /** An heir is forgotten without a failover, so the next one applies late writes. */
+  HEIR_FORGOTTEN_AT_ONCE("FailoverHeirs", "standbys.canPassOnInheritance(region)", "false"),
+
   /** A region with older disks goes on without the rows that it has lost. */
   LOST_ROWS_GIVEN_UP("LossRestorer", "region.origin().equals(due.own().self().origin())", "true"),
 

@@ -119,10 +119,11 @@ public final class Diagnosis {
                     .formatted(region.region(), forget(region.region())));
   }
 
-  /** A region with rows of transactional tables must be failed over before it is forgotten. */
+  /** A region with transactional or inherited rows must be failed over before it is forgotten. */
   private String forget(Region region) {
+    Standbys standbys = new Standbys(directory);
     String first =
-        new Standbys(directory).of(region).isEmpty()
+        standbys.of(region).isEmpty() && !standbys.canPassOnInheritance(region)
             ? ""
             : "isochrone region failover " + region + ", then: ";
     return first + "isochrone region forget " + region + " --lost";

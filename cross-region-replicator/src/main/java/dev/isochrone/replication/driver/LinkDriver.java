@@ -8,6 +8,7 @@ import dev.isochrone.replication.LinkConfig;
 import dev.isochrone.replication.LinkSender;
 import dev.isochrone.replication.LinkSource;
 import dev.isochrone.replication.Outbox;
+import dev.isochrone.replication.OutboxSlice;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.replication.SenderAction;
 import dev.isochrone.replication.SenderEvent;
@@ -213,7 +214,11 @@ final class LinkDriver implements Runnable {
    */
   private SenderEvent read(SenderAction.Read read) {
     try {
-      return new SenderEvent.Read(outbox.read(read.from(), read.bytesMax()));
+      OutboxSlice slice = outbox.read(read.from(), read.bytesMax());
+      return outbox
+          .findWait(slice)
+          .<SenderEvent>map(SenderEvent.ReadFailed::new)
+          .orElseGet(() -> new SenderEvent.Read(slice));
     } catch (RuntimeException e) {
       LOG.warn(
           "{}: could not read the outbox after sequence {}; the link will retry",

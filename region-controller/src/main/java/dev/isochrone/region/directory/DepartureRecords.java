@@ -70,7 +70,7 @@ public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
   /** Gives a new table the heirs that another one has. */
   public DepartureRecords withHeirsOf(int table, int newTable) {
     return map(
-        each -> each.withHeirs(heirs -> heirs.compute(newTable, (id, none) -> heirs.get(table))));
+        each -> each.withHeirs(heirs -> heirs.computeIfAbsent(newTable, id -> heirs.get(table))));
   }
 
   /** Takes from these regions what they have inherited of a table. */
@@ -85,7 +85,7 @@ public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
   }
 
   /** For each removed region, the home of a table's rows whose region column names it. */
-  SortedMap<Region, Region> heirs(TableSpec table) {
+  public SortedMap<Region, Region> heirs(TableSpec table) {
     SortedMap<Region, Region> heirs = new TreeMap<>();
     byRegion.forEach(
         (region, each) ->

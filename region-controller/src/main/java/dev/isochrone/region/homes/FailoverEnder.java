@@ -2,6 +2,7 @@ package dev.isochrone.region.homes;
 
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RegionEntry;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ends failovers while this controller leads the global directory, once the other regions have all
- * that the failed region wrote. Thread-safe; never blocks.
+ * that the failed region wrote, and it has caught up with them. Thread-safe; never blocks.
  */
 final class FailoverEnder {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverEnder.class);
@@ -56,8 +57,12 @@ final class FailoverEnder {
   }
 
   /** What the end of a failover waited for at the last look. */
-  Optional<String> waitsFor(Region region) {
-    return Optional.ofNullable(waitsFor.get(region));
+  String waitsFor(Region region) {
+    return waitsFor.getOrDefault(region, lateWritesMissing(region, "the other regions"));
+  }
+
+  private static String lateWritesMissing(Region failed, String receiver) {
+    return failed + " has not handed its late writes to " + receiver + " yet";
   }
 
   private CompletableFuture<?> endFirst(Directory directory, List<NodeStatus> nodes) {
@@ -67,7 +72,10 @@ final class FailoverEnder {
       if (directory.overrides().versions().openCut(region).isPresent()) {
         continue;
       }
-      Optional<String> obstacle = findObstacle(directory, region, open.getValue(), nodes);
+      Optional<String> obstacle =
+          findObstacle(directory, region, open.getValue(), nodes)
+              .map(receiver -> lateWritesMissing(region, receiver))
+              .or(() -> findBehind(directory, region, nodes));
       if (obstacle.isEmpty()) {
         waitsFor.remove(region);
         return controlPlane
@@ -91,30 +99,58 @@ final class FailoverEnder {
    */
   static Optional<String> findObstacle(
       Directory directory, Region failed, int version, List<NodeStatus> nodes) {
-    List<RegionEntry> receivers =
-        DepartureCalls.survivors(directory).stream()
-            .filter(region -> !directory.overrides().versions().isForced(region.region(), 1))
+    List<RegionEntry> receivers = serving(directory);
+    return receivers.isEmpty()
+        ? Optional.of("a region that is not failed over")
+        : receivers.stream()
+            .flatMap(region -> findLacking(region, failed, version, nodes).stream())
+            .findFirst();
+  }
+
+  /**
+   * Finds a partition of the failed region that may lack what loads and new indexes have written
+   * without it. The region must not become an heir then. Both end with a new home version. Pure.
+   */
+  static Optional<String> findBehind(Directory directory, Region failed, List<NodeStatus> nodes) {
+    HomeVersions versions = directory.overrides().versions();
+    if (versions.isForced(failed, versions.current())) {
+      return Optional.empty();
+    }
+    RegionEntry back = directory.region(failed).orElseThrow();
+    return serving(directory).stream()
+        .flatMap(
+            other ->
+                findLacking(back, other.region(), versions.current(), nodes).stream()
+                    .map(partition -> partition + " lacks changes of " + other.region()))
+        .findFirst();
+  }
+
+  private static List<RegionEntry> serving(Directory directory) {
+    return DepartureCalls.survivors(directory).stream()
+        .filter(region -> !directory.overrides().versions().isForced(region.region(), 1))
+        .toList();
+  }
+
+  private static Optional<String> findLacking(
+      RegionEntry region, Region sender, int version, List<NodeStatus> nodes) {
+    List<ReplicaStatus> replicas =
+        nodes.stream()
+            .filter(node -> node.region().equals(region.region()))
+            .flatMap(node -> node.replicas().stream())
             .toList();
-    for (RegionEntry region : receivers) {
-      List<ReplicaStatus> replicas =
-          nodes.stream()
-              .filter(node -> node.region().equals(region.region()))
-              .flatMap(node -> node.replicas().stream())
-              .toList();
-      for (int partition : partitions(region.layout(), replicas)) {
-        boolean hasReceived =
-            replicas.stream()
-                .filter(replica -> replica.partition() == partition)
-                .max(Comparator.comparingLong(replica -> replica.progress().appliedIndex()))
-                .stream()
-                .flatMap(replica -> replica.arrived().stream())
-                .anyMatch(from -> from.region().equals(failed) && from.receivedFreeze() >= version);
-        if (!hasReceived) {
-          return Optional.of("partition " + partition + " of " + region.region());
-        }
+    for (int partition : partitions(region.layout(), replicas)) {
+      boolean hasReceived =
+          replicas.stream()
+              .filter(replica -> replica.partition() == partition)
+              .max(Comparator.comparingLong(replica -> replica.progress().appliedIndex()))
+              .stream()
+              .flatMap(replica -> replica.arrived().stream())
+              .anyMatch(from -> from.region().equals(sender) && from.receivedFreeze() >= version);
+      if (!hasReceived) {
+        return Optional.of("partition " + partition + " of " + region.region());
       }
     }
-    return receivers.isEmpty() ? Optional.of("a region that is not failed over") : Optional.empty();
+    return Optional.empty();
   }
 
   /** With the children of splits that the global directory has not heard of yet. */

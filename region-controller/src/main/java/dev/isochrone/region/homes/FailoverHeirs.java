@@ -68,21 +68,26 @@ public final class FailoverHeirs {
                         .formatted(table.table(), order.region())));
   }
 
-  /** Refuses to forget a region whose transactions a failover would keep whole. */
+  /**
+   * Refuses to forget a region if a failover would keep its transactions whole, or late writes out
+   * of its rows.
+   */
   public static Optional<Refusal> checkFailedOverFirst(GlobalDirectoryState state, Region region) {
-    boolean wouldCut =
-        !state.homes().isFailedOver(region)
-            && new HomeChecks(state, state.directory())
-                .checkFailover(region, Optional.empty())
-                .isEmpty()
-            && !new Standbys(state.directory()).of(region).isEmpty();
-    return wouldCut
-        ? Optional.of(
-            Refusal.of(
-                RefusalCode.INVALID_REQUEST,
-                "%s has rows of transactional tables, and forgetting it could tear transactions; first run 'isochrone region failover %s'"
-                    .formatted(region, region)))
-        : Optional.empty();
+    Directory directory = state.directory();
+    if (state.homes().isFailedOver(region)
+        || new HomeChecks(state, directory).checkFailover(region, Optional.empty()).isPresent()) {
+      return Optional.empty();
+    }
+    Standbys standbys = new Standbys(directory);
+    String next = "; first run 'isochrone region failover " + region + "'";
+    if (!standbys.of(region).isEmpty()) {
+      String why = " has rows of transactional tables, and forgetting it could tear transactions";
+      return Optional.of(Refusal.of(RefusalCode.INVALID_REQUEST, region + why + next));
+    } else if (standbys.canPassOnInheritance(region)) {
+      String why = " is an heir in an open failover, and late writes could change its rows";
+      return Optional.of(Refusal.of(RefusalCode.REGION_BUSY, region + why + next));
+    }
+    return Optional.empty();
   }
 
   private static String staysBecause(Directory directory, TableSpec table, Region region) {

@@ -377,8 +377,7 @@ public final class RegionFailovers {
   private Refusal notBack(Region region) {
     return Refusal.of(
         RefusalCode.REGION_BUSY,
-        "%s has not handed its late writes to %s yet. Start its servers, see 'isochrone status', and try again"
-            .formatted(region, ender.waitsFor(region).orElse("the other regions")));
+        ender.waitsFor(region) + ". Start its servers, see 'isochrone status', and try again");
   }
 
   private FailoverPlan describe(

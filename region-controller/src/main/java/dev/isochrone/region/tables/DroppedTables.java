@@ -2,6 +2,8 @@ package dev.isochrone.region.tables;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.home.MoveReason;
+import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -50,7 +52,8 @@ public record DroppedTables(GlobalDirectoryState state) {
   public List<TableCommand.DropTable> expired(Instant now) {
     Predicate<TableSpec> hasEnded =
         table ->
-            table.dropped().orElseThrow().keptUntil(table.attributes().history()).isBefore(now);
+            table.dropped().orElseThrow().keptUntil(table.attributes().history()).isBefore(now)
+                && !recordsLateWrites(table, now);
     NavigableSet<HlcTimestamp> open =
         all()
             .filter(table -> !table.attributes().links().isInternal() && !hasEnded.test(table))
@@ -67,6 +70,27 @@ public record DroppedTables(GlobalDirectoryState state) {
                 })
         .map(table -> new TableCommand.DropTable(table.name(), table.id()))
         .toList();
+  }
+
+  /**
+   * Whether a table that a load has replaced during a failover must stay for the conflict records
+   * of the failed region: until the failback, and for one more window.
+   */
+  private boolean recordsLateWrites(TableSpec kept, Instant now) {
+    Instant windowBegin = now.minus(kept.attributes().history());
+    Predicate<MovedScope> hasJustReturned =
+        moved ->
+            moved.reason() == MoveReason.FAILBACK
+                && moved.time().filter(windowBegin::isBefore).isPresent();
+    return scopes(kept).anyMatch(moved -> !moved.former().isEmpty())
+        && state.tables().values().stream()
+            .filter(next -> next.firstId() == kept.firstId() && next.id() > kept.id())
+            .flatMap(this::scopes)
+            .anyMatch(hasJustReturned.or(NewTableHeirs::hasBegunAtHeir));
+  }
+
+  private Stream<MovedScope> scopes(TableSpec table) {
+    return state.homes().of(table.name()).values().stream();
   }
 
   CommandResult<GlobalDirectoryState> keep(TableCommand.KeepDropped drop) {

@@ -1,6 +1,7 @@
 package dev.isochrone.region.tables;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * Applies a step of a load (docs/adr/0078). Pure functions.
@@ -90,19 +92,36 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
   }
 
   /**
-   * Whether the hidden table may have lost acknowledged rows with a region. Only a failover moves
-   * its homes, and those show even after a failback.
+   * Whether the hidden table may have lost acknowledged rows with a region. Only failovers and
+   * failbacks move its homes, and the epochs show that even after their end.
    */
   static boolean mayLackRows(GlobalDirectoryState state, Open open) {
     return state.departures().all().size() > open.departures()
-        || !state.homes().of(open.hiddenName()).isEmpty()
-        || findFailedOver(state, get(state.tables(), open.table())).isPresent();
+        || state.homes().of(open.hiddenName()).values().stream()
+            .anyMatch(moved -> moved.epoch() > open.homeVersion())
+        || failedHolders(state, get(state.tables(), open.table()))
+            .anyMatch(region -> state.homes().versions().isForced(region, open.homeVersion()));
   }
 
-  private static Optional<Region> findFailedOver(GlobalDirectoryState state, TableSpec table) {
+  private static Stream<Region> failedHolders(GlobalDirectoryState state, TableSpec table) {
     return state.homes().versions().failovers().keySet().stream()
-        .filter(region -> state.directory().mayHold(table, region))
-        .findFirst();
+        .filter(region -> state.directory().mayHold(table, region));
+  }
+
+  /**
+   * A load can do without a failed-over region once heirs serve all its rows. The old table must
+   * have history, because only then is it kept, and records the region's late writes.
+   */
+  private Optional<Refusal> checkFailovers(TableSpec table) {
+    return failedHolders(state, table)
+        .filter(
+            failed ->
+                !FormatFeature.NEW_TABLES_INHERIT.isOn(state.formatLevel())
+                    || !(table.attributes().hasHistory() || table.attributes().links().isInternal())
+                    || state.homes().versions().openCut(failed).isPresent()
+                    || !new HomeScopes(state).homedIn(table, failed).isEmpty())
+        .findFirst()
+        .flatMap(failed -> Overlaps.Operation.LOAD.check(Overlaps.Activity.FAILOVER, failed));
   }
 
   private GlobalDirectoryState begin() throws RefusedException {
@@ -137,12 +156,7 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
             .or(() -> Overlaps.Operation.LOAD.check(state))
             .or(() -> Overlaps.Operation.LOAD.checkRelocation(state, table))
             .or(() -> checkRuleSuffices(table))
-            .or(
-                () ->
-                    findFailedOver(state, table)
-                        .flatMap(
-                            failed ->
-                                Overlaps.Operation.LOAD.check(Overlaps.Activity.FAILOVER, failed)));
+            .or(() -> checkFailovers(table));
     if (refusal.isPresent()) {
       throw refusal.get().asException();
     }
@@ -275,7 +289,7 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
     TableSpec hidden = get(next.tables, open.hiddenName());
     // The moved homes go with the old table, because their tokens depend on its id.
     next.tables.remove(old.name());
-    next.homes = next.homes.retaining(next.tables.keySet());
+    next.homes = next.homes.retaining(next.tables.keySet()).renaming(hidden.name(), old.name());
     next.tables.remove(hidden.name());
     LoadState loaded = new LoadState(old.firstId(), command.loadedAt(), Optional.empty());
     next.tables.put(old.name(), hidden.as(hidden.id(), old.name(), loaded));

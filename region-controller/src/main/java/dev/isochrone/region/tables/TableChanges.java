@@ -93,7 +93,11 @@ record TableChanges(GlobalDirectoryState state) {
             definition.attributes(),
             definition.load(),
             Optional.empty());
-    return withTable(tableSpec, state.numbers().withCreatedTable(request));
+    CommandResult<GlobalDirectoryState> created =
+        withTable(tableSpec, state.numbers().withCreatedTable(request));
+    return created.refusal().isPresent()
+        ? created
+        : CommandResult.done(new NewTableHeirs(created.state(), tableSpec).assign());
   }
 
   private CommandResult<GlobalDirectoryState> createInPlaceOfDropped(

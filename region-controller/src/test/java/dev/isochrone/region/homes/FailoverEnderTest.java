@@ -55,19 +55,31 @@ class FailoverEnderTest {
     assertThat(obstacle(Map.of(ASIA, VERSION, US, VERSION - 1), eu)).isEmpty();
   }
 
+  @Test
+  void findBehind_homeVersionRoseDuringTheFailover_waitsUntilTheRegionHasItsFreezes() {
+    Directory directory = directory(Map.of(EU, VERSION, US, VERSION + 1));
+    NodeStatus behind = node(EU, replica(0, VERSION + 1), replica(1, VERSION));
+    NodeStatus current = node(EU, replica(0, VERSION + 1), replica(1, VERSION + 1));
+
+    assertThat(FailoverEnder.findBehind(directory, EU, List.of(behind)))
+        .contains("partition 1 of eu-west lacks changes of ap-south");
+    assertThat(FailoverEnder.findBehind(directory, EU, List.of(current))).isEmpty();
+    assertThat(FailoverEnder.findBehind(directory, US, List.of())).isEmpty();
+  }
+
   private static Optional<String> obstacle(Map<Region, Integer> failovers, NodeStatus... nodes) {
-    Directory directory =
-        new Directory(
-            1,
-            Places.CLUSTER,
-            new TreeMap<>(Map.of(EU, region(EU, 1), US, region(US, 2), ASIA, region(ASIA, 3))),
-            new TreeMap<>(),
-            new TreeMap<>(),
-            new HomeOverrides(
-                Bytes.EMPTY,
-                new TreeMap<>(),
-                new HomeVersions(VERSION + 1, new TreeMap<>(failovers))));
-    return FailoverEnder.findObstacle(directory, ASIA, VERSION, List.of(nodes));
+    return FailoverEnder.findObstacle(directory(failovers), ASIA, VERSION, List.of(nodes));
+  }
+
+  private static Directory directory(Map<Region, Integer> failovers) {
+    return new Directory(
+        1,
+        Places.CLUSTER,
+        new TreeMap<>(Map.of(EU, region(EU, 1), US, region(US, 2), ASIA, region(ASIA, 3))),
+        new TreeMap<>(),
+        new TreeMap<>(),
+        new HomeOverrides(
+            Bytes.EMPTY, new TreeMap<>(), new HomeVersions(VERSION + 1, new TreeMap<>(failovers))));
   }
 
   private static ReplicaStatus replica(int partition, int receivedFreeze) {

@@ -50,7 +50,10 @@ enum Action {
 
   // Only seeds with drops have the following ones.
   DROP(4, run -> run.operator().drop()),
-  UNDROP(6, run -> run.operator().undrop());
+  UNDROP(6, run -> run.operator().undrop()),
+
+  // Only runs that name it have the following one.
+  LOSE_HEIR(20, OperatorRun::continueLossOfHeir);
 
   static final Set<Action> AROUND_ONE_FAILOVER =
       Sets.immutableEnumSet(
@@ -97,6 +100,8 @@ enum Action {
     boolean relocates = this == RELOCATE || this == CANCEL_RELOCATION;
     if (this == DROP || this == UNDROP) {
       return play == Play.DROPS;
+    } else if (this == LOSE_HEIR) {
+      return false;
     }
     return switch (play) {
       case PLAIN -> isBasic;
@@ -130,6 +135,7 @@ enum Action {
   boolean canLoseWrites() {
     return this == FAIL_OVER
         || this == FAIL_OVER_TO_STANDBYS
+        || this == LOSE_HEIR
         || this == FORGET
         || this == OLDER_DISKS
         || this == DESTROY;

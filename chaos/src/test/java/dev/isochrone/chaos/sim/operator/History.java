@@ -5,13 +5,19 @@ import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.client.FailoverPreview;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,6 +104,7 @@ final class History {
   private final List<Preview> previews = new ArrayList<>();
   private final SortedMap<Region, HlcTimestamp> lostAfter = new TreeMap<>();
   private final Set<Region> forgottenUnfenced = new TreeSet<>();
+  private final Map<Stamp, Directory> firstArrivals = new HashMap<>();
   private Optional<Rollback> rollback = Optional.empty();
 
   History(SimulationScheduler scheduler) {
@@ -151,6 +158,27 @@ final class History {
                   after.leases().settings().length(),
                   after.leases().isInForce() ? " in force" : ""));
     }
+  }
+
+  /** Notes that a batch has reached a node with this directory. */
+  void onArrival(ChangeBatch batch, Directory directory) {
+    for (Change change : batch.changes()) {
+      if (change.kind() == Change.Kind.ROW) {
+        try {
+          firstArrivals.putIfAbsent(change.subject().version(), directory);
+        } catch (FormatException e) {
+          throw new AssertionError(e);
+        }
+      }
+    }
+  }
+
+  /** The directory of the first node of another region that got an acknowledged write. */
+  Optional<Directory> firstArrival(Write write) {
+    return write
+        .answer()
+        .flatMap(Answer::version)
+        .map(version -> firstArrivals.get(version.stamp()));
   }
 
   void onRollback(Rollback done) {

@@ -9,6 +9,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.placement.Directory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +63,10 @@ final class HistoryChecker {
         kept.stream()
             .filter(write -> !read.lineage().contains(write))
             .filter(missed -> wasKnown(row, missed, read.answer().beganMillis()))
-            .filter(missed -> !wasLostMeanwhile(missed, read.answer()))
+            .filter(
+                missed ->
+                    !wasLostMeanwhile(missed, read.answer())
+                        || cameAfterHeir(missed, read.answer()))
             .filter(missed -> !onlyLooksKept(row, missed, copy))
             .forEach(
                 missed ->
@@ -179,6 +183,26 @@ final class HistoryChecker {
                         && first.region().equals(write.home().region())
                         && write.home().epoch() < first.version()
                         && first.version() < Integer.MAX_VALUE);
+  }
+
+  /**
+   * Whether a late write left its region only after the heir that has served a read was failed over
+   * or forgotten. The next heir must keep it out of the row, unless there is a third loss.
+   */
+  private boolean cameAfterHeir(Write write, History.Answer read) {
+    List<Region> failed = List.of(write.home().region(), read.region());
+    return history.rollback().isEmpty()
+        && world.play() != Play.DOMAINS // A domain of two regions has no next heir.
+        && history.ousters().stream().map(History.Ouster::region).allMatch(failed::contains)
+        && history
+            .firstArrival(write)
+            .filter(directory -> failed.stream().allMatch(region -> isOusted(directory, region)))
+            .isPresent();
+  }
+
+  private static boolean isOusted(Directory directory, Region region) {
+    return directory.overrides().versions().failovers().containsKey(region)
+        || directory.departure(region).isPresent();
   }
 
   /** Whether a write was acknowledged or read before this time. */

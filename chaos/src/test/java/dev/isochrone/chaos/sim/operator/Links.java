@@ -233,6 +233,7 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
       ClockReading sentAt = new ClockReading(node.clock().now());
       send(
           () -> {
+            node.world.history().onArrival(batch, to.directory());
             ObserveResult unused = to.clock().observe(sentAt);
             receiver.handle(
                 new BatchValidator(

@@ -48,6 +48,7 @@ class OperatorMutantsTest {
     "FAILOVER_UNHEARD, FAIL_OVER ISOLATE, a row had two homes",
     "FORGOTTEN_UNFENCED, LEASES ISOLATE FORGET, a fenced region served",
     "LATE_WRITES_LEFT_TO_HEIR, FAIL_OVER CUT_LINK FORGET, an acknowledged write vanished",
+    "HEIR_FORGOTTEN_AT_ONCE, LOSE_HEIR, a strong read was stale",
     "LOST_ROWS_GIVEN_UP, OLDER_DISKS FAIL_OVER FAIL_BACK, has different copies|vanished",
     // Harmless actions make failovers rarer; only one that stays alone has to match its preview.
     "MOVES_NOT_PREVIEWED, MOVE CUT_LINK PAUSE_LINK RESUME_LINK FAIL_OVER FAIL_BACK ROTATE_KEY ACCEPT_LOSS, lost more than its preview said",

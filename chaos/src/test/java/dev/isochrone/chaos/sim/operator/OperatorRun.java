@@ -190,6 +190,21 @@ final class OperatorRun {
     } while (!condition.getAsBoolean());
   }
 
+  /** Cuts the first region off, then fails it over to the second one, and then destroys that. */
+  void continueLossOfHeir() {
+    Site failed = world.sites().get(0);
+    Site heir = world.sites().get(1);
+    world.sites().stream()
+        .skip(1)
+        .forEach(to -> operator.pauseLink(failed, to, /* isPaused= */ true));
+    if (world.global().homes().isFailedOver(failed.region())
+        && scheduler.millis() > ACTION_MILLIS * 2 / 3) {
+      faults.destroy(heir);
+    } else if (scheduler.millis() > ACTION_MILLIS / 3) {
+      operator.failOver(failed, Optional.of(heir));
+    }
+  }
+
   /** The region that an action concerns. */
   Site site() {
     return scheduler.chance(50) ? suspect : anySite();

@@ -3,6 +3,8 @@ package dev.isochrone.chaos.sim.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import dev.isochrone.testing.ForSeeds;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -47,6 +49,12 @@ class RandomOperatorTest {
               "checked previews",
               "writes that are conflict records");
     }
+  }
+
+  @ForSeeds(10)
+  void run_heirIsLostBeforeTheLateWrites_recordsThemAndKeepsTheRows(long seed) {
+    assertThat(OperatorRun.run(seed, Set.of(Action.LOSE_HEIR, Action.SPLIT, Action.MERGE)).counts())
+        .containsKeys("forgotten regions", "writes that are conflict records");
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.isochrone.placement.Residency;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.replication.LinkConfig;
 import dev.isochrone.replication.LinkSource;
+import dev.isochrone.replication.Outbox;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.replication.driver.LinkDependencies;
 import dev.isochrone.replication.driver.LinkListener;
@@ -24,6 +25,7 @@ import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.disk.OutboxLimits;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.homes.DepartureRelay;
+import dev.isochrone.zone.partition.homes.HeirsFirst;
 import dev.isochrone.zone.partition.homes.RelocationWork;
 import dev.isochrone.zone.partition.homes.RowHandOver;
 import dev.isochrone.zone.partition.loss.LossRestorer;
@@ -174,7 +176,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
     if (!closed && !linked.isEmpty()) {
       LinkDependencies dependencies =
           new LinkDependencies(
-              outbox::forPeer,
+              this::outboxFor,
               outbox,
               residency,
               context.transport(),
@@ -189,6 +191,14 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
               LinkConfig.DEFAULT,
               context.clock().now().packed());
     }
+  }
+
+  private Outbox outboxFor(Origin peer) {
+    return outbox.forPeer(
+        peer,
+        slice ->
+            new HeirsFirst(source.region(), directory.get(), replica.metadata())
+                .findWait(peer, slice.changes()));
   }
 
   /**

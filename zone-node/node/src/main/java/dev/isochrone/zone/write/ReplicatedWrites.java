@@ -12,6 +12,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Departure;
@@ -117,13 +118,26 @@ public final class ReplicatedWrites {
       WriteConcern concern,
       Version version,
       TimeLimit answerBy) {
-    List<RegionEntry> peers = peersWith(directory.get(), row.table(), region);
+    List<RegionEntry> peers =
+        peersWith(directory.get(), row.table(), region).stream()
+            .filter(peer -> isAwaited(peer.region(), row, concern))
+            .toList();
     return awaitPeers(
             replica, row, peers, concern.regionsOf(peers.size() + 1) - 1, version, answerBy)
         .thenCompose(ifDone(any -> awaitStandbys(replica, row, concern, version, answerBy)))
         .thenCompose(
             ifDone(any -> awaitNextHolders(replica, row, concern, peers, version, answerBy)))
         .thenCompose(ifDone(any -> checkNotFailedOver(row, version)));
+  }
+
+  /**
+   * An index is filled without regions that are failed over. They inherit nothing before their
+   * failover ends, and by then they have its entries.
+   */
+  private boolean isAwaited(Region peer, LocatedRow row, WriteConcern concern) {
+    return !concern.equals(WriteConcern.ALL)
+        || row.table().attributes().links().kind() != Links.Kind.INDEX
+        || !directory.get().overrides().versions().failovers().containsKey(peer);
   }
 
   /**
@@ -183,7 +197,7 @@ public final class ReplicatedWrites {
     Set<Region> holders = nextHolders(current, row);
     List<RegionEntry> next =
         holders.stream()
-            .filter(holder -> !holder.equals(region))
+            .filter(holder -> !holder.equals(region) && isAwaited(holder, row, concern))
             .flatMap(holder -> current.region(holder).stream())
             .toList();
     int own = holders.contains(region) ? 1 : 0;

@@ -18,6 +18,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.Succession;
 import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.LateChanges.Candidate;
@@ -42,6 +43,12 @@ public record LateChangeFinder(Region region, Directory directory) {
           "the sending region was failed over; its last changes are taken once its nodes have heard that from their controllers",
           Duration.ofMillis(200));
 
+  private static final Refusal DIRECTORY_BEHIND =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "the sending region was failed over, and knows of newer homes than this node, which may be its heir now",
+          Duration.ofMillis(200));
+
   private static final Refusal CUT_OPEN =
       Refusal.later(
           RefusalCode.NOT_READY,
@@ -59,8 +66,9 @@ public record LateChangeFinder(Region region, Directory directory) {
 
   /**
    * The command that applies a batch. Late changes are refused until their sender knows of its
-   * failover, because it would count the acknowledgement for write concerns. They are also refused
-   * during a cut, because the cursor would pass versions that are not in the rows.
+   * failover, because it would count the acknowledgement for write concerns, and would not obey
+   * {@link HeirsFirst}. They are also refused during a cut, because the cursor would pass versions
+   * that are not in the rows.
    *
    * @param log the leader's applied state
    */
@@ -86,10 +94,27 @@ public record LateChangeFinder(Region region, Directory directory) {
     }
 
     int senderFailedAt = failed(sender).map(this::failedAt).orElse(0);
-    return !candidates.isEmpty() && batch.freeze().homeVersion() < senderFailedAt
-        ? Outcome.refused(SENDER_UNAWARE)
+    if (batch.freeze().homeVersion() < senderFailedAt
+        && (!candidates.isEmpty() || hasTakenRows(batch, failed(sender).orElseThrow()))) {
+      return Outcome.refused(SENDER_UNAWARE);
+    }
+    return senderFailedAt > 0 && batch.freeze().homeVersion() > versions().current()
+        ? Outcome.refused(DIRECTORY_BEHIND)
         : Outcome.done(
             new RowCommand.Remote(batch, new LateChanges(versions().current(), candidates), 0));
+  }
+
+  private boolean hasTakenRows(ChangeBatch batch, Region sender) {
+    return batch.changes().stream()
+        .filter(change -> change.kind() == Change.Kind.ROW)
+        .map(Change::key)
+        .flatMap(
+            key ->
+                directory
+                    .table(key.tableId())
+                    .flatMap(table -> Succession.home(directory, table, key))
+                    .stream())
+        .anyMatch(home -> !home.equals(sender));
   }
 
   /** A copy of a version that this partition has had changes no row, so it need not wait. */

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -57,7 +58,12 @@ public final class LinkedOutbox implements PeerAckListener {
 
   /** The outbox as this peer may see it. */
   public Outbox forPeer(Origin peer) {
-    return new PeerView(peer);
+    return forPeer(peer, slice -> Optional.empty());
+  }
+
+  /** The same, with a function that implements {@link Outbox#findWait}. */
+  public Outbox forPeer(Origin peer, Function<OutboxSlice, Optional<String>> waits) {
+    return new PeerView(peer, waits);
   }
 
   /** The changes that this partition made itself, for any peer. It closes no time. */
@@ -163,9 +169,16 @@ public final class LinkedOutbox implements PeerAckListener {
    */
   private final class PeerView implements Outbox {
     private final Origin peer;
+    private final Function<OutboxSlice, Optional<String>> waits;
 
-    PeerView(Origin peer) {
+    PeerView(Origin peer, Function<OutboxSlice, Optional<String>> waits) {
       this.peer = peer;
+      this.waits = waits;
+    }
+
+    @Override
+    public Optional<String> findWait(OutboxSlice slice) {
+      return waits.apply(slice);
     }
 
     @Override

@@ -1,0 +1,185 @@
+package dev.isochrone.cli.region;
+
+import static dev.isochrone.cli.region.Outcomes.done;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.cli.Command;
+import dev.isochrone.model.table.Dropped;
+import dev.isochrone.model.table.TableName;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * What still works and holds while a region of real servers is failed over, and once it is gone.
+ */
+class AfterRegionLossTest {
+  private static final String FAILED = "us-east";
+  private static final String HEIR = "eu-west";
+  private static final String THIRD = "ap-south";
+
+  @TempDir private Path dir;
+  private SmallRegions cluster;
+  private String asked = HEIR;
+
+  @BeforeEach
+  void start() throws IOException {
+    cluster = new SmallRegions(dir, THIRD, HEIR, FAILED);
+    cluster.startAll(THIRD, HEIR, FAILED);
+    eventually(() -> run("table create notes --key id:int64 --pinned us-east"));
+  }
+
+  @AfterEach
+  void stop() {
+    List<Throwable> failures = List.copyOf(cluster.failures);
+    cluster.close();
+    assertThat(failures).isEmpty();
+  }
+
+  @Tag("ci")
+  @Test
+  void ddl_duringFailoverAndAfterForget_hasHomesForTheRegionsRows() {
+    createUsers();
+    failOver();
+    changeSchema("during");
+
+    run("region forget us-east --lost --yes --wait 60");
+    changeSchema("later");
+
+    assertThat(sql("SELECT count(*) AS n FROM orders_during")).contains("[[1]]");
+  }
+
+  @Tag("full")
+  @Test
+  void failback_afterDdlWithoutTheRegion_givesItAllRowsAndEntries() {
+    createUsers();
+    pauseLinks();
+    asked = FAILED;
+    sql("INSERT INTO users VALUES ('us-east', 2, 'late')");
+    asked = HEIR;
+    int replaced = cluster.directory(HEIR).table(TableName.parse("users")).orElseThrow().id();
+    failOver();
+    changeSchema("during");
+
+    bringBack(HEIR, THIRD);
+    run("region failback us-east");
+
+    assertThat(run("conflicts list " + Dropped.keptName(replaced))).contains("us-east/2");
+    assertThat(run("get users us-east/1")).contains("us-east-a", "ada");
+    assertDuplicateIsRefused();
+  }
+
+  @Tag("full")
+  @Test
+  void forget_heirIsLostAndFailedRegionReturns_keepsTheRowsThatTheHeirServed() {
+    run("put notes 1 {\"v\":\"served\"} --write-concern all");
+    pauseLinks();
+    run("put notes 1 {\"v\":\"late\"}");
+    failOver();
+    assertThat(run("get notes 1")).contains("served\"");
+    cluster.stop(HEIR);
+    asked = THIRD;
+
+    bringBack(THIRD);
+    eventually(
+        () ->
+            assertThat(attempt("status").out())
+                .contains("must reach eu-west first", "region failover eu-west, then"));
+    String forget = "region forget eu-west --lost --yes --wait 60";
+    eventually(
+        () ->
+            assertThat(attempt(forget + " --timeout 3").err())
+                .contains("first run 'isochrone region failover eu-west'"));
+    run("region failover eu-west --isolated");
+    run(forget);
+
+    assertThat(run("get notes 1")).contains("served\"");
+    assertThat(run("conflicts list notes")).contains("recorded");
+  }
+
+  private void createUsers() {
+    sql(
+        "CREATE TABLE users (region text, id int, email text, PRIMARY KEY (region, id)) WITH (home_column = 'region')");
+    sql("CREATE TABLE pinned (id serial PRIMARY KEY) WITH (home = 'us-east')");
+    sql(
+        "SET isochrone.write_concern = 'all'; INSERT INTO users VALUES ('us-east', 1, 'ada'); INSERT INTO pinned DEFAULT VALUES");
+  }
+
+  /** Runs each kind of statement that creates a stored table. */
+  private void changeSchema(String suffix) {
+    """
+    ALTER TABLE users ADD UNIQUE (region, email)
+    CREATE INDEX ON users (email)
+    ALTER TABLE users ADD token_# uuid DEFAULT gen_random_uuid()
+    ALTER TABLE pinned ADD number_# serial
+    CREATE TABLE orders_# (region text, id serial, buyer int, PRIMARY KEY (region, id), \
+      FOREIGN KEY (region, buyer) REFERENCES users) WITH (home_column = 'region')
+    INSERT INTO orders_# (region, buyer) VALUES ('us-east', 1)
+    TRUNCATE orders_#
+    INSERT INTO orders_# (region, buyer) VALUES ('us-east', 1)
+    CREATE MATERIALIZED VIEW totals_# AS SELECT region, count(*) AS n FROM orders_# GROUP BY region
+    REFRESH MATERIALIZED VIEW totals_#
+    """
+        .replace("#", suffix)
+        .lines()
+        .forEach(this::sql);
+    assertThat(sql("SELECT n FROM totals_" + suffix)).contains("[[1]]");
+    assertThat(sql("SELECT number_" + suffix + " AS n FROM pinned")).contains("[[1]]");
+    assertThat(sql("SELECT region FROM users WHERE email = 'ada'")).contains(FAILED);
+    assertDuplicateIsRefused();
+  }
+
+  private void assertDuplicateIsRefused() {
+    assertThat(
+            Command.at(
+                    cluster.endpoint(asked),
+                    "sql",
+                    "INSERT INTO users VALUES ('us-east', 9, 'ada')")
+                .err())
+        .contains("duplicate key");
+  }
+
+  private void pauseLinks() {
+    List.of(HEIR, THIRD).forEach(to -> run("replication pause --from us-east --to " + to));
+  }
+
+  private void failOver() {
+    cluster.stop(FAILED);
+    run("region failover us-east --to eu-west --isolated");
+  }
+
+  private void bringBack(String... peers) {
+    cluster.startControllers(FAILED);
+    cluster.startNodes(FAILED);
+    for (String to : peers) {
+      eventually(() -> run("replication resume --from us-east --to " + to));
+    }
+  }
+
+  private String sql(String statement) {
+    return done(Command.at(cluster.endpoint(asked), "sql", "-o", "json", statement));
+  }
+
+  private String run(String line) {
+    return done(attempt(line + " --timeout 60"));
+  }
+
+  private Command attempt(String line) {
+    return Command.at(cluster.endpoint(asked), line.split(" ", -1));
+  }
+
+  private static void eventually(ThrowingRunnable assertion) {
+    Awaitility.await()
+        .pollDelay(Duration.ZERO)
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(assertion);
+  }
+}

@@ -1,0 +1,104 @@
+package dev.isochrone.region.tables;
+
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.home.MoveReason;
+import dev.isochrone.model.home.MovedScope;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Standbys;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.HomeScopes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Gives a new table homes for the rows of regions that are failed over or removed: docs/adr/0115.
+ * An index or a successor gets the heirs of its table if it can. Pure functions.
+ *
+ * @param state has the table, which has no rows yet
+ */
+record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
+  /** The same version of the directory, with the table's heirs. */
+  GlobalDirectoryState assign() {
+    return FormatFeature.NEW_TABLES_INHERIT.isOn(state.formatLevel())
+        ? new NewTableHeirs(withHeirsOfRemoved(), table).withHeirsOfFailed()
+        : state;
+  }
+
+  /** Whether rows were never in a region to which a failback would move them. */
+  static boolean hasBegunAtHeir(MovedScope rows) {
+    return !rows.former().keySet().containsAll(rows.takenFrom());
+  }
+
+  /** Only the heirs in other tables tell in which domain a removed region was. */
+  private GlobalDirectoryState withHeirsOfRemoved() {
+    if (state.departures().all().isEmpty()
+        || !(table.placement().rule() instanceof HomeRule.ByRegionColumn)) {
+      return state;
+    }
+    Set<DomainName> domains = table.placement().domains();
+    Map<Region, Region> heirs = new TreeMap<>();
+    models()
+        .filter(model -> domains.isEmpty() || model.placement().domains().equals(domains))
+        .forEach(model -> state.departures().heirs(model).forEach(heirs::putIfAbsent));
+    return state.copy(
+        next ->
+            heirs.forEach(
+                (removed, heir) ->
+                    next.departures = next.departures.withHeir(table.id(), removed, heir)));
+  }
+
+  private GlobalDirectoryState withHeirsOfFailed() {
+    List<MovedScope> taken = new ArrayList<>();
+    for (Region failed : state.homes().versions().failovers().keySet()) {
+      for (MovedScope rows : new HomeScopes(state).homedIn(table, failed)) {
+        new Standbys(state.directory())
+            .heir(table, failed, findPresentHeir(failed))
+            .ifPresent(heir -> taken.add(beginningAt(heir, rows)));
+      }
+    }
+    return taken.isEmpty() ? state : state.copy(next -> next.homes = next.homes.with(taken));
+  }
+
+  /** The rows have no former home, so they wait for nothing. A failback moves them like others. */
+  private MovedScope beginningAt(Region heir, MovedScope rows) {
+    return new MovedScope(
+        table.name(),
+        rows.scope(),
+        heir,
+        state.homes().versions().current(),
+        Collections.emptySortedMap(),
+        MoveReason.FAILOVER,
+        Optional.empty(),
+        List.of(rows.home()));
+  }
+
+  private Optional<Region> findPresentHeir(Region failed) {
+    return models()
+        .flatMap(model -> state.homes().of(model.name()).values().stream())
+        .filter(moved -> moved.takenFrom().contains(failed))
+        .map(MovedScope::home)
+        .findFirst();
+  }
+
+  /** The table that the new one replaces or belongs to, and then all tables. */
+  private Stream<TableSpec> models() {
+    Optional<TableSpec> closest =
+        table
+            .load()
+            .open()
+            .map(LoadState.Open::table)
+            .or(() -> table.attributes().links().owner())
+            .map(name -> state.tables().get(name));
+    return Stream.concat(closest.stream(), state.tables().values().stream());
+  }
+}
