@@ -3,7 +3,6 @@ package dev.isochrone.client;
 import dev.isochrone.api.v1.FeedsGrpc;
 import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.client.routing.ScanRoute;
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
@@ -31,7 +30,7 @@ import java.util.Set;
 
 /**
  * The changes of a table, page by page: docs/feeds.md. It holds nothing at any server, so it needs
- * no closing. Not thread-safe.
+ * no closing. It follows its table through renames. Not thread-safe.
  */
 public final class Feed {
   private static final long RETRY_MILLIS = 100;
@@ -42,8 +41,9 @@ public final class Feed {
 
   private final IsochroneClient client;
   private final Dispatcher dispatcher;
-  private final TableName table;
   private final FeedScope scope;
+  private TableName table;
+  private Optional<FollowedTable> followed = Optional.empty();
   private FeedStart start;
   private boolean isByColumn = true;
 
@@ -97,14 +97,23 @@ public final class Feed {
     return start;
   }
 
-  /** Refuses a feed that can't be read. Otherwise fixes its start, and returns its first moment. */
-  HlcTimestamp open() throws RefusedException, InterruptedException {
+  /**
+   * Refuses a feed that can't be read. Otherwise fixes its start, and returns the token of its
+   * first moment.
+   */
+  FeedToken open() throws RefusedException, InterruptedException {
     FeedStart given = start;
     FeedPage page = next(1, Duration.ZERO);
     FeedToken first =
         FieldPath.of("token").decode(ProtoBytes.toProto(page.token()), FeedToken::decode).rewound();
     start = given instanceof FeedStart.Token ? given : FeedStart.after(first.encode());
-    return first.since();
+    follow(FollowedTable.of(client, table, first));
+    return first;
+  }
+
+  /** From now on, looks for the present name of this table when a node refuses the last one. */
+  void follow(FollowedTable identity) {
+    followed = Optional.of(identity);
   }
 
   void seek(FeedStart other) {
@@ -112,6 +121,33 @@ public final class Feed {
   }
 
   private FeedPage next(int changesMax, Duration waitMax)
+      throws RefusedException, InterruptedException {
+    for (boolean isFirst = true; ; isFirst = false) {
+      try {
+        return read(changesMax, waitMax);
+      } catch (RefusedException e) {
+        if (followed.isEmpty()
+            || e.refusal().kind() != RefusalKind.NEVER
+            || e.refusal().code() == RefusalCode.HISTORY_GONE) {
+          throw e;
+        }
+        TableName refused = table;
+        table = awaitName(followed.get());
+        if (table.equals(refused) && !isFirst) { // After an undrop, the same name works again.
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** The name on which the nodes agree. */
+  private TableName awaitName(FollowedTable identity) throws InterruptedException {
+    client.awaitDirectory(
+        directory -> identity.nameIn(directory).equals(identity.nameIn(client.directory())));
+    return identity.nameIn(client.directory());
+  }
+
+  private FeedPage read(int changesMax, Duration waitMax)
       throws RefusedException, InterruptedException {
     TimeLimit deadline = dispatcher.deadlineAfter(client.newDeadline().remaining().plus(waitMax));
     while (true) {

@@ -4,6 +4,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.feed.FeedToken;
 import dev.isochrone.model.feed.GroupRows;
 import dev.isochrone.model.feed.GroupRows.Definition;
 import dev.isochrone.model.feed.GroupRows.Position;
@@ -55,15 +56,15 @@ public final class FeedGroups {
         new Definition(client.table(table).name(), scope.with(new FeedScope.Shard(0, shards)));
     TableName group = GroupTable.nameOf(name);
     if (client.directory().table(group).isEmpty()) {
-      HlcTimestamp unusedCheck = resolve(feed, start);
+      FeedToken unusedCheck = resolve(feed, start);
       var unused = client.schema().createTable(define(name, feed));
       client.awaitDirectory(directory -> directory.table(group).isPresent());
     }
     GroupTable rows = GroupTable.open(client, name);
-    if (rows.findDefinition().isEmpty()) {
+    if (rows.findSource().isEmpty()) {
       rows.define(feed, resolve(feed, start));
     }
-    if (!rows.definition().equals(feed)) {
+    if (!rows.source().feed().equals(feed)) {
       throw Refusal.of(
               RefusalCode.INVALID_REQUEST,
               "the group %s exists with another feed; see 'isochrone feed list'".formatted(name))
@@ -71,10 +72,13 @@ public final class FeedGroups {
     }
   }
 
-  /** Moves all shards of a group to a time. Batches that were read before can't be committed. */
+  /**
+   * Moves all shards of a group to a time. Batches that were read before can't be committed. If the
+   * group's table was dropped, the group follows the table that has its name.
+   */
   public void reset(String name, FeedStart start) throws RefusedException, InterruptedException {
     GroupTable rows = GroupTable.open(client, name);
-    Definition feed = rows.definition();
+    Definition feed = rows.source().feed();
     rows.reset(feed, resolve(feed, start));
   }
 
@@ -100,11 +104,11 @@ public final class FeedGroups {
         rows.positions().values().stream()
             .map(Position::upTo)
             .reduce(HlcTimestamp.MAX, HlcTimestamp::min);
-    return new Status(name, rows.definition(), rows.members().size(), upTo);
+    return new Status(name, rows.source().feed(), rows.members().size(), upTo);
   }
 
-  /** The moment of a start. Refuses a feed that can't be read from there. */
-  private HlcTimestamp resolve(Definition feed, FeedStart start)
+  /** The token of a start. Refuses a feed that can't be read from there. */
+  private FeedToken resolve(Definition feed, FeedStart start)
       throws RefusedException, InterruptedException {
     if (start instanceof FeedStart.Token) {
       throw Refusal.of(RefusalCode.INVALID_REQUEST, "a group begins at a time, not at a token")

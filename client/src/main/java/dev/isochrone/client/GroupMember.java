@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedToken;
 import dev.isochrone.model.feed.GroupRows;
 import dev.isochrone.model.feed.GroupRows.Definition;
 import dev.isochrone.model.feed.GroupRows.Position;
@@ -108,6 +109,7 @@ public final class GroupMember implements AutoCloseable {
   private final IsochroneClient client;
   private final GroupTable group;
   private final Definition definition;
+  private final FollowedTable table;
   private final Key self;
   private final Ticker ticker;
   private final GroupShares shares;
@@ -119,13 +121,19 @@ public final class GroupMember implements AutoCloseable {
   private final Map<Integer, Read> reads = new LinkedHashMap<>();
 
   private final Map<Integer, Feed> idleFeeds = new HashMap<>();
+
+  /** Where shards have reached the end of a table that was replaced. */
+  private final Map<Integer, Position> ended = new HashMap<>();
+
   private volatile Set<Integer> shards = Set.of();
   private volatile TimeLimit nextPoll;
 
   private GroupMember(IsochroneClient client, GroupTable group) throws RefusedException {
     this.client = client;
     this.group = group;
-    this.definition = group.definition();
+    GroupTable.Source source = group.source();
+    this.definition = source.feed();
+    this.table = source.table();
     int count = definition.shards();
     this.readers =
         new ThreadPoolExecutor(
@@ -196,12 +204,26 @@ public final class GroupMember implements AutoCloseable {
     if (!read.from.equals(due.get(shard))) {
       return Optional.empty(); // Another member has the shard, or has moved it.
     }
+    if (isAtEnd(read)) {
+      ended.put(shard, read.from);
+      if (!ended.entrySet().containsAll(due.entrySet())) {
+        return Optional.empty(); // The other shards return their last changes first.
+      }
+    }
     Batch batch = new Batch(shard, read.from, read.page.join().orThrow());
     if (batch.page.changes().isEmpty()) {
       batch.commit(); // Or the position of a quiet shard would leave the history.
       return Optional.empty();
     }
     return Optional.of(batch);
+  }
+
+  private boolean isAtEnd(Read read) throws RefusedException {
+    Optional<FeedToken> token = read.from.findToken();
+    return read.page.join() instanceof Outcome.Refused<FeedPage> refused
+        && refused.refusal().code() == RefusalCode.HISTORY_GONE
+        && token.isPresent()
+        && client.refreshDirectory().table(token.get().tableId()).isEmpty();
   }
 
   /** The stored positions decide, because a commit can fail or have an unknown outcome. */
@@ -224,6 +246,8 @@ public final class GroupMember implements AutoCloseable {
             idleFeeds.remove(shard),
             () -> client.feed(definition.table(), definition.scopeOf(shard), from.start()));
     feed.seek(from.start());
+    int tableId = from.findToken().map(FeedToken::tableId).orElse(table.id());
+    feed.follow(new FollowedTable(definition.table(), tableId, table.firstId()));
     return new Read(feed, from, CompletableFuture.supplyAsync(() -> next(feed), readers));
   }
 

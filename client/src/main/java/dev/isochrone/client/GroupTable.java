@@ -1,10 +1,9 @@
 package dev.isochrone.client;
 
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.feed.FeedToken;
 import dev.isochrone.model.feed.GroupRows;
 import dev.isochrone.model.feed.GroupRows.Definition;
 import dev.isochrone.model.feed.GroupRows.Position;
@@ -37,38 +36,57 @@ record GroupTable(IsochroneClient client, Table table) {
     return new GroupTable(client, client.table(nameOf(group).toString()));
   }
 
-  Optional<Definition> findDefinition() throws RefusedException {
+  /** The feed of a group, under the present name of its table. */
+  record Source(Definition feed, FollowedTable table) {}
+
+  Optional<Source> findSource() throws RefusedException {
     Optional<Document> row = table.get(DEFINITION, Consistency.STRONG).document();
+    if (row.isEmpty()) {
+      return Optional.empty();
+    }
+    int id =
+        positions().values().stream()
+            .flatMap(position -> position.findToken().stream())
+            .mapToInt(FeedToken::tableId)
+            .min()
+            .orElse(0);
     try {
-      return row.isEmpty() ? Optional.empty() : Optional.of(Definition.of(row.get()));
+      Definition stored = Definition.of(row.get());
+      var followed = new FollowedTable(stored.table(), id, GroupRows.firstTableId(row.get()));
+      TableName name = followed.nameIn(client.refreshDirectory());
+      return Optional.of(new Source(new Definition(name, stored.scope()), followed));
     } catch (FormatException | IllegalArgumentException e) {
       throw damaged("an invalid definition");
     }
   }
 
-  Definition definition() throws RefusedException {
-    return findDefinition().orElseThrow(() -> damaged("no definition"));
+  Source source() throws RefusedException {
+    return findSource().orElseThrow(() -> damaged("no definition"));
   }
 
   /** Writes the first rows, unless another client has done so. */
-  void define(Definition feed, HlcTimestamp start) throws RefusedException {
+  void define(Definition feed, FeedToken start) throws RefusedException {
     client.transact(
         transaction -> {
           if (transaction.getForUpdate(table, DEFINITION).isEmpty()) {
-            transaction.put(table, DEFINITION, feed.toDocument());
             reset(transaction, feed, start);
           }
         });
   }
 
-  void reset(Definition feed, HlcTimestamp start) throws RefusedException {
+  void reset(Definition feed, FeedToken start) throws RefusedException {
     client.transact(transaction -> reset(transaction, feed, start));
   }
 
-  private void reset(Transaction transaction, Definition feed, HlcTimestamp start)
+  /** Each shard gets a token, which no other table accepts. */
+  private void reset(Transaction transaction, Definition feed, FeedToken start)
       throws RefusedException {
+    int firstId = FollowedTable.of(client, feed.table(), start).firstId();
+    transaction.put(table, DEFINITION, feed.toDocument(firstId));
     for (int shard = 0; shard < feed.shards(); shard++) {
-      transaction.put(table, keyOf(shard), new Position(Bytes.EMPTY, start).toDocument());
+      int scope = feed.scopeOf(shard).fingerprint(client.directory().cluster().id());
+      Position first = new Position(start.inScope(scope).encode(), start.since());
+      transaction.put(table, keyOf(shard), first.toDocument());
     }
   }
 

@@ -609,7 +609,7 @@ public final class Table {
   public Feed watch(FeedScope scope, FeedStart start)
       throws RefusedException, InterruptedException {
     Feed feed = client.feed(name, scope, start);
-    var unusedMoment = feed.open();
+    var unusedToken = feed.open();
     return feed;
   }
 

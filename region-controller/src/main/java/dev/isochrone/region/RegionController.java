@@ -276,7 +276,7 @@ public final class RegionController implements AutoCloseable {
           balance.advance();
           scale.advance();
           loads.advance(controlPlane.isGlobalLeader());
-          relocations.advance();
+          relocations.advance(controlPlane.isGlobalLeader());
           purgeDroppedTables();
         });
   }

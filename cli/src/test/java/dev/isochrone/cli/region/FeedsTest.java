@@ -3,6 +3,7 @@ package dev.isochrone.cli.region;
 import static dev.isochrone.cli.region.Outcomes.done;
 import static dev.isochrone.cli.region.Outcomes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.api.v1.FeedsGrpc;
 import dev.isochrone.api.v1.ReadFeedAnswer;
@@ -16,17 +17,23 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
 import dev.isochrone.model.feed.FeedOrder;
 import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.feed.GroupRows;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.KeyForm;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -196,6 +203,105 @@ class FeedsTest {
                 .isNotNull());
     done(run("feed reset counter --from -1h"));
     assertThat(done(run("feed consume counter --limit 20"))).hasLineCount(20);
+  }
+
+  @Test
+  void feedsAndGroups_tablesSwapTheirNames_followTheirTable() throws Exception {
+    sql("CREATE TABLE blue (id int PRIMARY KEY)", "CREATE TABLE green (id int PRIMARY KEY)");
+    Feed feed = client.table("blue").watch();
+    done(run("feed create painter blue --shards 1"));
+    done(run("feed create former blue --shards 1"));
+    Table former = client.table("feed_groups.former"); // As 0.3.0 has written it.
+    former.put(
+        "definition/feed",
+        Document.of(
+            Map.of(
+                "table",
+                "default.blue",
+                "prefix",
+                new Value.Binary(Bytes.EMPTY),
+                "domain",
+                "",
+                "shards",
+                1L,
+                "order",
+                "REGION")));
+    former.put("position/0", new GroupRows.Position(Bytes.EMPTY, feed.poll().upTo()).toDocument());
+    sql("INSERT INTO blue VALUES (1)");
+    assertThat(done(run("feed consume former --limit 1"))).contains("insert  1");
+
+    sql(
+        "ALTER TABLE blue RENAME TO teal",
+        "ALTER TABLE green RENAME TO blue",
+        "INSERT INTO blue VALUES (8), (9)",
+        "INSERT INTO teal VALUES (2)");
+
+    assertThat(done(run("feed consume painter --limit 2")))
+        .hasLineCount(2)
+        .contains("insert  1", "insert  2");
+    assertThat(done(run("feed consume former --limit 1"))).contains("insert  2");
+    assertThat(read(feed, 2)).containsExactly("1", "2");
+
+    sql("ALTER TABLE teal ALTER id TYPE text");
+    done(run("feed reset painter"));
+    assertThat(done(run("feed list"))).containsPattern("painter +default.teal ");
+  }
+
+  @Test
+  void group_itsTableIsDropped_ignoresANamesakeAndContinuesAfterTheUndrop() throws Exception {
+    done(run("table create cups --key id:int64 --pinned eu-west"));
+    done(run("feed create washer cups --shards 1"));
+    done(run("put cups 1 {}"));
+    done(run("table drop cups --yes"));
+    done(run("table create cups --key id:int64 --pinned eu-west"));
+    done(run("put cups 9 {}"));
+
+    assertRefused("feed consume washer --limit 1", "HISTORY_GONE");
+
+    done(run("table drop cups --purge --yes"));
+    done(run("table undrop cups"));
+    assertThat(done(run("feed consume washer --limit 1"))).contains("insert  1");
+  }
+
+  @Test
+  void group_itsTableIsTruncated_getsTheLastChangesOfAllShardsFirst() throws Exception {
+    done(run("table create jobs --key id:int64 --pinned eu-west"));
+    done(run("feed create worker jobs --shards 8"));
+    Feed late = client.table("jobs").watch();
+    for (int id = 0; id < 4; id++) {
+      client.table("jobs").put(Integer.toString(id), Document.EMPTY);
+    }
+    done(run("table truncate jobs --yes"));
+
+    Command consumed = run("feed consume worker");
+
+    assertThat(consumed.out()).hasLineCount(4);
+    assertThat(consumed.err()).contains("HISTORY_GONE", "replaced by a load");
+    assertThat(late.next(1).changes()).hasSize(1);
+    done(run("history purge jobs --yes"));
+    assertThatThrownBy(late::next).hasMessageContaining("replaced by a load");
+  }
+
+  @Test
+  void next_afterARewrite_returnsNothingThatAnErasureMayHaveMissed() throws Exception {
+    sql("CREATE TABLE people (id int PRIMARY KEY, age int)");
+    Feed early = client.table("people").watch();
+    Feed late = client.table("people").watch();
+    sql("INSERT INTO people VALUES (1, 30), (2, 40)", "ALTER TABLE people ALTER age TYPE text");
+    assertThat(read(early, 2)).containsExactlyInAnyOrder("1", "2");
+
+    done(run("erase people 1 --yes"));
+
+    assertThatThrownBy(late::next).hasMessageContaining("replaced by a load");
+  }
+
+  private void sql(String... statements) throws SQLException {
+    try (Connection connection = cluster.connectSql(EU);
+        Statement statement = connection.createStatement()) {
+      for (String each : statements) {
+        statement.execute(each);
+      }
+    }
   }
 
   /** Runs last, because the new node soon gets replicas. */

@@ -22,6 +22,9 @@ import dev.isochrone.zone.disk.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -37,6 +40,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** A cluster in this process whose regions have one controller and one node with two partitions. */
@@ -69,6 +73,10 @@ final class SmallRegions implements AutoCloseable {
   private final Map<String, ClusterMembership> memberships = new ConcurrentHashMap<>();
   private final Map<String, ZoneNode> nodes = new ConcurrentHashMap<>();
   private final ExecutorService threads = Executors.newCachedThreadPool();
+
+  private final AtomicLong skippedMillis = new AtomicLong();
+  private final AtomicLong skippedControllerNanos = new AtomicLong();
+  private final Ticker ticker = () -> Ticker.system().nanos() + skippedMillis.get() * 1_000_000;
 
   /** Reserves ports for these regions, and starts nothing. */
   SmallRegions(Path dir, String... names) throws IOException {
@@ -135,7 +143,7 @@ final class SmallRegions implements AutoCloseable {
                       RegionControllerConfig.ListenAddresses.of(
                           new NodeId(region + "-ctl"), file.controllerEntries()),
                       Optional.empty()),
-                  Ticker.system(),
+                  () -> Ticker.system().nanos() + skippedControllerNanos.get(),
                   failures::add));
         });
   }
@@ -212,7 +220,8 @@ final class SmallRegions implements AutoCloseable {
                 settings.listenAt(),
                 membership::directory,
                 membership.controllers()),
-            new ZoneNode.Clocks(PhysicalClock.system(), Ticker.system()),
+            new ZoneNode.Clocks(
+                () -> PhysicalClock.system().millis() + skippedMillis.get(), ticker),
             failures::add));
   }
 
@@ -260,6 +269,21 @@ final class SmallRegions implements AutoCloseable {
   /** The format level that the region's node has learned from its controllers. */
   int formatLevel(String region) {
     return Objects.requireNonNull(memberships.get(region)).controllers().formatLevel();
+  }
+
+  /** Moves the timers of the controllers. */
+  void skipAtControllers(Duration time) {
+    skippedControllerNanos.addAndGet(time.toNanos());
+  }
+
+  /** Moves the clocks of the nodes. */
+  void skipAtNodes(Duration time) {
+    skippedMillis.addAndGet(time.toMillis());
+  }
+
+  Connection connectSql(String region) throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://" + address(region, NodeFile.Sql.PORT_OFFSET) + "/isochrone?user=test");
   }
 
   String endpoint(String region) {

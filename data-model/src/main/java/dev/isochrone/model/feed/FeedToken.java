@@ -39,6 +39,11 @@ public record FeedToken(
     return new FeedToken(tableId, scope, since, lastChange, homeVersion, others);
   }
 
+  /** The same token for a scope with this fingerprint. */
+  public FeedToken inScope(int other) {
+    return new FeedToken(tableId, other, since, lastChange, homeVersion, positions);
+  }
+
   /** The token of the feed's start, as of this token's home version. */
   public FeedToken rewound() {
     SortedMap<Origin, FeedPosition> first = new TreeMap<>(positions);

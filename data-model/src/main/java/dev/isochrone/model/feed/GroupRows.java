@@ -38,7 +38,14 @@ public final class GroupRows {
   private static final List<KeyColumn> KEY =
       List.of(new KeyColumn("kind", KeyType.STRING), new KeyColumn("id", KeyType.STRING));
 
+  private static final String FIRST_ID = "first_table_id";
+
   private GroupRows() {}
+
+  /** The {@link TableSpec#firstId} in the row of a definition; 0 if a client of 0.3.0 wrote it. */
+  public static int firstTableId(Document definition) {
+    return definition.fields().containsKey(FIRST_ID) ? (int) definition.getLong(FIRST_ID) : 0;
+  }
 
   /**
    * The feed of a group.
@@ -54,14 +61,26 @@ public final class GroupRows {
       return scope.with(new FeedScope.Shard(shard, shards()));
     }
 
+    /** The row of a group that knows only its table's name. */
     public Document toDocument() {
+      return toDocument(0);
+    }
+
+    public Document toDocument(int firstTableId) {
       return Document.of(
           Map.of(
-              "table", table.toString(),
-              "prefix", new Value.Binary(scope.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY)),
-              "domain", scope.domain().map(DomainName::name).orElse(""),
-              "shards", (long) shards(),
-              "order", scope.order().name()));
+              "table",
+              table.toString(),
+              FIRST_ID,
+              (long) firstTableId,
+              "prefix",
+              new Value.Binary(scope.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY)),
+              "domain",
+              scope.domain().map(DomainName::name).orElse(""),
+              "shards",
+              (long) shards(),
+              "order",
+              scope.order().name()));
     }
 
     /** Throws {@link IllegalArgumentException} for another row. */

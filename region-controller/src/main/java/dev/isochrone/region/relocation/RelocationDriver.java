@@ -81,11 +81,11 @@ public final class RelocationDriver {
   }
 
   /** Ends the present stage if all regions have finished it. Call it several times a second. */
-  public void advance() {
+  public void advance(boolean isLeader) {
     GlobalDirectoryState state = controlPlane.global();
     Optional<RelocationRecord> open =
         state.openRelocation().filter(any -> state.departures().pending().isEmpty());
-    if (open.isPresent() && controlPlane.isGlobalLeader()) {
+    if (open.isPresent() && isLeader) {
       controlPlane
           .stalls()
           .start(

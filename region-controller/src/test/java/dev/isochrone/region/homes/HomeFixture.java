@@ -2,8 +2,10 @@ package dev.isochrone.region.homes;
 
 import static dev.isochrone.region.directory.Places.ARBITER;
 import static dev.isochrone.region.directory.Places.ASIA;
+import static dev.isochrone.region.directory.Places.CLUSTER;
 import static dev.isochrone.region.directory.Places.EU;
 import static dev.isochrone.region.directory.Places.US;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
@@ -29,6 +31,8 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.Placement;
+import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.core.GlobalDirectory;
 import dev.isochrone.region.departures.DepartureCommand.BeginDeparture;
 import dev.isochrone.region.departures.DepartureCommand.EndDepartures;
 import dev.isochrone.region.directory.CommandResult;
@@ -44,12 +48,14 @@ import dev.isochrone.region.homes.HomeCommand.FailOver;
 import dev.isochrone.region.homes.HomeCommand.MoveHome;
 import dev.isochrone.region.store.Codec;
 import dev.isochrone.region.tables.TableCommand.CreateTable;
+import dev.isochrone.server.Stalls;
 import dev.isochrone.wire.home.ScopePaths;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /** A directory of three regions, and commands that move its homes. All keys are (place, x, id). */
 public final class HomeFixture {
@@ -168,5 +174,32 @@ public final class HomeFixture {
     } catch (RefusedException e) {
       throw new AssertionError(e);
     }
+  }
+
+  /** A control plane over this directory. It does not believe that it leads. */
+  @SuppressWarnings("NullAway") // Its users don't need the region directory.
+  public ControlPlane controlPlane(Stalls stalls) {
+    GlobalDirectory global =
+        new GlobalDirectory() {
+          @Override
+          public GlobalDirectoryState state() {
+            return state;
+          }
+
+          @Override
+          public CompletableFuture<Outcome<GlobalDirectoryState>> propose(
+              GlobalDirectoryCommand command) {
+            Optional<Refusal> refusal = attempt(command);
+            return completedFuture(
+                refusal.isPresent() ? Outcome.refused(refusal.get()) : Outcome.done(state));
+          }
+        };
+    return new ControlPlane(
+        new ControlPlane.ControllerIdentity(EU, "test", () -> CLUSTER.id()),
+        global,
+        null,
+        new GlobalStateCodec(),
+        stalls,
+        () -> 0);
   }
 }

@@ -6,6 +6,7 @@ import static dev.isochrone.region.directory.Places.US;
 import static dev.isochrone.region.homes.HomeFixture.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.home.HomeScope;
 import dev.isochrone.model.home.Relocation.Stage;
@@ -35,7 +36,9 @@ import dev.isochrone.region.relocation.RelocationCommand.Begin;
 import dev.isochrone.region.relocation.RelocationCommand.Cancel;
 import dev.isochrone.region.tables.LoadCommand;
 import dev.isochrone.region.tables.TableCommand;
+import dev.isochrone.server.Stalls;
 import dev.isochrone.wire.cluster.DirectoryWire;
+import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.wire.relocation.RelocationOrder;
 import java.time.Instant;
 import java.util.List;
@@ -44,6 +47,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class RelocationChangesTest {
@@ -78,6 +83,30 @@ class RelocationChangesTest {
     assertThat(recipients(key("FR", 1))).containsExactly(US);
     advanceTo(Stage.ENDED);
     assertThat(directory.state.directory().relocation()).isEmpty();
+  }
+
+  @Test
+  void advance_surveyKeepsFailing_isAStall() {
+    AtomicLong nanos = new AtomicLong();
+    Stalls stalls = new Stalls(new NodeId("leader"), nanos::get);
+    var driver =
+        new RelocationDriver(
+            directory.controlPlane(stalls),
+            (cluster, regions, version) ->
+                CompletableFuture.failedFuture(new IllegalStateException()),
+            () -> 0);
+    directory.apply(remap("FR", US));
+
+    for (int round = 0; round < 3; round++) {
+      nanos.addAndGet(Stalls.PATIENCE.toNanos());
+      driver.advance(/* isLeader= */ true);
+    }
+
+    assertThat(stalls.list())
+        .map(Stall::says)
+        .singleElement()
+        .asString()
+        .containsPattern("relocation \\d+ does not advance on leader .IllegalStateException");
   }
 
   @Test

@@ -15,7 +15,6 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.home.HomeScope;
-import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.HomeRule;
@@ -23,11 +22,8 @@ import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.SlotRange;
-import dev.isochrone.region.core.ControlPlane;
-import dev.isochrone.region.core.GlobalDirectory;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
-import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.homes.HomeFixture;
 import dev.isochrone.region.tables.FreezeSurvey.Frozen;
 import dev.isochrone.region.tables.LoadCommand.OldTable;
@@ -37,7 +33,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -249,33 +244,9 @@ class LoadsTest {
     return new LoadCommand(step, "load", List.of(USERS, ORDERS));
   }
 
-  @SuppressWarnings("NullAway") // Loads don't use the region directory.
   private LoadDriver newDriver() {
-    GlobalDirectory global =
-        new GlobalDirectory() {
-          @Override
-          public GlobalDirectoryState state() {
-            return directory.state;
-          }
-
-          @Override
-          public CompletableFuture<Outcome<GlobalDirectoryState>> propose(
-              GlobalDirectoryCommand command) {
-            Optional<Refusal> refusal = directory.attempt(command);
-            return completedFuture(
-                refusal.isPresent()
-                    ? Outcome.refused(refusal.get())
-                    : Outcome.done(directory.state));
-          }
-        };
     return new LoadDriver(
-        new ControlPlane(
-            new ControlPlane.ControllerIdentity(EU, "test", () -> CLUSTER.id()),
-            global,
-            null,
-            new GlobalStateCodec(),
-            stalls,
-            () -> 0),
+        directory.controlPlane(stalls),
         (cluster, regions, version) -> {
           surveyedVersion = version;
           return completedFuture(frozen);

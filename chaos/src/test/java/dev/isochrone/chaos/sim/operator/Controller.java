@@ -227,7 +227,7 @@ final class Controller extends Server implements DepartureCalls {
     Parts running = parts();
     running.remover().advance();
     running.failovers().advance();
-    running.relocations().advance();
+    running.relocations().advance(running.plane().isGlobalLeader());
     assertThat(running.plane().stalls().list()).noneMatch(Stall::isFailure);
     copyGlobal(running.global());
     GlobalDirectoryState global = running.global().state();

@@ -32,13 +32,20 @@ import org.jspecify.annotations.Nullable;
 public final class StateRows {
   private static final String FIELD = "sql_state";
 
+  private static final List<KeyColumn> KEY = List.of(new KeyColumn("sql_id", KeyType.UUID));
+
   private StateRows() {}
+
+  /** Whether a table is the hidden table of this one, which is then a materialized view. */
+  public static boolean isStateOf(TableSpec state, TableSpec view) {
+    return state.attributes().links().isOwnedBy(view.name()) && state.key().equals(KEY);
+  }
 
   public static TableSpec newSpec(
       int id, TableName name, TableSpec.Placement placement, TableAttributes attributes) {
-    List<KeyColumn> key = List.of(new KeyColumn("sql_id", KeyType.UUID));
+
     return new TableSpec(
-        id, name, key, 1, List.of(), placement, TableSpec.Versions.FIRST, attributes);
+        id, name, KEY, 1, List.of(), placement, TableSpec.Versions.FIRST, attributes);
   }
 
   /** A group has the same key in the view and in the hidden table. */

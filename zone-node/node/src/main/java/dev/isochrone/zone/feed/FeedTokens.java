@@ -34,7 +34,7 @@ final class FeedTokens {
         new FeedToken(rows.table().id(), scope, since, since, homeVersion, new TreeMap<>()), rows);
   }
 
-  private static FeedToken decode(Bytes token) throws RefusedException {
+  static FeedToken decode(Bytes token) throws RefusedException {
     try {
       return FeedToken.decode(token);
     } catch (FormatException e) {
@@ -54,7 +54,7 @@ final class FeedTokens {
               .filter(table -> table.dropped().isEmpty())
               .isPresent()
           ? invalid("belongs to another table")
-          : ReplicaFeed.gone("the token's table was dropped, or replaced by a load");
+          : ReplacedTable.ENDED.asException();
     } else if (rows.scope().domain().isPresent()
         && token.homeVersion() < rows.table().versions().rule()
         && rows.table().isRelocated()) {

@@ -6,7 +6,6 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.feed.FeedOrder;
@@ -19,6 +18,7 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.AnswerHeader;
@@ -103,14 +103,29 @@ public record Feeds(
 
   private CompletableFuture<Outcome<Round>> readOnce(
       FeedRequest request, FeedStart start, HlcTimestamp closeUpTo) {
-    FeedRows rows;
-    FeedToken token;
     try {
-      rows = locate(request);
-      token = FeedTokens.open(rows, start, clock.now());
+      Directory directory = gateway.directory();
+      TableSpec named =
+          TableLookup.find(
+                  directory, gateway.localRegion(), request.table(), request.header().routedBy())
+              .orThrow();
+      Optional<ReplacedTable> replaced = ReplacedTable.find(directory, named, start);
+      FeedRows rows = locate(request, directory, replaced.map(ReplacedTable::table).orElse(named));
+      var round = readParts(request, rows, FeedTokens.open(rows, start, clock.now()), closeUpTo);
+      return replaced.isEmpty() ? round : round.thenApply(read -> limit(read, replaced.get()));
     } catch (RefusedException e) {
       return completedFuture(Outcome.refused(e.refusal()));
     }
+  }
+
+  private static Outcome<Round> limit(Outcome<Round> read, ReplacedTable table) {
+    return read.fold(
+        round -> table.limit(round.page).map(page -> new Round(page, round.heldUpTo)),
+        why -> Outcome.refused(why.code() == RefusalCode.HISTORY_GONE ? ReplacedTable.ENDED : why));
+  }
+
+  private CompletableFuture<Outcome<Round>> readParts(
+      FeedRequest request, FeedRows rows, FeedToken token, HlcTimestamp closeUpTo) {
     List<PartitionEntry> partitions = rows.partitions();
     var limit = new ChangeRun.Limit(request.changesMax(), PAGE_BYTES_MAX / partitions.size());
     List<CompletableFuture<Outcome<FeedPart>>> parts = new ArrayList<>();
@@ -130,12 +145,9 @@ public record Feeds(
         .thenCompose(all -> threads.run(() -> merge(request, rows, token, parts)));
   }
 
-  private FeedRows locate(FeedRequest request) throws RefusedException {
-    Directory directory = gateway.directory();
-    Region region = gateway.localRegion();
-    TableSpec table =
-        TableLookup.find(directory, region, request.table(), request.header().routedBy()).orThrow();
-    FeedRows rows = FeedRows.locate(directory, region, table, request.scope());
+  private FeedRows locate(FeedRequest request, Directory directory, TableSpec table)
+      throws RefusedException {
+    FeedRows rows = FeedRows.locate(directory, gateway.localRegion(), table, request.scope());
     Optional<HlcTimestamp> moment =
         request.start() instanceof FeedStart.Moment at
             ? Optional.of(at.moment())

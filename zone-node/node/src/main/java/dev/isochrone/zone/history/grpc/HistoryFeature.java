@@ -15,6 +15,8 @@ import dev.isochrone.model.request.VersionPage;
 import dev.isochrone.model.request.VersionsRequest;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.Threads;
 import dev.isochrone.server.access.Demand;
@@ -106,11 +108,12 @@ public record HistoryFeature(
       throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name + " with id " + id)
           .asException();
     }
+    List<Integer> ids = withPredecessors(gateway.directory(), id);
     replicas.requireReplayed(); // Replaying a log after the purge would bring versions back.
     try {
       return CompletableFuture.supplyAsync(
           () -> {
-            replicas.all().forEach(replica -> replica.store().history().purge(id));
+            replicas.all().forEach(replica -> ids.forEach(replica.store().history()::purge));
             return Outcome.done(PurgeAnswer.getDefaultInstance());
           },
           threads);
@@ -118,6 +121,22 @@ public record HistoryFeature(
       throw Refusal.later(RefusalCode.OVERLOADED, "the node is busy or stopping", Duration.ZERO)
           .asException();
     }
+  }
+
+  /** Feeds also serve the history of the kept tables that a table has replaced. */
+  private static List<Integer> withPredecessors(Directory directory, int id) {
+    int firstId =
+        directory
+            .table(id)
+            .filter(table -> table.dropped().isEmpty())
+            .map(TableSpec::firstId)
+            .orElse(0);
+    return directory.tables().values().stream()
+        .filter(
+            table ->
+                table.id() == id || (table.firstId() == firstId && table.dropped().isPresent()))
+        .map(TableSpec::id)
+        .toList();
   }
 
   @Override

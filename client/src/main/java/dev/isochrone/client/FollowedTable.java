@@ -1,0 +1,34 @@
+package dev.isochrone.client;
+
+import dev.isochrone.model.feed.FeedToken;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+
+/**
+ * The table of a feed, whatever it is called now.
+ *
+ * @param name the last name that it was known by
+ * @param id the id in the feed's token; 0 if unknown
+ * @param firstId its {@link TableSpec#firstId}, which loads keep; 0 if unknown
+ */
+record FollowedTable(TableName name, int id, int firstId) {
+  /** The table that has issued this token under this name. */
+  static FollowedTable of(IsochroneClient client, TableName name, FeedToken token)
+      throws RefusedException {
+    int id = token.tableId();
+    Directory directory =
+        client.directory().table(id).isPresent() ? client.directory() : client.refreshDirectory();
+    return new FollowedTable(name, id, directory.table(id).map(TableSpec::firstId).orElse(id));
+  }
+
+  /** The name of the table, or of its successor; the last name if it was dropped. */
+  TableName nameIn(Directory directory) {
+    return directory
+        .table(id)
+        .or(() -> directory.tableByFirstId(firstId))
+        .map(TableSpec::name)
+        .orElse(name);
+  }
+}
