@@ -68,6 +68,7 @@
     <seeds.percent>20</seeds.percent>
     <sim.seeds>60</sim.seeds>
     <operator.seeds>10</operator.seeds>
+    <application.seeds>4</application.seeds>
     <docs.pages>README.md</docs.pages>
     <tests.processes.phase>none</tests.processes.phase>
     <tests.chaos.tier>1</tests.chaos.tier>
@@ -762,6 +763,7 @@
             <seeds.percent>${seeds.percent}</seeds.percent>
             <sim.seeds>${sim.seeds}</sim.seeds>
             <operator.seeds>${operator.seeds}</operator.seeds>
+            <application.seeds>${application.seeds}</application.seeds>
             <docs.pages>${docs.pages}</docs.pages>
             <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
           </systemPropertyVariables>
@@ -817,6 +819,7 @@
         <seeds.percent>100</seeds.percent>
         <sim.seeds>300</sim.seeds>
         <operator.seeds>50</operator.seeds>
+        <application.seeds>200</application.seeds>
         <tests.processes.phase>test</tests.processes.phase>
         <tests.chaos.tier>4</tests.chaos.tier>
         <isochrone.archive.skip>false</isochrone.archive.skip>

@@ -12,15 +12,15 @@ import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 
 /** A connection of pgJDBC, with results as text. */
-record Sql(Connection connection) implements AutoCloseable {
-  static Sql connect(Address node, String parameters) throws SQLException {
+public record Sql(Connection connection) implements AutoCloseable {
+  public static Sql connect(Address node, String parameters) throws SQLException {
     return new Sql(
         DriverManager.getConnection(
             "jdbc:postgresql://" + node + "/isochrone?socketTimeout=90&" + parameters));
   }
 
   /** Runs statements one by one. */
-  void run(String... statements) throws SQLException {
+  public void run(String... statements) throws SQLException {
     for (String text : statements) {
       try (Statement statement = connection.createStatement()) {
         statement.execute(text);
@@ -29,7 +29,7 @@ record Sql(Connection connection) implements AutoCloseable {
   }
 
   /** The rows of a query, with blanks between their values. */
-  List<String> rows(String query) throws SQLException {
+  public List<String> rows(String query) throws SQLException {
     List<String> rows = new ArrayList<>();
     try (Statement statement = connection.createStatement();
         ResultSet result = statement.executeQuery(query)) {
@@ -45,7 +45,7 @@ record Sql(Connection connection) implements AutoCloseable {
   }
 
   /** The SQLSTATE with which a statement ends. */
-  String state(String statement) {
+  public String state(String statement) {
     try {
       run(statement);
       return "00000";

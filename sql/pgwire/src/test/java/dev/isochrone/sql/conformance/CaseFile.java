@@ -22,31 +22,36 @@ import java.util.stream.Stream;
  * --! ERROR 0A000
  * }</pre>
  */
-record CaseFile(Path path, List<Case> cases) {
+public record CaseFile(Path path, List<Case> cases) {
   private static final Path DIRECTORY = Path.of("src/test/resources/cases");
   private static final String POSTGRES = "--> ";
   private static final String OURS = "--! ";
 
   /** A statement. Its text begins with the comments and empty lines before it. */
-  record Case(int line, String text, List<String> postgres, List<String> difference) {
+  public record Case(int line, String text, List<String> postgres, List<String> difference) {
     String sql() {
       return text.replaceFirst("^(\\s|--.*)*+", "");
     }
 
-    List<String> ours() {
+    public List<String> ours() {
       return difference.isEmpty() ? postgres : difference;
     }
   }
 
   /** The files in whose names {@code -Dcases=REGEX} is found; by default all. */
   static List<Path> selected() throws IOException {
+    return selectedIn(Path.of(""));
+  }
+
+  /** The same for tests of other modules, which name the directory of this one. */
+  public static List<Path> selectedIn(Path module) throws IOException {
     Predicate<String> isSelected = Pattern.compile(System.getProperty("cases", "")).asPredicate();
-    try (Stream<Path> files = Files.list(DIRECTORY)) {
+    try (Stream<Path> files = Files.list(module.resolve(DIRECTORY))) {
       return files.filter(file -> isSelected.test(file.getFileName().toString())).sorted().toList();
     }
   }
 
-  static CaseFile read(Path path) throws IOException {
+  public static CaseFile read(Path path) throws IOException {
     List<Case> cases = new ArrayList<>();
     String text = "";
     int number = 0;
@@ -70,7 +75,7 @@ record CaseFile(Path path, List<Case> cases) {
   }
 
   /** Runs all statements, and describes each answer that is not the expected one. */
-  List<String> mismatches(Connection connection, Function<Case, List<String>> expectation) {
+  public List<String> mismatches(Connection connection, Function<Case, List<String>> expectation) {
     List<String> mismatches = new ArrayList<>();
     for (Case each : cases) {
       Answer answer = Answer.of(connection, each.sql());

@@ -21,9 +21,6 @@ import org.junit.jupiter.api.TestInstance;
 class GeneratedTest {
   private static final int STATEMENTS = Integer.getInteger("statements", 200);
 
-  private static final List<String> OTHER_WAYS =
-      List.of("isochrone.push_down = off", "isochrone.rewrite = off", "work_mem = '1kB'");
-
   @AutoClose private final Postgres postgres;
 
   GeneratedTest() throws IOException {
@@ -32,59 +29,11 @@ class GeneratedTest {
 
   @ForSeeds(10)
   void queriesAndWrites_generated_answerAsPostgres(long seed) throws Exception {
-    Choices choose = new Choices(seed);
-    QueryGenerator queries = new QueryGenerator(choose);
-    WriteGenerator writes = new WriteGenerator(choose, queries);
-    Tally tally = new Tally();
     MemoryStore store = new MemoryStore();
     store.inflate(List.of(1, 50, 2_000, 20_000).get((int) (seed % 4)));
     try (Pair pair = new Pair(postgres, store)) {
-      pair.require(QueryGenerator.SCHEMA);
-      boolean isAlike = true;
-      for (int i = 0; i < STATEMENTS && isAlike; i++) {
-        boolean isWrite = i < 40 || choose.oneIn(5);
-        String sql = !isWrite ? queries.query() : i < 40 ? writes.insert() : writes.write();
-        Answer theirs = comparable(sql, pair.postgres(sql));
-        tally.add(sql, theirs, comparable(sql, pair.ours(sql)));
-        for (String setting : isWrite || theirs.isError() ? List.<String>of() : OTHER_WAYS) {
-          pair.ours("SET " + setting);
-          Answer other = comparable(sql, pair.ours(sql));
-          pair.ours("RESET " + setting.split(" ", -1)[0]);
-          // As written, a plan also computes parts that can fail, and that nothing needs.
-          if (!other.isError() || !setting.startsWith("isochrone.rewrite")) {
-            tally.add(setting + ": " + sql, theirs, other);
-          }
-        }
-        if (isWrite) {
-          pair.ours("ANALYZE");
-          String content = "TABLE a; TABLE b; TABLE c";
-          Answer expected = pair.postgres(content);
-          Answer ours = pair.ours(content);
-          isAlike = ours.equals(expected);
-          if (!isAlike) {
-            tally.add("the tables after " + sql, expected, ours);
-          }
-        }
-      }
+      GeneratedStatements.compare(seed, STATEMENTS, pair);
     }
-    tally.check(0);
-  }
-
-  /**
-   * Unlike us, PostgreSQL drops the branches that constants rule out, and can then keep a modifier.
-   */
-  private static Answer comparable(String sql, Answer answer) {
-    if (!sql.contains("CASE") && !sql.contains("COALESCE")) {
-      return answer;
-    }
-    return new Answer(
-        answer.lines().stream()
-            .map(
-                line ->
-                    line.replace("numeric(8,2)", "numeric")
-                        .replace("character varying(2)", "varchar"))
-            .toList(),
-        answer.message());
   }
 
   /** Many of the patterns are ambiguous, so we may refuse to extract their groups. */

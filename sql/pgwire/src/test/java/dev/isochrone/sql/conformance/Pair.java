@@ -13,8 +13,8 @@ import java.sql.SQLException;
 import java.util.List;
 
 /** An empty database of ours and one of PostgreSQL, which get the same statements. */
-final class Pair implements AutoCloseable {
-  private final TestServer server;
+public final class Pair implements AutoCloseable {
+  private final Runnable stopServer;
   private final Connection ours;
   private final Connection theirs;
 
@@ -23,9 +23,22 @@ final class Pair implements AutoCloseable {
   }
 
   Pair(Postgres postgres, MemoryStore store) throws IOException, SQLException {
-    theirs = postgres.connect();
-    server = TestServer.start(store);
-    ours = server.connect();
+    this(postgres, TestServer.start(store));
+  }
+
+  private Pair(Postgres postgres, TestServer server) throws SQLException {
+    this(postgres, server.connect(), server::close);
+  }
+
+  /** Uses a server that is already running, and takes over the connection to it. */
+  public Pair(Postgres postgres, Connection ours) throws SQLException {
+    this(postgres, ours, () -> {});
+  }
+
+  private Pair(Postgres postgres, Connection ours, Runnable stopServer) throws SQLException {
+    this.theirs = postgres.connect();
+    this.ours = ours;
+    this.stopServer = stopServer;
     require("SET TIME ZONE 'UTC'");
   }
 
@@ -52,9 +65,10 @@ final class Pair implements AutoCloseable {
 
   @Override
   public void close() throws SQLException, IOException {
-    try (server;
-        ours) {
+    try (ours) {
       theirs.close();
+    } finally {
+      stopServer.run();
     }
   }
 }

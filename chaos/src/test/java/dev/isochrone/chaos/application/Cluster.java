@@ -1,0 +1,153 @@
+package dev.isochrone.chaos.application;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.cli.Main;
+import dev.isochrone.cli.command.ExitCode;
+import dev.isochrone.client.ClientConfig;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.local.FreePorts;
+import dev.isochrone.local.InProcessCluster;
+import dev.isochrone.local.InProcessClusterConfig;
+import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Zone;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.NodeEntry;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.awaitility.core.ConditionFactory;
+
+/**
+ * Regions in this process, each with a controller and one node of three partitions. Thread-safe.
+ */
+final class Cluster implements AutoCloseable {
+  static final Region EU = new Region("eu-west");
+  static final Region US = new Region("us-east");
+  private static final Duration DEADLINE = Duration.ofSeconds(90);
+
+  private final InProcessCluster servers;
+  private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+
+  /** What a command has printed on both streams, and its exit code. */
+  record Result(int exit, String output) {
+    boolean isDone() {
+      return exit == 0;
+    }
+
+    void requireRefused(String reason) {
+      assertThat(exit)
+          .as("the exit code of a command that must be refused: %s", output)
+          .isEqualTo(ExitCode.INPUT.number());
+      assertThat(output).contains(reason);
+    }
+
+    void requireDone() {
+      assertThat(exit).as("%s", output).isZero();
+    }
+  }
+
+  Cluster(Path dir, Set<Region> regions) throws IOException, InterruptedException {
+    SortedMap<Region, List<Zone>> zones =
+        new TreeMap<>(Maps.toMap(regions, any -> List.of(new Zone("a"))));
+    var config =
+        new InProcessClusterConfig(
+            "application",
+            dir,
+            FreePorts.baseFor(InProcessCluster.serverCount(zones)),
+            zones,
+            List.of(),
+            new RegionSettings(Maps.toMap(regions, any -> 3), List.of(), Map.of()),
+            /* tls= */ false);
+    servers =
+        InProcessCluster.withControllers(
+            config, InProcessCluster.NodeOverrides.NONE, (id, failure) -> failures.add(failure));
+    servers.start(regions);
+    patiently().until(servers::hasLeaders);
+  }
+
+  static ConditionFactory patiently() {
+    return await()
+        .atMost(DEADLINE)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(200))
+        .pollInSameThread()
+        .dontCatchUncaughtExceptions();
+  }
+
+  /** A moment after all acknowledged writes, and before all later ones. */
+  static HlcTimestamp now() {
+    long millis = PhysicalClock.system().millis();
+    patiently()
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> PhysicalClock.system().millis() > millis);
+    return HlcTimestamp.endOf(millis);
+  }
+
+  Sql connectSql(Region region) throws SQLException {
+    Sql sql = Sql.connect(servers.sqlAddress(node(region).id()), "user=postgres");
+    sql.run("SET TIME ZONE 'UTC'");
+    return sql;
+  }
+
+  IsochroneClient connect(Region region) throws RefusedException {
+    return IsochroneClient.connect(
+        ClientConfig.forEndpoints(node(region).client().address()).withTimeout(DEADLINE));
+  }
+
+  /** Runs a command of {@code isochrone}, and repeats it while it is refused for now. */
+  Result run(Region region, String command) {
+    String[] words = (command + " --endpoints " + node(region).client().address()).split(" ", -1);
+    return patiently()
+        .alias(command)
+        .until(
+            () -> {
+              StringWriter output = new StringWriter();
+              PrintWriter writer = new PrintWriter(output, /* autoFlush= */ true);
+              return new Result(Main.run(writer, writer, words), output.toString());
+            },
+            result -> result.exit() != ExitCode.LATER.number());
+  }
+
+  /**
+   * Stops a region's node as a crash would. Its controller goes on, so the directory keeps its
+   * majority.
+   */
+  void kill(Region region) {
+    servers.kill(node(region).id());
+  }
+
+  void restart(Region region) throws IOException {
+    servers.start(node(region).id());
+    patiently().until(servers::hasLeaders);
+  }
+
+  private NodeEntry node(Region region) {
+    return Iterables.getOnlyElement(
+        servers.directory().region(region).orElseThrow().nodes().values());
+  }
+
+  @Override
+  public void close() {
+    List<Throwable> whileServing = List.copyOf(failures);
+    servers.close();
+    assertThat(whileServing).isEmpty();
+  }
+}

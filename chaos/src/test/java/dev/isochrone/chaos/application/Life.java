@@ -1,0 +1,242 @@
+package dev.isochrone.chaos.application;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.client.Table;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.sql.conformance.Choices;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The life of one schema: takes the {@link Step}s of a seed, and compares the cluster with the
+ * {@link Model} after each. Choices depend only on the seed and the model. Not thread-safe.
+ */
+final class Life {
+  static final String DONE = "00000";
+
+  final Choices choose;
+  final Model model;
+  final Operator operator;
+  private final long seed;
+  private final List<Step> repertoire;
+  private final List<String> trace = new ArrayList<>();
+  private final List<Step> taken = new ArrayList<>();
+  private boolean isCatalogCompared;
+  private Snapshot present = new Snapshot(List.of());
+  private Region region = Cluster.EU;
+  private @Nullable Sql sql;
+  private @Nullable Throwable failure;
+
+  /** Ends a step for which the schema has nothing to work on. */
+  private static final class NothingToPick extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  Life(long seed, Operator operator, Sql postgres) throws SQLException {
+    postgres.run("SET TIME ZONE 'UTC'");
+    this.seed = seed;
+    this.operator = operator;
+    this.choose = new Choices(seed);
+    this.model = new Model(postgres);
+    this.repertoire = Step.repertoire(choose);
+  }
+
+  /** Connects to one of the regions that serve, and takes further steps, unless one has failed. */
+  void live(int steps) {
+    if (failure != null) {
+      return;
+    }
+    region = choose.of(operator.serving());
+    note("-- in " + region + ", " + operator);
+    try (Sql connection = operator.cluster.connectSql(region)) {
+      sql = connection;
+      require("SET search_path = " + schema());
+      if (taken.isEmpty()) {
+        require("CREATE SCHEMA " + schema());
+        model.sql.run(ColumnType.CREATE_MOOD);
+        take(Step.CREATE_TABLE);
+        take(Step.CREATE_TABLE);
+      }
+      compare();
+      for (int end = taken.size() + steps; taken.size() < end; ) {
+        take(choose.of(repertoire));
+      }
+    } catch (Throwable e) {
+      failure = e;
+      System.out.println(describeFailure()); // A long run reports only at its end.
+    }
+  }
+
+  private void take(Step step) throws Exception {
+    int start = trace.size();
+    note("-- %s: %s".formatted(step(), step));
+
+    try {
+      step.take(this);
+    } catch (NothingToPick e) {
+      if (trace.size() == start + 1) {
+        trace.remove(start);
+        return;
+      }
+    }
+    taken.add(step);
+
+    compare();
+  }
+
+  /** Compares all rows, and after DDL or a command all definitions. Updates {@link #present}. */
+  void compare() throws SQLException {
+    Snapshot ours = isCatalogCompared ? present.withRowsOf(sql()) : Snapshot.read(sql());
+    present = isCatalogCompared ? present.withRowsOf(model.sql) : Snapshot.read(model.sql);
+    isCatalogCompared = true;
+    assertThat(ours.toString()).as("the schema").isEqualTo(present.toString());
+  }
+
+  /** Fails with the seed and its steps if one of them has failed. */
+  void report() {
+    if (failure != null) {
+      throw new AssertionError(describeFailure(), failure);
+    }
+  }
+
+  private String describeFailure() {
+    return "seed %s failed:\n%s\n%s\nRepeat it with -Dtest=RandomApplicationTest -Dseed=%1$s"
+        .formatted(seed, String.join("\n", trace), "=> " + failure);
+  }
+
+  void note(String line) {
+    trace.add(line);
+  }
+
+  int step() {
+    return taken.size() + 1;
+  }
+
+  List<Step> taken() {
+    return taken;
+  }
+
+  /** The model at the last comparison. */
+  Snapshot present() {
+    return present;
+  }
+
+  /** Chooses an item that meets a condition. If there is none, the step ends. */
+  <T> T pick(Collection<T> items, Predicate<T> condition) {
+    List<T> fitting = items.stream().filter(condition).toList();
+    if (fitting.isEmpty()) {
+      throw new NothingToPick();
+    }
+    return choose.of(fitting);
+  }
+
+  <T> T pick(Collection<T> items) {
+    return pick(items, any -> true);
+  }
+
+  Relation table(Predicate<Relation> condition) {
+    return pick(present.tables(), condition);
+  }
+
+  Relation table() {
+    return pick(present.tables());
+  }
+
+  /** Remembers this moment, so that later steps can return to it. */
+  @CanIgnoreReturnValue
+  Model.Moment remember() throws RefusedException {
+    var moment = new Model.Moment(step(), Cluster.now(), present, tableIds());
+    model.moments.add(moment);
+    note("-- the moment is " + moment.time());
+    return moment;
+  }
+
+  Map<String, Integer> tableIds() throws RefusedException {
+    Directory directory = operator.client(region).refreshDirectory();
+    return Maps.toMap(
+        Lists.transform(present.tables(), Relation::name),
+        name -> directory.table(new TableName(schema(), name)).orElseThrow().id());
+  }
+
+  Sql sql() {
+    return requireNonNull(sql);
+  }
+
+  /**
+   * Runs a statement on both servers, which must end it with the same SQLSTATE. Returns whether it
+   * succeeded.
+   */
+  @CanIgnoreReturnValue
+  boolean both(String statement) {
+    String state = model.sql.state(statement);
+    ours(statement, state);
+    return state.equals(DONE);
+  }
+
+  /** Runs a statement that must succeed on both servers. */
+  void require(String statement) throws SQLException {
+    model.sql.run(statement);
+    ours(statement, DONE);
+  }
+
+  /**
+   * Runs a statement on the cluster alone. Like any application, it repeats it after {@code 40001}.
+   */
+  void ours(String statement, String... allowedStates) {
+    note(statement + ";");
+    isCatalogCompared &= statement.matches("(INSERT|UPDATE|DELETE) .*");
+    Cluster.patiently().until(() -> attempt(statement, allowedStates));
+  }
+
+  private boolean attempt(String statement, String... allowedStates) {
+    String state = DONE;
+    try {
+      sql().run(statement);
+    } catch (SQLException e) {
+      state = e.getSQLState();
+      note("--   " + state + " " + e.getMessage());
+    }
+    if (state.equals("40001")) {
+      return false;
+    }
+    assertThat(state).as("the SQLSTATE").isIn(List.of(allowedStates));
+    return true;
+  }
+
+  Table grpc(Relation table) throws RefusedException {
+    return operator.client(region).table(qualified(table.name()));
+  }
+
+  Cluster.Result command(String line) {
+    note("isochrone " + line);
+    isCatalogCompared = false;
+    return operator.cluster.run(region, line);
+  }
+
+  String qualified(String name) {
+    return schema() + "." + name;
+  }
+
+  private String schema() {
+    return "seed" + seed;
+  }
+
+  @Override
+  public String toString() {
+    return "seed " + seed;
+  }
+}

@@ -1,0 +1,145 @@
+package dev.isochrone.chaos.application;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import dev.isochrone.model.refusal.RefusedException;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+
+/** The steps that bring back the past. Every remembered moment must be restorable. */
+final class Recoveries {
+  private Recoveries() {}
+
+  /** Remembers a moment between two rounds of the backup. Other moments lie anywhere. */
+  static void backUp(Life life) throws RefusedException {
+    life.operator.backUp(Cluster.now());
+    life.operator.backUp(life.remember().time());
+  }
+
+  static void restoreCopy(Life life) throws SQLException {
+    Model.Moment moment = life.pick(life.model.moments);
+    Relation table = life.model.withoutErased(moment, life.pick(moment.snapshot().tables()));
+    runRestore(
+            life,
+            moment,
+            " --table " + life.qualified(table.name()) + " --as " + life.qualified("copied"))
+        .requireDone();
+    assertThat(Row.query(life.sql(), "TABLE copied")).as("the copy").isEqualTo(table.rows());
+    life.ours("DROP TABLE copied", Life.DONE);
+  }
+
+  /** Restores a relation with its parents or sources, under the names that they had. */
+  static void restore(Life life) throws SQLException {
+    Model.Moment moment = life.pick(life.model.moments);
+    List<Relation> wanted =
+        moment.snapshot().withNeeds(life.pick(moment.snapshot().relations())).stream()
+            .map(each -> life.model.withoutErased(moment, each))
+            .toList();
+    List<String> names = Lists.transform(wanted, Relation::name);
+    free(life, names);
+    Cluster.Result result =
+        runRestore(
+            life,
+            moment,
+            names.stream().map(name -> " --table " + life.qualified(name)).collect(joining()));
+    if (!life.model.recreate(wanted, life.model::descend)) {
+      result.requireRefused("--waive foreign-keys");
+      return;
+    }
+    result.requireDone();
+    Relation last = Iterables.getLast(wanted);
+    if (last.isMaterialized()) {
+      checkRestoredView(life, moment, last);
+      life.require("REFRESH MATERIALIZED VIEW " + last.name());
+    }
+  }
+
+  /** A materialized view has its former rows, or after an erasure it may wait for a refresh. */
+  private static void checkRestoredView(Life life, Model.Moment moment, Relation view)
+      throws SQLException {
+    String query = "TABLE " + view.name();
+    List<String> erased =
+        moment.snapshot().tables().stream()
+            .filter(table -> moment.snapshot().readers(table).contains(view))
+            .flatMap(table -> life.model.erasedSince(moment, table).stream())
+            .toList();
+    if (erased.isEmpty() || !life.sql().state(query).equals("55000")) {
+      assertThat(Row.query(life.sql(), query))
+          .as("the restored view")
+          .isEqualTo(view.rows())
+          .noneMatch(row -> erased.contains(row.id()));
+    }
+  }
+
+  /** The table must come back with its views, and with its foreign keys in both directions. */
+  static void dropAndUndrop(Life life) throws SQLException {
+    Relation table = life.table();
+    life.ours("DROP TABLE " + table.name() + " CASCADE", Life.DONE);
+    life.command("table undrop " + life.qualified(table.name())).requireDone();
+    for (Relation view : life.present().readers(table)) {
+      if (view.isMaterialized()) {
+        life.require("REFRESH MATERIALIZED VIEW " + view.name());
+      }
+    }
+  }
+
+  /**
+   * Brings back a table without views and foreign keys, which an earlier step dropped or rewrote.
+   */
+  static void undrop(Life life) throws SQLException {
+    Model.Kept kept = life.pick(life.model.kept);
+    Relation table = kept.table();
+    for (Relation successor : life.present().tables()) {
+      if (successor.lineage().equals(table.lineage())) {
+        life.require("DROP TABLE " + successor.name() + " CASCADE");
+      }
+    }
+    free(life, List.of(table.name()));
+    life.model.kept.remove(kept);
+    Cluster.Result result =
+        life.command(
+            "table undrop %s --id %s"
+                .formatted(
+                    life.qualified(table.name()), kept.moment().tableIds().get(table.name())));
+    if (life.model.erasedSince(kept.moment(), table).isEmpty()) {
+      result.requireDone();
+      assertThat(life.model.recreate(List.of(table), lineage -> lineage)).isTrue();
+    } else {
+      result.requireRefused("--waive-erasures");
+    }
+  }
+
+  /** Renames or drops the relations that have these names. */
+  private static void free(Life life, List<String> names) throws SQLException {
+    for (String name : names) {
+      life.compare();
+      Snapshot present = life.present();
+      Optional<String> spare =
+          Migrations.TABLES.stream()
+              .filter(other -> present.find(other).isEmpty() && !names.contains(other))
+              .findFirst();
+      if (present.find(name).isPresent()) {
+        Relation holder = present.get(name);
+        boolean canRename =
+            holder.isTable() && present.readers(holder).isEmpty() && spare.isPresent();
+        life.require(
+            canRename && life.choose.oneIn(2)
+                ? "ALTER TABLE " + name + " RENAME TO " + spare.get()
+                : "DROP " + holder.kind() + " " + name + " CASCADE");
+      }
+    }
+    Migrations.dropUnusedType(life);
+  }
+
+  private static Cluster.Result runRestore(Life life, Model.Moment moment, String tables) {
+    // The backup may lack what has happened since the moment, except erasures.
+    boolean isCurrent = life.choose.oneIn(3) || life.model.hasErasedSince(moment);
+    life.operator.backUp(isCurrent ? Cluster.now() : moment.time());
+    return life.command(
+        "restore --at " + moment.time() + tables + " --from " + life.operator.backupPlace);
+  }
+}

@@ -1,0 +1,85 @@
+package dev.isochrone.chaos.application;
+
+import dev.isochrone.sql.conformance.Choices;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What a life can do, and how often. A new feature is one line here, and one method. */
+enum Step {
+  INSERT(3, Writes::insert),
+  INSERT_NUMBERED(2, Writes::insertNumbered),
+  UPDATE(3, Writes::update),
+  DELETE(1, Writes::delete),
+  PUT(4, Writes::put),
+  MERGE(4, Writes::merge),
+  REMOVE(1, Writes::remove),
+  TRUNCATE(1, Writes::truncate),
+  EXPIRE(1, Writes::expire),
+  ERASE(3, Writes::erase),
+
+  GET(2, Reads::get),
+  SCAN(2, Reads::scan),
+  LOOK_UP(3, Reads::lookUp),
+  WATCH(2, Reads::watch),
+  FOLLOW(1, Reads::follow),
+
+  CREATE_TABLE(2, Migrations::createTable),
+  RENAME_TABLE(1, Migrations::renameTable),
+  SWAP_TABLES(2, Migrations::swapTables),
+  DROP(2, Migrations::drop),
+  ADD_COLUMN(3, Migrations::addColumn),
+  RENAME_COLUMN(2, Migrations::renameColumn),
+  SWAP_COLUMNS(1, Migrations::swapColumns),
+  DROP_COLUMN(2, Migrations::dropColumn),
+  SET_DEFAULT(1, Migrations::setDefault),
+  CHANGE_TYPE(1, Migrations::changeType),
+  ADD_KEY(4, Migrations::addKey),
+  ADD_RULE(2, Migrations::addRule),
+  ADD_FOREIGN_KEY(3, Migrations::addForeignKey),
+  DROP_RULE(2, Migrations::dropRule),
+  REPLACE_VIEW(2, Migrations::replaceView),
+  MATERIALIZE(2, Migrations::materialize),
+
+  BACK_UP(1, Recoveries::backUp),
+  RESTORE_COPY(2, Recoveries::restoreCopy),
+  RESTORE(2, Recoveries::restore),
+  DROP_AND_UNDROP(1, Recoveries::dropAndUndrop),
+  UNDROP(2, Recoveries::undrop);
+
+  private interface Body {
+    void take(Life life) throws Exception;
+  }
+
+  private final int weight;
+
+  // The bodies are static methods.
+  @SuppressWarnings("ImmutableEnumChecker")
+  private final Body body;
+
+  Step(int weight, Body body) {
+    this.weight = weight;
+    this.body = body;
+  }
+
+  /**
+   * The steps of one life, each as often as its weight. A life lacks a third of them, so that the
+   * others meet more often, and one fault does not hide all others. {@code
+   * -Dapplication.steps=REGEX} chooses them instead.
+   */
+  static List<Step> repertoire(Choices choose) {
+    String only = System.getProperty("application.steps");
+    return Stream.of(values())
+        .filter(
+            step ->
+                step == CREATE_TABLE
+                    || step == INSERT
+                    || (only == null ? !choose.oneIn(3) : step.name().matches(only)))
+        .flatMap(step -> Collections.nCopies(step.weight, step).stream())
+        .toList();
+  }
+
+  void take(Life life) throws Exception {
+    body.take(life);
+  }
+}

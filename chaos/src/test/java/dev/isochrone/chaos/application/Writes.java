@@ -1,0 +1,184 @@
+package dev.isochrone.chaos.application;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+
+/** The steps that change rows. The model gets each as a statement. */
+final class Writes {
+  private Writes() {}
+
+  static void insert(Life life) {
+    insert(life, life.table(), life.choose.below(ColumnType.IDS));
+  }
+
+  static void insert(Life life, Relation table, int id) {
+    Map<String, Optional<Object>> fields = someFields(life, table);
+    life.both(upsert(table, id, fields, fields.keySet()));
+  }
+
+  /** Our sequences have gaps, so the model takes the number that we have drawn. It must be new. */
+  static void insertNumbered(Life life) throws SQLException {
+    Relation table =
+        life.table(each -> each.columns().get(0).options().contains(Relation.IDENTITY));
+    life.note("nextval of " + table.name());
+    String id =
+        life.sql()
+            .rows("SELECT nextval(pg_get_serial_sequence('%s', 'id'))".formatted(table.name()))
+            .get(0);
+    assertThat(table.rows()).extracting(Row::id).doesNotContain(id);
+    insert(life, table, Integer.parseInt(id));
+  }
+
+  static void update(Life life) {
+    Relation table = life.table();
+    Relation.Column column = life.pick(table.fields());
+    life.both(
+        "UPDATE %s SET %s = %s WHERE id = %s"
+            .formatted(
+                table.name(),
+                column.name(),
+                Row.literal(column.type().valueOrNull(life.choose)),
+                life.choose.below(ColumnType.IDS)));
+  }
+
+  static void delete(Life life) {
+    life.both(
+        "DELETE FROM %s WHERE id = %s"
+            .formatted(life.table().name(), life.choose.below(ColumnType.IDS)));
+  }
+
+  static void truncate(Life life) throws RefusedException {
+    Relation table = life.table();
+    life.remember();
+    life.both("TRUNCATE " + table.name() + life.choose.of("", " CASCADE"));
+  }
+
+  static void put(Life life) throws Exception {
+    Relation table = life.table(Relation::hasKey);
+    int id = life.choose.below(ColumnType.IDS);
+    Map<String, Optional<Object>> fields = someFields(life, table);
+    overGrpc(
+        life,
+        upsert(table, id, fields, Lists.transform(table.fields(), Relation.Column::name)),
+        () -> life.grpc(table).put(String.valueOf(id), Document.of(fields)));
+  }
+
+  static void merge(Life life) throws Exception {
+    Relation table = life.table(Relation::hasKey);
+    int id = life.choose.below(ColumnType.IDS);
+    Map<String, Optional<Object>> fields = someFields(life, table);
+    String changes =
+        fields.entrySet().stream()
+            .map(field -> ", " + field.getKey() + " = " + Row.literal(field.getValue()))
+            .collect(joining());
+    overGrpc(
+        life,
+        table.rows().stream().anyMatch(row -> row.id().equals(String.valueOf(id)))
+            ? "UPDATE %s SET id = id%s WHERE id = %s".formatted(table.name(), changes, id)
+            : upsert(table, id, fields, List.of()),
+        () -> life.grpc(table).merge(String.valueOf(id), Document.of(fields)));
+  }
+
+  static void remove(Life life) throws Exception {
+    Relation table = life.table(Relation::hasKey);
+    String id = String.valueOf(life.choose.below(ColumnType.IDS));
+    overGrpc(
+        life,
+        "DELETE FROM %s WHERE id = %s".formatted(table.name(), id),
+        () -> life.grpc(table).delete(id));
+  }
+
+  /** Gives a table a ttl until its expired rows are gone. */
+  static void expire(Life life) throws SQLException {
+    Relation table = life.table(any -> life.operator.areAllServing());
+    Relation.Column column =
+        life.pick(table.fields(), each -> each.type() == ColumnType.TIMESTAMPTZ);
+    String alter = "table alter " + life.qualified(table.name()) + " --ttl ";
+    if (isDoneUnlessLinked(life, table, alter + column.name())) {
+      String expired = "FROM %s WHERE %s < now()".formatted(table.name(), column.name());
+      life.model.sql.run("DELETE " + expired);
+      Cluster.patiently()
+          .alias("expiry")
+          .until(() -> life.sql().rows("SELECT * " + expired), List::isEmpty);
+      life.command(alter + "none").requireDone();
+    }
+  }
+
+  static void erase(Life life) throws SQLException {
+    Relation table = life.table(each -> each.hasKey() && life.operator.areAllServing());
+    int id = life.choose.below(ColumnType.IDS);
+    if (isDoneUnlessLinked(
+        life, table, "erase %s %s --yes".formatted(life.qualified(table.name()), id))) {
+      life.model.erase(life.step(), table, id);
+    }
+  }
+
+  private static boolean isDoneUnlessLinked(Life life, Relation table, String command) {
+    Cluster.Result result = life.command(command);
+    if (life.present().isLinked(table)) {
+      result.requireRefused("foreign key");
+    } else {
+      result.requireDone();
+    }
+    return result.isDone();
+  }
+
+  /** The call must be refused exactly if the statement violates a constraint of the model. */
+  private static void overGrpc(Life life, String statement, Callable<?> call) throws Exception {
+    life.note("over gRPC: " + statement);
+    String state = life.model.sql.state(statement);
+    try {
+      Object unused = call.call();
+      assertThat(state).as("PostgreSQL's answer to an acknowledged write").isEqualTo(Life.DONE);
+    } catch (RefusedException e) {
+      if (e.refusal().code() != RefusalCode.CONSTRAINT_VIOLATED || !state.startsWith("23")) {
+        throw e;
+      }
+    }
+  }
+
+  private static Map<String, Optional<Object>> someFields(Life life, Relation table) {
+    Map<String, Optional<Object>> fields = new TreeMap<>();
+    for (Relation.Column column : table.fields()) {
+      if (!life.choose.oneIn(3)) {
+        fields.put(column.name(), column.type().valueOrNull(life.choose));
+      }
+    }
+    return fields;
+  }
+
+  private static String upsert(
+      Relation table, int id, Map<String, Optional<Object>> fields, Collection<String> replaced) {
+    String insert =
+        "INSERT INTO %s (id%s) VALUES (%s%s)"
+            .formatted(
+                table.name(),
+                fields.keySet().stream().map(name -> ", " + name).collect(joining()),
+                id,
+                fields.values().stream()
+                    .map(value -> ", " + Row.literal(value))
+                    .collect(joining()));
+    if (!table.hasKey()) {
+      return insert;
+    }
+    return insert
+        + " ON CONFLICT (id) DO "
+        + (replaced.isEmpty()
+            ? "NOTHING"
+            : replaced.stream()
+                .map(name -> name + " = excluded." + name)
+                .collect(joining(", ", "UPDATE SET ", "")));
+  }
+}
