@@ -26,14 +26,20 @@ import java.util.List;
 public final class Definitions {
   private Definitions() {}
 
-  /** Returns the command tag. */
-  public static String run(Library library, Context context, Definition statement) {
+  /**
+   * Returns the command tag.
+   *
+   * @param onFilled runs when a statement has filled a relation. It may commit the rows; if that
+   *     fails, the statement takes its definition back
+   */
+  public static String run(
+      Library library, Context context, Definition statement, Runnable onFilled) {
     Editor editor = new Editor(library, context);
     if (statement instanceof Definition.CreateTable create) {
       editor.run(edit -> NewTables.create(edit, create));
       return "CREATE TABLE";
     } else if (statement instanceof Definition.CreateTableAs create) {
-      return NewTables.createAs(editor, create);
+      return NewTables.createAs(editor, create, onFilled);
     } else if (statement instanceof Definition.Alter alter) {
       Alterations.run(editor, alter);
       return "ALTER " + alter.kind();
@@ -44,9 +50,9 @@ public final class Definitions {
       editor.run(edit -> Views.create(edit, create));
       return "CREATE VIEW";
     } else if (statement instanceof Definition.CreateMaterializedView create) {
-      return MaterializedViews.create(editor, create);
+      return MaterializedViews.create(editor, create, onFilled);
     } else if (statement instanceof Definition.Refresh refresh) {
-      MaterializedViews.refresh(editor, refresh.name());
+      MaterializedViews.refresh(editor, refresh.name(), onFilled);
       return "REFRESH MATERIALIZED VIEW";
     } else if (statement instanceof Definition.CreateSequence create) {
       editor.run(edit -> SequenceSettings.create(edit, create));

@@ -34,7 +34,8 @@ final class MaterializedViews {
 
   private MaterializedViews() {}
 
-  static String create(Editor editor, Definition.CreateMaterializedView statement) {
+  static String create(
+      Editor editor, Definition.CreateMaterializedView statement, Runnable onFilled) {
     Definition.CreateTableAs create = statement.table();
     Edit before = editor.view();
     String schema = before.namespaceFor(create.name()).name();
@@ -46,7 +47,7 @@ final class MaterializedViews {
     QualifiedName name =
         new QualifiedName(create.name().at(), Optional.of(schema), create.name().name());
     try {
-      return create.hasData() ? "SELECT " + fill(editor, name) : TAG;
+      return create.hasData() ? "SELECT " + fill(editor, name, onFilled) : TAG;
     } catch (RuntimeException e) {
       editor.context().transaction().rollBack();
       editor.undo(e, edit -> find(edit, name).specs().forEach(edit.draft()::drop));
@@ -139,14 +140,14 @@ final class MaterializedViews {
     }
   }
 
-  static void refresh(Editor editor, QualifiedName name) {
+  static void refresh(Editor editor, QualifiedName name, Runnable onFilled) {
     editor.run(edit -> relink(edit, find(edit, name))); // 0.3.0 may have missed a source.
     boolean wasPopulated = viewOf(editor.view(), name).definition().isPopulated();
     if (!wasPopulated) {
       editor.run(edit -> setPopulated(edit, name, /* isPopulated= */ true));
     }
     try {
-      long unused = fill(editor, name);
+      long unused = fill(editor, name, onFilled);
     } catch (RuntimeException e) {
       if (!wasPopulated) {
         editor.context().transaction().rollBack();
@@ -161,9 +162,11 @@ final class MaterializedViews {
     edit.put(view.state(), view.definition().populated(isPopulated));
   }
 
-  private static long fill(Editor editor, QualifiedName name) {
+  private static long fill(Editor editor, QualifiedName name, Runnable onFilled) {
     Edit now = editor.view();
-    return Refresh.run(editor.library(), now.context(), find(now, name));
+    long count = Refresh.run(editor.library(), now.context(), find(now, name));
+    onFilled.run();
+    return count;
   }
 
   private static Materialization viewOf(Edit edit, QualifiedName name) {

@@ -124,7 +124,7 @@ final class NewTables {
   }
 
   /** The table exists at once. Its rows belong to the session's transaction. */
-  static String createAs(Editor editor, Definition.CreateTableAs create) {
+  static String createAs(Editor editor, Definition.CreateTableAs create, Runnable onFilled) {
     Context session = editor.context();
     PlannedQuery query = Queries.plan(editor.library(), session, create.query(), List.of());
     List<Type.Field> fields =
@@ -150,11 +150,13 @@ final class NewTables {
         after.table(
             new QualifiedName(create.name().at(), Optional.of(schema), create.name().name()));
     try {
-      return "SELECT "
-          + fill(
+      long count =
+          fill(
               new RowWriter(editor.library(), after.context()),
               table,
               query.run(session, new Object[0]));
+      onFilled.run();
+      return "SELECT " + count;
     } catch (RuntimeException e) {
       session.transaction().rollBack();
       editor.undo(e, edit -> edit.draft().drop(edit.current(table).spec()));

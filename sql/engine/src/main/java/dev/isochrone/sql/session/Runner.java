@@ -74,7 +74,8 @@ record Runner(
       checkAlone("CREATE INDEX CONCURRENTLY");
     }
     long version = context.store().tables().version();
-    String tag = Definitions.run(context.library(), context, definition);
+    String tag =
+        Definitions.run(context.library(), context, definition, transactions::commitRowsIfAlone);
     if (!(definition instanceof Definition.Truncate)
         && context.store().tables().version() != version) {
       transactions.onDefinition(tag);

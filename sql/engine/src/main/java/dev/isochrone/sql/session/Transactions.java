@@ -294,6 +294,18 @@ final class Transactions {
     reset(/* isCommitted= */ true);
   }
 
+  /**
+   * Commits the writes of the running statement now, if no other statement shares its transaction.
+   */
+  void commitRowsIfAlone() {
+    if (isAlone && store != null) {
+      context.stopTimeout();
+      store.commit();
+      roundTrips = roundTrips();
+      store = null;
+    }
+  }
+
   void rollBack() {
     StoreTransaction open = store;
     portals.closeSince(beginMark);

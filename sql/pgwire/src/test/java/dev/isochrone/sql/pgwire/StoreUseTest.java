@@ -80,6 +80,24 @@ class StoreUseTest {
   }
 
   @Test
+  void statementThatCreatesAndFills_commitFails_leavesNothingHalfDone() throws IOException {
+    client.query("CREATE MATERIALIZED VIEW later AS TABLE t WITH NO DATA");
+    for (String statement :
+        List.of(
+            "CREATE TABLE copied AS TABLE t",
+            "CREATE MATERIALIZED VIEW m AS TABLE t",
+            "REFRESH MATERIALIZED VIEW later")) {
+      failures.add(SqlState.SERIALIZATION_FAILURE);
+      assertThat(client.query(statement)).contains("40001");
+    }
+
+    assertThat(client.query("TABLE later")).contains("55000");
+    assertThat(client.query("CREATE TABLE copied AS TABLE t")).isEqualTo("C(SELECT 1) Z(I)");
+    assertThat(client.query("CREATE MATERIALIZED VIEW m AS TABLE t")).isEqualTo("C(SELECT 1) Z(I)");
+    assertThat(client.query("SELECT FROM copied, m")).contains("C(SELECT 1)");
+  }
+
+  @Test
   void options_promiseOneStatementOrRead_onlyIfTheRequestEndsThere() throws IOException {
     String get = "SELECT n FROM t WHERE k = 1";
     client.query(get);
