@@ -239,6 +239,31 @@ class SqlClusterTest {
     assertThat(eu.rows("SELECT * FROM players")).isEmpty();
   }
 
+  @Test
+  void undrop_ofTheTableBeforeARewrite_bringsItsRowsAndForeignKeysToEveryRegion() throws Exception {
+    eu.run(
+        "CREATE TABLE makers (id serial PRIMARY KEY, name text UNIQUE)",
+        "CREATE TABLE tools (id serial PRIMARY KEY, maker int REFERENCES makers)",
+        "INSERT INTO makers (name) VALUES ('a')",
+        "INSERT INTO tools (maker) VALUES (1)");
+    int id =
+        client.backups().catalog().directory().table(TableName.parse("makers")).orElseThrow().id();
+    eu.run("ALTER TABLE makers ALTER name TYPE int USING 0", "DROP TABLE makers CASCADE");
+
+    cluster.administer("table undrop makers --id " + id);
+
+    await()
+        .atMost(DEADLINE)
+        .until(
+            () ->
+                us.rows(
+                    "SELECT 1 FROM pg_constraint WHERE conname = 'tools_maker_fkey' AND convalidated"),
+            List.of("1")::equals);
+    assertThat(us.rows("SELECT id FROM makers WHERE name = 'a'")).containsExactly("1");
+    assertThat(us.state("DELETE FROM makers")).isEqualTo("23503");
+    assertThat(us.state("INSERT INTO makers (name) VALUES ('b')")).isEqualTo(DONE);
+  }
+
   private static Document player(String name, int age, int team) {
     return Document.of(Map.of("name", name, "age", age, "team", team));
   }

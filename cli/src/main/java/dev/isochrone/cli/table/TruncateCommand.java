@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     name = "truncate",
     description = {
       "Deletes all rows of one or more tables at once, with their history.",
-      "This cannot be undone."
+      "A table with history is kept with its rows: see 'isochrone table list --dropped'."
     },
     footer = "  isochrone table truncate orders order_lines --yes")
 final class TruncateCommand extends ClientCommand {

@@ -17,6 +17,7 @@ import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.model.table.TableName;
@@ -33,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -158,16 +158,21 @@ class DefinitionsTest {
     directory.apply(new GlobalDirectoryCommand.RaiseFormatLevel(4));
     int users = directory.table("users").id();
     directory.apply(drop("users", "emails"));
-    String[] scratch =
-        IntStream.range(0, DroppedTables.KEPT_MAX / 3 + 1)
-            .mapToObj(i -> "s" + i)
-            .toArray(String[]::new);
-    for (int round = 0; round < 3; round++) {
-      directory.apply(
-          create(
-              Stream.of(scratch).map(name -> table(name, Links.NONE)).toArray(TableSpec[]::new)));
-      directory.apply(drop(scratch));
-    }
+    TableSpec scratch = table("scratch", Links.NONE);
+    directory.state =
+        directory.state.copy(
+            next -> {
+              for (int id = 3; id <= DroppedTables.KEPT_MAX; id++) {
+                next.tables.put(
+                    Dropped.keptName(id),
+                    scratch
+                        .as(id, scratch.name(), LoadState.NONE)
+                        .droppedAt(HlcTimestamp.of(2_000 + id, 0)));
+                next.numbers = next.numbers.withCreatedTable("scratch-" + id);
+              }
+            });
+    directory.apply(create(scratch));
+    directory.apply(drop("scratch"));
 
     assertThat(directory.state.tables())
         .hasSize(DroppedTables.KEPT_MAX)

@@ -14,6 +14,7 @@ import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Constraint.Action;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -89,15 +90,46 @@ class DefinitionCodecTest {
 
   @Test
   void codec_eachKind_matchesTheGoldenFile() throws FormatException, IOException {
-    String text = Files.readString(Path.of("src/test/resources/golden/sql-definitions.hex"));
-    ByteReader golden =
-        new ByteReader(Bytes.wrap(HexFormat.of().parseHex(text.replaceAll("#.*|\\s", ""))));
+    ByteReader golden = new ByteReader(golden("sql-definitions.hex"));
     for (ObjectDefinition definition : ALL) {
       Bytes bytes = golden.bytes();
       assertThat(DefinitionCodec.encode(definition, type -> 6).toHex()).isEqualTo(bytes.toHex());
       assertThat(DefinitionCodec.decode(bytes, id -> MOOD)).isEqualTo(definition);
     }
     golden.checkEnd("golden file");
+  }
+
+  @Test
+  void codec_withIds_matchesTheGoldenFile() throws FormatException, IOException {
+    Bytes golden = golden("sql-definition-with-ids.hex");
+    var key =
+        new Part.ForeignKey(
+            2,
+            "k",
+            List.of(1),
+            true,
+            8,
+            List.of(1),
+            false,
+            Constraint.Action.CASCADE,
+            Constraint.Action.NO_ACTION);
+    var definition =
+        new ObjectDefinition(
+            7,
+            TableName.parse("a.b"),
+            "B",
+            new TreeMap<>(),
+            TableDefinition.EMPTY,
+            new TreeMap<>(Map.of("TYPE m", 6L)),
+            List.of(key));
+
+    assertThat(DefinitionCodec.encode(definition, type -> 6).toHex()).isEqualTo(golden.toHex());
+    assertThat(DefinitionCodec.decode(golden, id -> MOOD)).isEqualTo(definition);
+  }
+
+  private static Bytes golden(String file) throws IOException {
+    String text = Files.readString(Path.of("src/test/resources/golden", file));
+    return Bytes.wrap(HexFormat.of().parseHex(text.replaceAll("#.*|\\s", "")));
   }
 
   @Test
