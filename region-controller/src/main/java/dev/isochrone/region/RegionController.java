@@ -42,7 +42,7 @@ import dev.isochrone.region.relocation.RelocationDriver;
 import dev.isochrone.region.relocation.grpc.RelocationsService;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.region.store.ReplicatedDirectory.MemberEndpoint;
-import dev.isochrone.region.tables.DroppedTables;
+import dev.isochrone.region.tables.DropWindows;
 import dev.isochrone.region.tables.LoadDriver;
 import dev.isochrone.region.tables.grpc.DefinitionsService;
 import dev.isochrone.region.tables.grpc.GrpcFreezeSurvey;
@@ -284,7 +284,7 @@ public final class RegionController implements AutoCloseable {
   /** What fails is tried again in the next round. */
   private void purgeDroppedTables() {
     if (controlPlane.isGlobalLeader()) {
-      new DroppedTables(controlPlane.global())
+      new DropWindows(controlPlane.global())
           .expired(Instant.ofEpochMilli(PhysicalClock.system().millis()))
           .forEach(
               purge ->

@@ -75,7 +75,7 @@ record RelocationChanges(GlobalDirectoryState state) {
     RelocationPlan plan = RelocationPlan.of(state, order, Instant.EPOCH);
     int id = nextVersion();
     return enter(
-        state,
+        RelocationPlan.withoutLeftovers(state, order),
         new RelocationRecord(
             id, order, /* isGivenUp= */ false, new Relocation(Stage.COPY, id, plan.nextHolders())));
   }

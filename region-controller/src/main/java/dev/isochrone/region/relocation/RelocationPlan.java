@@ -15,6 +15,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.HomeScopes;
+import dev.isochrone.region.tables.DroppedTables;
 import dev.isochrone.wire.relocation.RelocationOrder;
 import dev.isochrone.wire.relocation.RelocationStatus;
 import java.time.Instant;
@@ -65,9 +66,19 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
     }
   }
 
-  /** Plans an order, or refuses it. */
-  static RelocationPlan of(GlobalDirectoryState state, RelocationOrder order, Instant time)
+  /** The same version without the kept tables that would stay behind in a domain or region. */
+  static GlobalDirectoryState withoutLeftovers(GlobalDirectoryState state, RelocationOrder order)
       throws RefusedException {
+    return order instanceof RelocationOrder.OfDomain || order.mayLeaveDomain()
+        ? new DroppedTables(state)
+            .withoutPastOf(new NextPlacement(state, Instant.EPOCH).tables(order))
+        : state;
+  }
+
+  /** Plans an order, or refuses it. */
+  static RelocationPlan of(GlobalDirectoryState present, RelocationOrder order, Instant time)
+      throws RefusedException {
+    GlobalDirectoryState state = withoutLeftovers(present, order);
     NextPlacement next = new NextPlacement(state, time);
     for (TableSpec table : next.tables(order)) {
       Optional<Refusal> closed =

@@ -38,7 +38,7 @@ record DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) 
     }
     try {
       require(checkBasis(state, command.basis()));
-      GlobalDirectoryState next = create(revive(change(drop())));
+      GlobalDirectoryState next = create(undrop(change(drop())));
       checkLinks(next);
       return state.validated(finish(next));
     } catch (RefusedException e) {
@@ -84,13 +84,13 @@ record DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) 
         .filter(table -> table.dropped().isPresent() && new DroppedTables(state).keepsAll());
   }
 
-  private GlobalDirectoryState revive(GlobalDirectoryState before) throws RefusedException {
+  private GlobalDirectoryState undrop(GlobalDirectoryState before) throws RefusedException {
     GlobalDirectoryState next = before;
     for (TableSpec wanted : command.changed()) {
       Optional<TableSpec> kept = findKept(wanted);
       if (kept.isPresent()) {
         requireFree(next, wanted.name());
-        next = new DroppedTables(next).revive(kept.get(), wanted);
+        next = new DroppedTables(next).undropAs(kept.get(), wanted);
       }
     }
     return next;

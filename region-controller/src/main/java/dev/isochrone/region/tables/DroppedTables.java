@@ -2,8 +2,6 @@ package dev.isochrone.region.tables;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
-import dev.isochrone.model.home.MoveReason;
-import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -15,13 +13,10 @@ import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.GlobalDraft;
 import dev.isochrone.region.directory.Overlaps;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,12 +25,18 @@ import java.util.stream.Stream;
  * Keeps dropped and replaced tables for their window of history: docs/adr/0086 and 0111. Pure
  * functions.
  *
- * <p>All tables of one drop have the same time, and later drops have later times. A <b>group</b> is
- * a table with the indexes and sequences of its drop. It is purged as a whole.
+ * <p>All tables of one statement or load have the same time, which is after all earlier drops. A
+ * <b>group</b> is a table with the indexes and sequences of its drop. It is purged as a whole.
  */
 public record DroppedTables(GlobalDirectoryState state) {
   /** Further drops purge earlier ones, so that scratch tables can't fill the directory. */
   static final int KEPT_MAX = 1_000;
+
+  /** The same for their definitions: a third of the directory. */
+  private static final int KEPT_BYTES_MAX = 4 << 20;
+
+  /** A name that is kept more often than this is that of a scratch table. */
+  private static final int NAMESAKES_MAX = 10;
 
   /** The command that drops a table: it keeps the table if that is possible and wanted. */
   public TableCommand drop(TableName name, int id, boolean isPurge, HlcTimestamp now) {
@@ -45,58 +46,36 @@ public record DroppedTables(GlobalDirectoryState state) {
   }
 
   /**
-   * The commands that purge the tables whose window has ended. None can hit a table in use. An
-   * index waits for its table. A sequence, type, view or schema waits for all tables that were
-   * dropped until then, because their definitions may need it.
+   * The same version without what is kept of earlier states of these tables: the tables that their
+   * loads have replaced, and the indexes and sequences that were dropped without them.
    */
-  public List<TableCommand.DropTable> expired(Instant now) {
-    Predicate<TableSpec> hasEnded =
-        table ->
-            table.dropped().orElseThrow().keptUntil(table.attributes().history()).isBefore(now)
-                && !recordsLateWrites(table, now);
-    NavigableSet<HlcTimestamp> open =
-        all()
-            .filter(table -> !table.attributes().links().isInternal() && !hasEnded.test(table))
-            .map(DroppedTables::timeOf)
-            .collect(Collectors.toCollection(TreeSet::new));
-    return all()
-        .filter(hasEnded)
-        .filter(
-            table ->
-                switch (table.attributes().links().kind()) {
-                  case TABLE -> true;
-                  case INDEX -> !open.contains(timeOf(table));
-                  case SEQUENCE, NO_ROWS -> open.floor(timeOf(table)) == null;
-                })
-        .map(table -> new TableCommand.DropTable(table.name(), table.id()))
-        .toList();
+  public GlobalDirectoryState withoutPastOf(List<TableSpec> tables) {
+    List<TableSpec> inUse = tables.stream().filter(table -> table.dropped().isEmpty()).toList();
+    return keepsAll()
+        ? without(kept -> inUse.stream().anyMatch(table -> isPastOf(kept, table)))
+        : state;
   }
 
-  /**
-   * Whether a table that a load has replaced during a failover must stay for the conflict records
-   * of the failed region: until the failback, and for one more window.
-   */
-  private boolean recordsLateWrites(TableSpec kept, Instant now) {
-    Instant windowBegin = now.minus(kept.attributes().history());
-    Predicate<MovedScope> hasJustReturned =
-        moved ->
-            moved.reason() == MoveReason.FAILBACK
-                && moved.time().filter(windowBegin::isBefore).isPresent();
-    return scopes(kept).anyMatch(moved -> !moved.former().isEmpty())
-        && state.tables().values().stream()
-            .filter(next -> next.firstId() == kept.firstId() && next.id() > kept.id())
-            .flatMap(this::scopes)
-            .anyMatch(hasJustReturned.or(NewTableHeirs::hasBegunAtHeir));
+  private boolean isPastOf(TableSpec kept, TableSpec table) {
+    return isReplacedBy(kept, table)
+        || (kept.attributes().links().isOwnedBy(table.name())
+            && group(kept).stream().allMatch(each -> each.attributes().links().isInternal()));
   }
 
-  private Stream<MovedScope> scopes(TableSpec table) {
-    return state.homes().of(table.name()).values().stream();
+  /** A restored table may share the first id, too, but no load has made it. */
+  private static boolean isReplacedBy(TableSpec kept, TableSpec table) {
+    return kept.firstId() == table.firstId()
+        && kept.id() < table.id()
+        && !table.load().loadedAt().equals(HlcTimestamp.MIN);
   }
 
   CommandResult<GlobalDirectoryState> keep(TableCommand.KeepDropped drop) {
     TableChanges changes = new TableChanges(state);
     Optional<TableSpec> found = changes.find(drop.table(), drop.id());
-    if (find(drop.table(), drop.id()).isPresent()) {
+    // A caller may still have the id that the table had before a load.
+    if (find(drop.table(), drop.id())
+        .filter(kept -> !keepsAll() || found.filter(table -> isReplacedBy(kept, table)).isEmpty())
+        .isPresent()) {
       return CommandResult.done(state);
     } else if (found
         .filter(table -> canBeKept(table) && !table.attributes().hasDefinition())
@@ -172,10 +151,14 @@ public record DroppedTables(GlobalDirectoryState state) {
   private GlobalDirectoryState withRoomFor(int count) {
     int othersMax = Math.max(0, (keepsAll() ? KEPT_MAX : Dropped.TABLES_MAX) - count);
     DroppedTables rest = this;
-    while (rest.all().count() > othersMax) {
-      rest = new DroppedTables(rest.withoutOne().orElseThrow());
+    while (rest.all().count() > othersMax || (keepsAll() && rest.countBytes() > KEPT_BYTES_MAX)) {
+      rest = new DroppedTables(rest.withoutOneGroup().orElseThrow());
     }
     return rest.state;
+  }
+
+  private long countBytes() {
+    return all().mapToLong(table -> table.attributes().definition().length()).sum();
   }
 
   /** A kept table with the indexes and sequences of its drop, given any of them. */
@@ -187,7 +170,7 @@ public record DroppedTables(GlobalDirectoryState state) {
         .toList();
   }
 
-  /** The next version, without a kept table and the others of its drop. */
+  /** The next version, without a kept table and its group. */
   GlobalDirectoryState purge(TableSpec kept) {
     return without(kept::equals).change(next -> {});
   }
@@ -230,7 +213,7 @@ public record DroppedTables(GlobalDirectoryState state) {
   }
 
   /** The same version, in which a kept table has a new name and definition. */
-  GlobalDirectoryState revive(TableSpec kept, TableSpec wanted) throws RefusedException {
+  GlobalDirectoryState undropAs(TableSpec kept, TableSpec wanted) throws RefusedException {
     Optional<Refusal> refusal =
         kept.checkUndroppable().or(() -> Overlaps.Operation.DROP.checkRelocation(state, kept));
     if (refusal.isPresent()) {
@@ -269,17 +252,18 @@ public record DroppedTables(GlobalDirectoryState state) {
   }
 
   /**
-   * The same version without one group; empty if none is kept. It is the oldest of the name that
-   * was dropped most often, so a job that replaces one table again and again displaces no other.
+   * The same version without one group; empty if none is kept. It is the oldest one, but names that
+   * were dropped more than {@link #NAMESAKES_MAX} times go first. So a job with a scratch table
+   * displaces no other table.
    */
-  Optional<GlobalDirectoryState> withoutOne() {
+  Optional<GlobalDirectoryState> withoutOneGroup() {
     Map<TableName, Long> drops =
         all().collect(Collectors.groupingBy(DroppedTables::formerName, Collectors.counting()));
     return all()
         .min(
             Comparator.comparing(
                     (TableSpec table) ->
-                        keepsAll() ? -drops.getOrDefault(formerName(table), 1L) : -1)
+                        !keepsAll() || drops.getOrDefault(formerName(table), 0L) <= NAMESAKES_MAX)
                 .thenComparing(DroppedTables::timeOf))
         .map(chosen -> without(chosen::equals));
   }
@@ -288,11 +272,11 @@ public record DroppedTables(GlobalDirectoryState state) {
     return kept.dropped().orElseThrow().name();
   }
 
-  private static HlcTimestamp timeOf(TableSpec kept) {
+  static HlcTimestamp timeOf(TableSpec kept) {
     return kept.dropped().orElseThrow().at();
   }
 
-  /** The same version without these kept tables and the others of their drops. */
+  /** The same version without these kept tables and their groups. */
   GlobalDirectoryState without(Predicate<TableSpec> isPurged) {
     return state.copy(
         next -> {
@@ -304,7 +288,7 @@ public record DroppedTables(GlobalDirectoryState state) {
         });
   }
 
-  private Stream<TableSpec> all() {
+  Stream<TableSpec> all() {
     return state.tables().values().stream().filter(table -> table.dropped().isPresent());
   }
 }

@@ -103,7 +103,7 @@ record TableChanges(GlobalDirectoryState state) {
   private CommandResult<GlobalDirectoryState> createInPlaceOfDropped(
       String request, TableSpec definition, String bound) {
     return new DroppedTables(state)
-        .withoutOne()
+        .withoutOneGroup()
         .map(room -> new TableChanges(room).create(request, definition))
         .filter(result -> result.refusal().isEmpty())
         .orElseGet(() -> tooMany(bound));
@@ -236,12 +236,15 @@ record TableChanges(GlobalDirectoryState state) {
           ? CommandResult.done(new DroppedTables(state).purge(table.get()))
           : new CommandResult<>(state, SqlTables.checkNoDefinition(table.get(), "DROP"));
     } else if (table.isPresent()) {
-      return withTables(
-          tables -> {
-            table.get().load().open().ifPresent(open -> LoadChanges.rollBack(tables, open));
-            tables.remove(name);
-          },
-          state.numbers());
+      return new TableChanges(
+              new DroppedTables(state)
+                  .withoutPastOf(table.stream().filter(each -> !each.isHidden()).toList()))
+          .withTables(
+              tables -> {
+                table.get().load().open().ifPresent(open -> LoadChanges.rollBack(tables, open));
+                tables.remove(name);
+              },
+              state.numbers());
     }
     boolean existed = id >= 1 && id < state.numbers().table();
     return existed ? CommandResult.done(state) : noSuchTable(name, id);

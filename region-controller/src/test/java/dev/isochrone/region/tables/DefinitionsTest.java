@@ -30,6 +30,7 @@ import dev.isochrone.region.relocation.RelocationCommand;
 import dev.isochrone.wire.relocation.RelocationOrder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -148,7 +149,7 @@ class DefinitionsTest {
     directory.apply(drop("users", "emails", "ids"));
     directory.apply(drop("type"));
 
-    DroppedTables drops = new DroppedTables(directory.state);
+    DropWindows drops = new DropWindows(directory.state);
     assertThat(drops.expired(Instant.EPOCH.plus(Duration.ofDays(4)))).isEmpty();
     assertThat(drops.expired(Instant.EPOCH.plus(Duration.ofDays(6)))).hasSize(4);
   }
@@ -185,11 +186,7 @@ class DefinitionsTest {
     directory.apply(directory.move("users", HomeScope.value("NL"), Places.EU));
     TableSpec users = directory.table("users");
     HlcTimestamp at = HlcTimestamp.of(5_000, 0);
-    LoadCommand begin =
-        new LoadCommand("load", new LoadCommand.Successors(basis(), List.of(users)));
-    directory.apply(begin);
-    directory.apply(new LoadCommand(LoadCommand.Step.PREPARE, "load", begin.tables()));
-    directory.apply(new LoadCommand(LoadCommand.Step.COMMIT, "load", begin.tables(), at));
+    load(users, at);
 
     assertThat(directory.state.tables()).containsValue(users.droppedAt(at));
     assertThat(directory.state.homes().of(Dropped.keptName(users.id()))).hasSize(1);
@@ -327,6 +324,64 @@ class DefinitionsTest {
     assertThat(directory.state.history().changes())
         .hasSize(16)
         .allMatch(change -> change.at().millis() >= 4);
+  }
+
+  @Test
+  void load_againAndAgain_keepsTheOldestAndTheNewestTables() {
+    directory.apply(new GlobalDirectoryCommand.RaiseFormatLevel(4));
+    List<Integer> ids = new ArrayList<>();
+    for (int i = 0; i < DropWindows.REPLACED_MAX + 3; i++) {
+      ids.add(directory.table("users").id());
+      load(directory.table("users"), HlcTimestamp.of(1 + i, 0));
+    }
+
+    DropWindows drops = new DropWindows(directory.state);
+    Instant graceEnd = Instant.EPOCH.plus(DropWindows.REPLACED_GRACE);
+    assertThat(drops.expired(graceEnd)).isEmpty();
+    assertThat(drops.expired(graceEnd.plusSeconds(1)))
+        .map(TableCommand.DropTable::id)
+        .containsExactly(ids.get(1), ids.get(2));
+  }
+
+  @Test
+  void dropAndPurge_byTheIdFromBeforeALoad_reachThePresentTable() {
+    directory.apply(new GlobalDirectoryCommand.RaiseFormatLevel(4));
+    directory.apply(create(table("plain", Links.NONE).with(TableAttributes.DEFAULT)));
+    TableSpec first = directory.table("plain");
+    load(first, HlcTimestamp.of(1, 0));
+    int present = directory.table("plain").id();
+
+    directory.apply(new TableCommand.KeepDropped(first.name(), first.id(), HlcTimestamp.of(2, 0)));
+    assertThat(directory.state.tables()).containsKey(Dropped.keptName(present));
+    directory.apply(new TableCommand.UndropTable(first.name(), present));
+    directory.apply(new TableCommand.DropTable(first.name(), first.id()));
+    assertThat(directory.state.tables()).containsOnlyKeys(USERS, EMAILS);
+  }
+
+  @Test
+  void relocation_thatMayLeaveTheDomain_purgesReplacedTablesAndDroppedIndexes() {
+    directory.apply(new GlobalDirectoryCommand.RaiseFormatLevel(4));
+    directory.apply(drop("emails"));
+    load(directory.table("users"), HlcTimestamp.of(1, 0));
+
+    directory.apply(
+        new RelocationCommand.Begin(
+            new RelocationOrder.OfTable(
+                USERS,
+                new TreeMap<>(Map.of("DE", Places.EU)),
+                Optional.empty(),
+                Optional.empty(),
+                true)));
+
+    assertThat(directory.state.tables()).containsOnlyKeys(USERS);
+  }
+
+  private void load(TableSpec table, HlcTimestamp at) {
+    String id = "load-" + requests++;
+    LoadCommand begin = new LoadCommand(id, new LoadCommand.Successors(basis(), List.of(table)));
+    directory.apply(begin);
+    directory.apply(new LoadCommand(LoadCommand.Step.PREPARE, id, begin.tables()));
+    directory.apply(new LoadCommand(LoadCommand.Step.COMMIT, id, begin.tables(), at));
   }
 
   private static TableSpec table(String name, Links links) {

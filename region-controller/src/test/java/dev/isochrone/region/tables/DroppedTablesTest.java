@@ -59,8 +59,8 @@ class DroppedTablesTest {
         "is kept");
     Instant end = Instant.EPOCH.plus(TableAttributes.DEFAULT.history());
 
-    assertThat(new DroppedTables(directory.state).expired(end)).isEmpty();
-    new DroppedTables(directory.state).expired(end.plusMillis(1)).forEach(directory::apply);
+    assertThat(new DropWindows(directory.state).expired(end)).isEmpty();
+    new DropWindows(directory.state).expired(end.plusMillis(1)).forEach(directory::apply);
 
     directory.assertRefused(
         new TableCommand.UndropTable(USERS, id), RefusalCode.NO_SUCH_TABLE, "is kept");
@@ -70,7 +70,7 @@ class DroppedTablesTest {
   void purge_thatArrivesAfterAnUndrop_keepsTheTable() {
     int id = create("users", HomeFixture.byCountry());
     directory.apply(new TableCommand.KeepDropped(USERS, id, HlcTimestamp.of(0, 0)));
-    List<TableCommand.DropTable> late = new DroppedTables(directory.state).expired(Instant.MAX);
+    List<TableCommand.DropTable> late = new DropWindows(directory.state).expired(Instant.MAX);
     directory.apply(new TableCommand.UndropTable(USERS, id));
 
     late.forEach(directory::apply);

@@ -80,10 +80,10 @@ class NewTableHeirsTest {
     assertThat(home("users")).contains(EU);
     Instant now = directory.failBack(US).request().time();
     Instant later = now.plus(Duration.ofDays(2));
-    assertThat(new DroppedTables(directory.state).expired(later)).isEmpty();
+    assertThat(new DropWindows(directory.state).expired(later)).isEmpty();
     failBack();
-    assertThat(new DroppedTables(directory.state).expired(now)).isEmpty();
-    assertThat(new DroppedTables(directory.state).expired(later)).hasSize(1);
+    assertThat(new DropWindows(directory.state).expired(now)).isEmpty();
+    assertThat(new DropWindows(directory.state).expired(later)).hasSize(1);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -53,6 +54,9 @@ final class Alterations {
                   "objects have no owners, so OWNER TO has no effect"));
     } else {
       new Alterations(editor, view.table(alter.name())).runAll(alter.actions());
+      for (var action : Iterables.filter(alter.actions(), Alteration.ValidateConstraint.class)) {
+        Validation.repeat(editor, view.table(alter.name()), action.name());
+      }
     }
   }
 

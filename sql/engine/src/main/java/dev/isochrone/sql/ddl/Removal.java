@@ -126,7 +126,7 @@ final class Removal {
       } else if (!doomed.contains(edge.dependent().oid())) {
         edit.schema()
             .relation(edge.dependent().oid())
-            .ifPresent(user -> release(user, edge, cause));
+            .ifPresent(user -> dropUse(user, edge, cause));
       }
     }
     TableSpec dropped = edit.schema().objectWithOid(oid).orElseThrow().spec();
@@ -141,7 +141,7 @@ final class Removal {
   }
 
   /** Drops as much of a relation as needs the edge's target, unless that is gone already. */
-  private void release(Relation user, Dependency edge, String cause) {
+  private void dropUse(Relation user, Dependency edge, String cause) {
     if (edge.kind() == Dependency.Kind.OWNED) {
       dropRelation(user.oid());
     } else if (!(user instanceof Table table) || table.materialization().isPresent()) {
@@ -162,12 +162,12 @@ final class Removal {
           .filter(column -> column.defaultText().isPresent())
           .ifPresent(column -> dropDefault(table, column, cause));
     } else {
-      table.definition().part(edge.number()).ifPresent(part -> sever(table, part, cause));
+      table.definition().part(edge.number()).ifPresent(part -> dropPart(table, part, cause));
     }
   }
 
   /** The table remembers the last foreign key of each name, for an undrop of its parent. */
-  private void sever(Table table, Part part, String cause) {
+  private void dropPart(Table table, Part part, String cause) {
     cascade("constraint " + part.name() + " on " + describe(table), cause);
     if (part instanceof Part.ForeignKey key) {
       ObjectDefinition definition = table.object().definition();

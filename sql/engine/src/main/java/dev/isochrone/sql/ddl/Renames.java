@@ -29,7 +29,6 @@ final class Renames {
       Schema.Enumeration type = EnumTypes.get(edit, name);
       EnumTypes.checkFree(edit, type.object().schema(), newName);
       rename(edit, type.object(), newName, StoredNames.TYPE_PREFIX + newName);
-
     } else {
       // ALTER TABLE and ALTER INDEX rename any relation.
       Relation relation =
@@ -41,7 +40,6 @@ final class Renames {
         part(edit, index.table(), index.definition(), newName);
         return;
       }
-
       rename(edit, edit.schema().object(relation.spec().name()).orElseThrow(), newName, newName);
     }
   }

@@ -140,7 +140,7 @@ final class StoredTexts {
         .findFirst();
   }
 
-  static boolean succeeds(Supplier<?> binding) {
+  private static boolean succeeds(Supplier<?> binding) {
     try {
       return binding.get() != null;
     } catch (SqlException e) {

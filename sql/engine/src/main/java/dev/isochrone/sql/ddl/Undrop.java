@@ -17,11 +17,15 @@ import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.view.Refresh;
+import dev.isochrone.sql.write.StoredContext;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -100,7 +104,7 @@ public final class Undrop {
         validation.attempt(edit.editor());
       } catch (SqlException e) {
         failures.add(
-            "the foreign key %s of %s holds for new rows, but is not valid: %s. Mend that, drop the key and add it again"
+            "the foreign key %s of %s holds for new rows, but is not valid: %s. Remove the cause, then run ALTER TABLE %2$s VALIDATE CONSTRAINT %1$s"
                 .formatted(
                     validation.part().name(),
                     validation.table().name(),
@@ -119,11 +123,26 @@ public final class Undrop {
             .filter(live -> live.spec().firstId() == wanted.spec().firstId());
     if (successor.isPresent()) {
       throw SqlState.DUPLICATE_TABLE.error(
-          "a TRUNCATE or rewrite has replaced this table by %s; drop that first, and then undrop with --id %s",
-          successor.get().spec().name(), wanted.spec().id());
+          "%s is not dropped. Its rows of %s are kept, from before a load; to go back to those, drop it and then undrop with --id %s. Later rows are in its history",
+          successor.get().spec().name(),
+          Instant.ofEpochMilli(dropOf(wanted).orElseThrow().millis()),
+          wanted.spec().id());
     }
     Arrivals arrivals = arrivals();
-    bring(arrivals, arrivals.withNeeds(List.of(wanted)));
+    List<SqlObject> objects =
+        arrivals.withNeeds(List.of(wanted)).stream()
+            .filter(each -> dropOf(each).isPresent())
+            .toList();
+    bring(arrivals, objects);
+    for (SqlObject object : objects) {
+      if (object.definition().body() instanceof SequenceDefinition sequence
+          && sequence.restart().generation() > 0
+          && !isSameDrop(object, wanted)) {
+        notes.add(
+            "the sequence %s was restarted, and may repeat values of these rows; call setval"
+                .formatted(object.name()));
+      }
+    }
   }
 
   /**
@@ -206,10 +225,18 @@ public final class Undrop {
                 0, Stream.concat(edit.schema().stored().all().stream(), tables.stream()).toList()));
     for (TableSpec table : tables) {
       Optional<View> view = after.object(table.name()).flatMap(after.dependencies()::queryOf);
-      if (view.isPresent() && !Views.isIntact(edit, after, view.get())) {
+      if (view.isPresent()
+          && !(Views.isIntact(edit, after, view.get())
+              && Views.hasSameColumns(edit, after, view.get()))) {
         throw SqlState.INVALID_OBJECT_DEFINITION.error(
             "the tables of the view %s have changed; create the view again", view.get().name());
       }
+      after
+          .table(table.name())
+          .filter(any -> view.isPresent())
+          .ifPresent(
+              rows ->
+                  Refresh.checkSources(new StoredContext(edit.context(), after, List.of()), rows));
     }
   }
 
@@ -217,14 +244,14 @@ public final class Undrop {
     Schema schema = edit.schema();
     for (Table child : schema.tables()) {
       for (Reference reference : schema.referencesFrom(child)) {
-        if (isBack(child) && !isSameDrop(child.object(), reference.parent().object())) {
+        if (wasDropped(child) && !isSameDrop(child.object(), reference.parent().object())) {
           enforce(reference);
         }
       }
       for (Part.ForeignKey key : child.object().definition().severed()) {
         schema
             .table(key.parent())
-            .filter(parent -> (isBack(parent) || isBack(child)) && !child.object().isCopy())
+            .filter(parent -> (wasDropped(parent) || wasDropped(child)) && !child.object().isCopy())
             .ifPresent(parent -> rejoin(edit.current(child), key, parent));
       }
     }
@@ -253,13 +280,22 @@ public final class Undrop {
 
   private void enforce(Reference reference) {
     Part.ForeignKey key = reference.key().with(reference.key().name(), /* isValid= */ false);
+    if (Stream.of(reference.child(), reference.parent())
+        .map(Table::spec)
+        .anyMatch(edit.store()::hasSubjects)) {
+      edit.change(reference.child(), each -> each.without(key));
+      notes.add(
+          "%s lacks the foreign key %s, because one of the tables has subjects now"
+              .formatted(reference.child().name(), key.name()));
+      return;
+    }
     edit.change(reference.parent(), TableDefinition::revised);
     validations.add(
         new Validation(
             edit.change(reference.child(), each -> each.with(key)), key, Optional.empty()));
   }
 
-  private boolean isBack(Table table) {
+  private boolean wasDropped(Table table) {
     return kept.containsKey(table.spec().id());
   }
 

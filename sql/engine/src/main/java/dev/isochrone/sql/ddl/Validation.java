@@ -14,6 +14,7 @@ import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.write.IndexWriter;
@@ -42,6 +43,29 @@ record Validation(Table table, Part part, Optional<Column> notNull) {
           e,
           edit -> find(edit).ifPresent(found -> Removal.remove(edit, edit.current(table), found)));
       throw e;
+    }
+  }
+
+  /** {@code VALIDATE CONSTRAINT}: checks the rows of a foreign key or check that is not valid. */
+  static void repeat(Editor editor, Table before, String name) {
+    Table table = editor.view().current(before);
+    Part part = Constraints.find(table, name).orElseThrow(() -> Constraints.undefined(table, name));
+    if (part instanceof Part.Indexed) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "constraint \"%s\" of relation \"%s\" is not a foreign key or check constraint",
+          name, table.name());
+    } else if (!part.isValid()) {
+      // The change that added the part may not have stopped all writers that don't know it.
+      editor.run(
+          edit -> {
+            edit.change(table, TableDefinition::revised);
+            if (part instanceof Part.ForeignKey key) {
+              edit.schema()
+                  .table(key.parent())
+                  .ifPresent(parent -> edit.change(parent, TableDefinition::revised));
+            }
+          });
+      new Validation(table, part, Optional.empty()).attempt(editor);
     }
   }
 

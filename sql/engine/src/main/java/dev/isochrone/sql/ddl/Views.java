@@ -17,11 +17,14 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.write.StoredContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -144,25 +147,43 @@ final class Views {
     return requireNonNull(view.definition().uses().get(relation.spec().name()));
   }
 
-  /** Whether the query of a view still finds the columns that it used, and has the same types. */
+  /** Whether the query of a view can still be bound, and has the same types. */
   static boolean isIntact(Edit edit, Schema schema, View view) {
     Context context = new StoredContext(edit.context(), schema, view.searchPath());
-    List<ResultColumn> result = new ArrayList<>();
+
     List<Column> columns = schema.asTable(view.object()).map(Table::columns).orElse(view.columns());
-    return StoredTexts.succeeds(
-            () -> result.addAll(Queries.plan(edit.library(), context, view).resultColumns()))
-        && Lists.transform(result, column -> column.type().oid())
-            .equals(Lists.transform(columns, column -> column.type().oid()))
-        && view.definition().uses().entrySet().stream()
-            .allMatch(
-                use ->
-                    schema
-                        .table(use.getKey())
-                        .map(
-                            table ->
-                                Lists.transform(table.columns(), Column::number)
-                                    .containsAll(use.getValue().columns()))
-                        .orElse(true));
+    try {
+      List<ResultColumn> result = Queries.plan(edit.library(), context, view).resultColumns();
+      return Lists.transform(result, column -> column.type().oid())
+          .equals(Lists.transform(columns, column -> column.type().oid()));
+    } catch (SqlException e) {
+      context.checkCancelled();
+      return false;
+    }
+  }
+
+  /**
+   * Whether the names in a view's text still mean the columns that it used. If later columns make
+   * the text ambiguous, only {@link #isIntact} can judge it.
+   */
+  static boolean hasSameColumns(Edit edit, Schema schema, View view) {
+    Context context = new StoredContext(edit.context(), schema, view.searchPath());
+    Map<TableName, ObjectDefinition.Use> now;
+    try {
+      now =
+          uses(
+              schema,
+              Queries.plan(
+                  edit.library(), context, (Query) Parser.parse(view.text()).get(0), List.of()));
+    } catch (SqlException e) {
+      return true;
+    }
+    return view.definition().uses().entrySet().stream()
+        .allMatch(
+            use ->
+                now.getOrDefault(use.getKey(), use.getValue())
+                    .columns()
+                    .containsAll(use.getValue().columns()));
   }
 
   /** Tells the views of a table that it loses a column that they don't use. */

@@ -211,7 +211,7 @@ public final class Arrivals {
       } else if (definition.body() instanceof TableDefinition body) {
         definition = definition.with(fitParts(object, fitTexts(object, body)));
       }
-      if (object.isCopy()) { // It stays one.
+      if (object.isCopy()) { // The name of its original marks it as a copy.
         definition = definition.named(object.definition().storedName(), object.definition().name());
       }
       return table.with(table.attributes().withDefinition(saved.encode(definition, this::newId)));
@@ -221,7 +221,7 @@ public final class Arrivals {
       Dependencies graph = saved.dependencies();
       TableDefinition next = body;
       for (Dependencies.Name name : graph.namesIn(object)) {
-        if (!isOfUser(object, name)
+        if (isBuiltIn(object, name)
             || graph.meaningOf(object, name).flatMap(this::nameOf).isPresent()) {
           continue;
         } else if (name.kind() == Dependency.Kind.DEFAULT) {
@@ -325,9 +325,8 @@ public final class Arrivals {
     }
   }
 
-  /** Other names are those of built-in types. */
-  private static boolean isOfUser(SqlObject object, Dependencies.Name name) {
-    return name.holder().isPresent() || object.definition().namedIds().containsKey(name.key());
+  private static boolean isBuiltIn(SqlObject object, Dependencies.Name name) {
+    return name.holder().isEmpty() && !object.definition().namedIds().containsKey(name.key());
   }
 
   private static boolean canGiveWay(SqlObject object) {

@@ -75,11 +75,15 @@ final class DefinitionCodec {
     }
   }
 
+  static boolean hasNamedIds(Bytes bytes) {
+    return !bytes.isEmpty() && bytes.at(0) != FORMAT;
+  }
+
   static Bytes encode(ObjectDefinition definition, ToLongFunction<Type> enumIds) {
     return encode(definition, enumIds, LongUnaryOperator.identity());
   }
 
-  /** Writes what {@code ids} makes of each id. Uses the first format if that loses nothing. */
+  /** Replaces each id by the result of {@code ids}. Uses the first format if that loses nothing. */
   static Bytes encode(
       ObjectDefinition definition, ToLongFunction<Type> enumIds, LongUnaryOperator ids) {
     Writer body = new Writer(new ByteWriter(), enumIds, ids);
@@ -100,7 +104,7 @@ final class DefinitionCodec {
 
   static ObjectDefinition decode(Bytes bytes, LongFunction<Type> enums) throws FormatException {
     ByteReader in = new ByteReader(bytes);
-    int format = !bytes.isEmpty() && bytes.at(0) == FORMAT ? FORMAT : FORMAT_WITH_IDS;
+    int format = hasNamedIds(bytes) ? FORMAT_WITH_IDS : FORMAT;
     in.checkFormat(format, "SQL definition");
     int kind = in.u8();
     long id = in.u64();

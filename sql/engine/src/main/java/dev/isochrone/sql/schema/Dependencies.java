@@ -29,9 +29,9 @@ import java.util.stream.Stream;
  * and the {@link Links} of the servers all follow it. Thread-safe; it is computed on demand.
  *
  * <p>Definitions refer to types, parents and owners by id. Their texts have names, so a definition
- * also stores {@linkplain ObjectDefinition#namedIds the id of each name}. That matters once it has
- * missed renames: a dropped table with the default {@code nextval('ids')} still means the same
- * sequence after another one has taken the name.
+ * also stores {@linkplain ObjectDefinition#namedIds the id of each name}. Renames change only the
+ * texts of live objects. By the id, a dropped table with the default {@code nextval('ids')} still
+ * means the same sequence after another one has taken the name.
  */
 public final class Dependencies {
   /** The search path of defaults and checks. */
@@ -215,10 +215,10 @@ public final class Dependencies {
   private Optional<Integer> oidOf(Mention mention, String inSchema) {
     String name = mention.name().name();
     return switch (mention.kind()) {
-      case TYPE ->
-          Types.named(name)
-              .filter(builtIn -> mention.name().schema().isEmpty())
-              .or(() -> schema.type(inSchema, name))
+      case TYPE, REGTYPE ->
+          schema
+              .type(inSchema, name)
+              .filter(any -> mention.name().schema().isPresent() || !Types.isBuiltIn(name))
               .map(Type::oid);
       case RELATION ->
           schema

@@ -157,7 +157,7 @@ public final class Draft {
   }
 
   private TableChange toChange(boolean storesIds) {
-    List<TableSpec> kept =
+    List<TableSpec> remaining =
         touched.stream()
             .map(specs::get)
             .filter(Objects::nonNull)
@@ -165,8 +165,8 @@ public final class Draft {
             .toList();
     return new TableChange(
         basis.stored(),
-        kept.stream().filter(this::isNew).toList(),
-        kept.stream().filter(spec -> !isNew(spec)).toList(),
+        remaining.stream().filter(this::isNew).toList(),
+        remaining.stream().filter(spec -> !isNew(spec)).toList(),
         affected().stream().filter(spec -> !specs.containsKey(spec.id())).toList());
   }
 

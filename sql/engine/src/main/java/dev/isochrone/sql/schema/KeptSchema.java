@@ -17,18 +17,26 @@ import java.util.Set;
 /**
  * The schema in which the definition of a dropped table is read.
  *
- * <p>Loads leave several forms of one object. This schema has one of each: that of the same drop,
- * or else the live one, or else the last that is kept. Its names need not be unique.
+ * <p>Each load replaces the stored table of an object, so the object can be kept in several
+ * <b>forms</b>. This schema has one form of each object: that of the same drop, or else the live
+ * one, or else the last that is kept. Its names need not be unique.
  */
 public final class KeptSchema {
   private final List<TableSpec> chosen = new ArrayList<>();
   private final Set<Long> ids = new HashSet<>();
 
-  private KeptSchema() {}
+  private final Set<TableName> names = new HashSet<>();
+
+  /** Whether the dropped table knows its sequences only by name, as those of 0.3.0 do. */
+  private final boolean goesByName;
+
+  private KeptSchema(TableSpec dropped) {
+    goesByName = !DefinitionCodec.hasNamedIds(dropped.attributes().definition());
+  }
 
   public static Schema around(TableSpec dropped, List<TableSpec> kept, Schema live) {
     ListMultimap<HlcTimestamp, TableSpec> drops = Multimaps.index(kept, KeptSchema::timeOf);
-    KeptSchema all = new KeptSchema();
+    KeptSchema all = new KeptSchema(dropped);
     all.add(drops.get(timeOf(dropped)));
     all.add(live.stored().all());
     drops.keySet().stream()
@@ -49,7 +57,10 @@ public final class KeptSchema {
     Set<TableName> added = new HashSet<>();
     for (TableSpec table : tables) {
       long id = DefinitionCodec.idOf(table);
-      if (!isIndex(table) && (id == 0 || ids.add(id))) {
+      boolean isNamesake = !names.add(table.name());
+      boolean isMisleading =
+          goesByName && isNamesake && table.attributes().links().kind() == Links.Kind.SEQUENCE;
+      if (!isIndex(table) && !isMisleading && ids.add(id == 0 ? table.firstId() : id)) {
         chosen.add(table);
         added.add(table.name());
       }

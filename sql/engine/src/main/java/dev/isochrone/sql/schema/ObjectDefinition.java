@@ -16,8 +16,8 @@ import java.util.TreeMap;
  * @param storedName the name of the table for which the definition was written
  * @param name the SQL name, without its schema
  * @param comments by subject: 0 for the object, a column's number, or the negated number of a part
- * @param namedIds the id of each object that the body has by name, when it was stored; see {@link
- *     Dependencies}. Definitions of 0.3.0 have none
+ * @param namedIds for each name in the texts of the body, the id of the object that it means; see
+ *     {@link Dependencies}. Definitions of 0.3.0 have none
  * @param severed the foreign keys that the drops of their parents have removed, for an undrop
  */
 public record ObjectDefinition(

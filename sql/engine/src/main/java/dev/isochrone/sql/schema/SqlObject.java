@@ -3,6 +3,7 @@ package dev.isochrone.sql.schema;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.type.Types;
 import java.util.Optional;
 
 /**
@@ -48,8 +49,9 @@ public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition
 
   /** How a default or check mentions the type or relation with this name. */
   public static String textOf(Mention.Kind kind, String schema, String name) {
-    String text = textOf(schema, name);
-    return kind == Mention.Kind.RELATION ? "'" + text.replace("'", "''") + "'" : text;
+    boolean isHidden = kind != Mention.Kind.RELATION && Types.isBuiltIn(name);
+    String text = isHidden ? Names.quote(schema) + "." + Names.quote(name) : textOf(schema, name);
+    return kind == Mention.Kind.TYPE ? text : "'" + text.replace("'", "''") + "'";
   }
 
   /** See {@link ObjectDefinition#comments}. */

@@ -79,6 +79,10 @@ class UndropTest {
     assertThat(session.run(KEYS)).containsExactly("orders|users|f");
     assertThat(session.run("TABLE orders")).hasSize(2);
     assertThat(session.stateOf("INSERT INTO orders (buyer) VALUES (1)")).isEqualTo("23503");
+    String validate = "ALTER TABLE orders VALIDATE CONSTRAINT orders_buyer_fkey;";
+    assertThat(session.stateOf(validate)).isEqualTo("23503");
+    assertThat(session.run("DELETE FROM orders WHERE buyer = 1;" + validate + KEYS))
+        .containsExactly("orders|users|t");
   }
 
   @Test
@@ -122,7 +126,7 @@ class UndropTest {
   void run_formBeforeARewrite_takesThePlaceOfItsDroppedSuccessor() {
     session.run(
         "CREATE VIEW ids AS SELECT id FROM users; ALTER TABLE users ALTER mail TYPE int USING id");
-    assertThatThrownBy(() -> undrop("users")).hasMessageContaining("drop that first");
+    assertThatThrownBy(() -> undrop("users")).hasMessageContaining("is not dropped");
     session.run("DROP TABLE users CASCADE");
 
     undrop("users");
@@ -137,12 +141,26 @@ class UndropTest {
       strings = {
         "ALTER TABLE users RENAME TO people; CREATE TABLE users (id int, mail text)",
         "ALTER TABLE users DROP mail, ADD mail text",
+        "ALTER TABLE users RENAME mail TO old; ALTER TABLE users RENAME other TO mail",
         "ALTER TABLE users ALTER mail TYPE int USING id"
       })
   void run_viewWhoseNamesMeanOtherThings_isRefused(String change) {
+    session.run("ALTER TABLE users ADD other text");
     session.run("CREATE VIEW mails AS SELECT mail FROM users; DROP VIEW mails;" + change);
 
     assertThatThrownBy(() -> undrop("mails")).hasMessageContaining("create the view again");
+  }
+
+  @Test
+  void run_definitionWithoutIds_takesTheSequenceOfItsOwnDrop() {
+    store.setFormatLevel(3);
+    session.run("CREATE TABLE t (id serial); DROP TABLE t; CREATE TABLE t (id serial)");
+    session.run(
+        "ALTER SEQUENCE t_id_seq RESTART 40; ALTER TABLE t RENAME TO later; DROP TABLE later");
+    store.setFormatLevel(4);
+
+    assertThat(undrop("later")).isEmpty();
+    assertThat(session.run("INSERT INTO later DEFAULT VALUES RETURNING id")).containsExactly("40");
   }
 
   @CanIgnoreReturnValue

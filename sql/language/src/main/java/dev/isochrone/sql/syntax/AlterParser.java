@@ -77,6 +77,9 @@ final class AlterParser {
       in.accept("column");
       return alterColumn(in, in.name());
     }
+    if (in.accept("validate", "constraint")) {
+      return new Alteration.ValidateConstraint(in.name());
+    }
     if (in.accept("owner", "to")) {
       return new Alteration.SetOwner(in.label());
     }

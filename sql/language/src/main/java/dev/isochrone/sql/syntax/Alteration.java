@@ -30,5 +30,7 @@ public sealed interface Alteration {
 
   record RenameColumn(String column, String newName) implements Alteration {}
 
+  record ValidateConstraint(String name) implements Alteration {}
+
   record RenameConstraint(String name, String newName) implements Alteration {}
 }

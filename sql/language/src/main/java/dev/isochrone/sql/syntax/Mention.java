@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * A name in the text of an expression or query. It is found by its neighbours, without a schema.
@@ -17,13 +18,21 @@ import java.util.function.Function;
  * @param end the index after its last character
  */
 public record Mention(Kind kind, QualifiedName name, int end) {
-  private static final Set<String> SEQUENCE_FUNCTIONS = Set.of("nextval", "currval", "setval");
+  /** The functions whose first parameter is a {@code regclass}. */
+  private static final Pattern OF_RELATION =
+      Pattern.compile(
+          "(next|curr|set)val|view_(age|moment)|pg_(indexes|(total_)?relation|table)_size");
+
+  /** These can be names, but before a string they belong to the grammar. */
+  private static final Set<String> NO_TYPES = Set.of("zone", "escape", "between", "by");
 
   public enum Kind {
     /** The type of a cast or of a literal. */
     TYPE,
     /** A string that is read as a {@code regclass}. */
     RELATION,
+    /** A string that is read as a {@code regtype}. */
+    REGTYPE,
     /** In an expression as {@code pg_get_expr} prints it, a column. Elsewhere, any name. */
     COLUMN
   }
@@ -52,7 +61,7 @@ public record Mention(Kind kind, QualifiedName name, int end) {
         } else if (get(i).is(")")) {
           calls.poll();
         } else if (get(i).kind() == Token.Kind.STRING) {
-          relation(i).ifPresent(found::add);
+          string(i).ifPresent(found::add);
         } else if (get(i).isLabel() && !get(i - 1).is(".")) {
           name(i, /* isInCast= */ Objects.equals(calls.peek(), "cast")).ifPresent(found::add);
         }
@@ -60,20 +69,26 @@ public record Mention(Kind kind, QualifiedName name, int end) {
       return found;
     }
 
-    private Optional<Mention> relation(int i) {
+    private boolean isCastTo(int string, String type) {
+      boolean isCast = get(string + 1).is("::") || get(string + 1).is("as");
+      return get(string - 1).is(type)
+          || (isCast && get(string + (get(string + 2).is("pg_catalog") ? 4 : 2)).is(type));
+    }
+
+    private Optional<Mention> string(int i) {
       Token string = get(i);
-      boolean isCast = (get(i + 1).is("::") || get(i + 1).is("as")) && get(i + 2).is("regclass");
       boolean isArgument =
-          SEQUENCE_FUNCTIONS.contains(get(i - 2).key())
+          OF_RELATION.matcher(get(i - 2).key()).matches()
               && (get(i + 1).is(")") || get(i + 1).is(","));
-      if (!isCast && !isArgument) {
+      boolean isRelation = isArgument || isCastTo(i, "regclass");
+      if (!isRelation && !isCastTo(i, "regtype")) {
         return Optional.empty();
       }
       try {
         QualifiedName name = Parser.name(string.text());
         return Optional.of(
             new Mention(
-                Kind.RELATION,
+                isRelation ? Kind.RELATION : Kind.REGTYPE,
                 new QualifiedName(string.at(), name.schema(), name.name()),
                 string.end()));
       } catch (SqlException noName) {
@@ -93,7 +108,9 @@ public record Mention(Kind kind, QualifiedName name, int end) {
       QualifiedName name = new QualifiedName(get(first).at(), schema, get(last).text());
       if (before.is("::")
           || (isInCast && before.is("as"))
-          || (get(first).isName() && after.kind() == Token.Kind.STRING)) {
+          || (get(first).isName()
+              && !NO_TYPES.contains(get(first).key())
+              && after.kind() == Token.Kind.STRING)) {
         return Optional.of(new Mention(Kind.TYPE, name, get(last).end()));
       }
       // A printed keyword is in upper case, unless it continues a type, as in "time zone".

@@ -157,6 +157,11 @@ public final class Types {
     return Optional.ofNullable(BY_NAME.get(name));
   }
 
+  /** Whether PostgreSQL has a type of this name, which then hides those of users. */
+  public static boolean isBuiltIn(String name) {
+    return MISSING.contains(name) || BY_NAME.containsKey(name);
+  }
+
   public static Optional<Type> withOid(int oid) {
     return Optional.ofNullable(BY_OID.get(oid));
   }

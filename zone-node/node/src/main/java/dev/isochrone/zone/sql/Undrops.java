@@ -17,9 +17,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs the undrops of SQL's objects through the engine. Thread-safe; never blocks. */
 public final class Undrops implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Undrops.class);
   private static final int THREADS_MAX = 8;
   private static final int WAITING_MAX = 64;
 
@@ -58,16 +61,23 @@ public final class Undrops implements AutoCloseable {
   }
 
   private List<String> undrop(Store store, TableSpec dropped) {
-    // DDL uses only transactions of its own, so that of its context can end at once.
+    // A context needs a transaction, but DDL begins its own ones.
     StoreTransaction ended = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
     ended.rollBack();
     Undrop undrop = Undrop.run(engine.library(), engine.context(store, ended), dropped);
     List<String> failures =
-        CompletableFuture.supplyAsync(undrop::validate, pool)
+        CompletableFuture.supplyAsync(() -> validate(undrop), pool)
             .copy() // A future that has timed out would skip its task.
             .completeOnTimeout(List.of(UNFINISHED), VALIDATION_WAIT_SECONDS, TimeUnit.SECONDS)
             .join();
     return Stream.concat(undrop.notes().stream(), failures.stream()).toList();
+  }
+
+  /** Logs the failures, because the caller may have its answer already. */
+  private static List<String> validate(Undrop undrop) {
+    List<String> failures = undrop.validate();
+    failures.forEach(failure -> LOG.warn("Undrop: {}", failure));
+    return failures;
   }
 
   @Override
