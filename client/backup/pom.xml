@@ -34,5 +34,10 @@
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-hlc</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 </project>

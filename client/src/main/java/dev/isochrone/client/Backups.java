@@ -5,6 +5,7 @@ import dev.isochrone.api.v1.ReadCatalogRequest;
 import dev.isochrone.api.v1.RestoreUserRequest;
 import dev.isochrone.api.v1.SetAttributesRequest;
 import dev.isochrone.api.v1.TablesGrpc;
+import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.model.access.AccessChange;
 import dev.isochrone.model.access.AccessCodec;
 import dev.isochrone.model.access.PasswordKey;
@@ -15,6 +16,7 @@ import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.scan.ScanRange;
@@ -67,12 +69,29 @@ public final class Backups {
 
   /**
    * Scans the stored documents of a table, or of the domain that the options name if it has
-   * residency by home.
+   * residency by home. The table is one of the catalog, also a dropped one; the scan never reads a
+   * namesake.
    */
-  public RowScan scan(TableName table, ScanOptions options) {
-    return client.scan(
-        new RowScan.Scanned(table, ScanRange.ALL, Optional.empty(), /* isByColumn= */ false),
-        options);
+  public RowScan scan(Catalog catalog, TableSpec table, ScanOptions options) {
+    RowScan scan =
+        client.scan(
+            new RowScan.Scanned(
+                table.name(), ScanRange.ALL, Optional.empty(), /* isByColumn= */ false),
+            options);
+    scan.routeBy(() -> routesTo(catalog, table));
+    return scan;
+  }
+
+  private Outcome<RoutingTable> routesTo(Catalog catalog, TableSpec table) {
+    if (table.dropped().isPresent()) { // The client's directory lacks it.
+      return Outcome.done(new RoutingTable(catalog.directory(), client.region()));
+    }
+    RoutingTable routes = directories.routingTable();
+    return routes.directory().table(table.name()).filter(now -> now.id() == table.id()).isPresent()
+        ? Outcome.done(routes)
+        : Outcome.refused(
+            Refusal.of(
+                RefusalCode.NO_SUCH_TABLE, table.name() + " was dropped, renamed or replaced"));
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.isochrone.client.ScanStream.Event;
 import dev.isochrone.client.retry.RetryState;
 import dev.isochrone.client.retry.RetryStep;
 import dev.isochrone.client.routing.PartitionReplicas;
+import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.client.routing.ScanRoute;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
@@ -34,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +60,7 @@ public final class RowScan implements AutoCloseable {
   private final String requestId;
   private final CountDownLatch sleeper = new CountDownLatch(1);
 
+  private Supplier<Outcome<RoutingTable>> routes;
   private @Nullable ScanStream stream;
   private @Nullable Endpoint server;
   private @Nullable ScanRoute route;
@@ -115,6 +118,12 @@ public final class RowScan implements AutoCloseable {
     this.source = source;
     this.requestId = dispatcher.requestIds().get();
     this.token = options.resume();
+    this.routes = () -> Outcome.done(dispatcher.directories().routingTable());
+  }
+
+  /** Replaces the client's routes. Servers check the id that the table has in them. */
+  void routeBy(Supplier<Outcome<RoutingTable>> other) {
+    routes = other;
   }
 
   /**
@@ -346,7 +355,7 @@ public final class RowScan implements AutoCloseable {
 
   private ScanRoute route() throws RefusedException {
     return ScanRoute.find(
-            dispatcher.directories().routingTable(),
+            routes.get().orThrow(),
             scanned.table(),
             scanned.range(),
             options.level(),

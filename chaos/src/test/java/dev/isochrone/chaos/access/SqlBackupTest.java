@@ -51,20 +51,17 @@ class SqlBackupTest {
           "CREATE UNIQUE INDEX ON shop.orders (buyer)",
           "ALTER TABLE notes RENAME TO memos");
       var unusedErased = client.table("memos").erase(Key.of(1));
-      HlcTimestamp unknown = client.backups().catalog().at();
+      HlcTimestamp afterChanges = client.backups().catalog().at();
       cluster.administer(backUp, backUp);
 
-      assertThat(
-              cluster
-                  .runAs(LOCAL, restore + " --table shop.orders --at " + unknown + " --as copy")
-                  .output())
-          .contains("SQL changed shop.orders");
+      cluster.administer(restore + " --table shop.orders --at " + afterChanges + " --as later");
+      assertThat(sql.rows("TABLE later")).containsExactly("1 1 large");
       cluster.administer(restore + " --table users --as users_before");
       await().until(() -> sql.state("TABLE users_before"), "00000"::equals);
       assertThat(sql.rows("SELECT id FROM users_before WHERE email = 'ada'")).containsExactly("1");
       sql.run("DROP TABLE users_before", "DROP TABLE shop.orders CASCADE");
       assertThat(cluster.runAs(LOCAL, restore + " --table shop.orders").output())
-          .contains("depends on default.users");
+          .contains("the parent users of orders is live");
     }
 
     try (SecuredCluster cluster = start("second");

@@ -39,8 +39,10 @@ import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.DocumentWire;
 import dev.isochrone.wire.KeyWire;
+import dev.isochrone.wire.backup.Catalog;
 import dev.isochrone.wire.conflict.Conflict;
 import dev.isochrone.wire.grpc.Channels;
 import java.nio.file.Files;
@@ -132,7 +134,9 @@ class SqlColumnsTest {
     assertThat(table.get(ONE, ReadLevel.asOf(written)).document()).contains(SHOWN);
     assertThat(table.history("1").versions().get(0).document()).contains(SHOWN);
     assertThat(first(table.scan(ScanRange.ALL, then))).isEqualTo(SHOWN);
-    assertThat(first(client.backups().scan(table.name(), then))).isEqualTo(STORED);
+    Catalog catalog = client.backups().catalog();
+    TableSpec stored = catalog.directory().table(table.name()).orElseThrow();
+    assertThat(first(client.backups().scan(catalog, stored, then))).isEqualTo(STORED);
     assertThat(table.lookUp("reads_name_key", Key.of("tea"), 0).get(0).document()).contains(SHOWN);
     client.transact(
         tx -> {

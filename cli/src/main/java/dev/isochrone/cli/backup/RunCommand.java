@@ -5,6 +5,7 @@ import dev.isochrone.backup.archive.Archive;
 import dev.isochrone.backup.archive.Backup;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.backup.run.BackupWriter;
+import dev.isochrone.backup.run.ClusterSource;
 import dev.isochrone.backup.run.Schedule;
 import dev.isochrone.backup.store.ObjectStore;
 import dev.isochrone.cli.command.ClientCommand;
@@ -149,7 +150,7 @@ final class RunCommand extends ClientCommand {
             ? Optional.empty()
             : Optional.of(Inputs.parse("--domain: ", () -> new DomainName(text)));
     return new BackupWriter.Context(
-        connect(),
+        new ClusterSource(connect(), own),
         Objects.requireNonNullElse(name, Objects.requireNonNullElse(domain, "default")),
         own,
         schedule,
@@ -162,9 +163,9 @@ final class RunCommand extends ClientCommand {
    * An empty place may be a disk that is not mounted, and a new backup would hide the old one's
    * age.
    */
-  private static void requireOwnName(BackupWriter.Context context, ObjectStore store)
+  private void requireOwnName(BackupWriter.Context context, ObjectStore store)
       throws IOException, RefusedException, InputException {
-    for (Coverage known : context.client().backups().readState(Coverage.ALL, Coverage::of)) {
+    for (Coverage known : connect().backups().readState(Coverage.ALL, Coverage::of)) {
       if (known.name().equals(context.name()) && !Archive.isIn(store)) {
         throw new InputException(
             "%s is empty, but a backup named %s has run before. Mount its disk, choose another --name, or give it up: isochrone delete %s %s"

@@ -12,6 +12,7 @@ import dev.isochrone.backup.restore.RegionMap;
 import dev.isochrone.backup.restore.Restore;
 import dev.isochrone.backup.restore.RestoreOrder;
 import dev.isochrone.backup.run.BackupWriter;
+import dev.isochrone.backup.run.ClusterSource;
 import dev.isochrone.backup.run.Schedule;
 import dev.isochrone.backup.store.ObjectStore;
 import dev.isochrone.client.IsochroneClient;
@@ -159,7 +160,7 @@ class BackupDrillTest {
   private Void backUp(IsochroneClient client) throws Exception {
     var context =
         new BackupWriter.Context(
-            client,
+            new ClusterSource(client, Optional.empty()),
             "bank",
             Optional.empty(),
             new Schedule(Duration.ofSeconds(4), Duration.ofHours(1), HlcTimestamp.MIN),

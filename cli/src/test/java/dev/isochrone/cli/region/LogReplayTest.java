@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.backup.archive.Archive;
 import dev.isochrone.backup.run.BackupWriter;
+import dev.isochrone.backup.run.ClusterSource;
 import dev.isochrone.backup.run.Schedule;
 import dev.isochrone.backup.store.ObjectStore;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -74,7 +75,13 @@ class LogReplayTest {
     var hourly = new Schedule(Duration.ofHours(1), Duration.ofHours(1), HlcTimestamp.MIN);
     var context =
         new BackupWriter.Context(
-            cluster.client, "all", Optional.empty(), hourly, uri -> key, Ticker.system(), () -> 1);
+            new ClusterSource(cluster.client, Optional.empty()),
+            "all",
+            Optional.empty(),
+            hourly,
+            uri -> key,
+            Ticker.system(),
+            () -> 1);
 
     try (ObjectStore store = ObjectStore.at(dir.resolve("all").toString())) {
       BackupWriter writer = BackupWriter.open(context, Archive.openOrCreate(store, key));

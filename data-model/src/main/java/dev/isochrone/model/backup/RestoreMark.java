@@ -52,8 +52,9 @@ public record RestoreMark(
     return tables.values().stream().anyMatch(this::isOf);
   }
 
-  /** Whether the restore has created this table, or was about to. */
+  /** Whether the restore has created this table, or was about to. Definitions come last. */
   public boolean isOf(TableSpec present) {
-    return present.name().toString().equals(table) && (tableId == 0 || tableId == present.id());
+    return present.name().toString().equals(table)
+        && (tableId == 0 ? !present.attributes().hasDefinition() : tableId == present.id());
   }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -33,12 +34,17 @@ public record TableHistory(List<Change> changes) {
    *
    * @param version of the first global directory with this change
    * @param at by the clock of the server that asked for it, so times need not ascend
-   * @param before empty if the table was not in use
+   * @param before empty for a new or loaded table, and the kept table for an undrop
    */
   public record Change(long version, HlcTimestamp at, int tableId, Optional<TableSpec> before) {
+    /** Whether the table was not in use before. */
+    public boolean isArrival() {
+      return before.filter(table -> table.dropped().isEmpty()).isEmpty();
+    }
+
     /** Takes the change back in the tables in use, which are given by their ids. */
     public void undo(Map<Integer, TableSpec> tables) {
-      tables.compute(tableId, (id, after) -> before.orElse(null));
+      tables.compute(tableId, (id, after) -> isArrival() ? null : before.orElseThrow());
     }
   }
 
@@ -52,8 +58,11 @@ public record TableHistory(List<Change> changes) {
    */
   public TableHistory plus(long version, HlcTimestamp at, SqlTables before, SqlTables after) {
     List<Change> all = new ArrayList<>(changes);
-    Map<Integer, TableSpec> old = before.inUseById();
-    for (int id : changedIds(old, after.inUseById())) {
+    Map<Integer, TableSpec> old =
+        before.all().stream()
+            .filter(table -> !table.isHidden())
+            .collect(Collectors.toMap(TableSpec::id, table -> table));
+    for (int id : changedIds(before.inUseById(), after.inUseById())) {
       all.add(new Change(version, at, id, Optional.ofNullable(old.get(id))));
     }
     long windowMillis =

@@ -97,7 +97,7 @@ public final class Archive {
     for (Optional<String> name = newestManifest(); name.isPresent(); ) {
       Optional<byte[]> file = store.read(name.get());
       if (file.isPresent()) {
-        return Optional.of(decode(name.get(), file.get(), ManifestCodec::decode));
+        return Optional.of(decodeManifest(name.get(), file.get()));
       }
       Optional<String> newer = newestManifest(); // Its writer has gone on meanwhile.
       if (newer.equals(name)) {
@@ -106,6 +106,36 @@ public final class Archive {
       name = newer;
     }
     return Optional.empty();
+  }
+
+  private Manifest decodeManifest(String name, byte[] file) throws IOException {
+    ByteReader in = new ByteReader(decode(name, file, ByteReader::rest));
+    try {
+      Manifest head = ManifestCodec.decodeHead(in);
+      return head.with(in.remaining() > 0 ? ManifestCodec.decodeHistory(in) : inferHistory(head));
+    } catch (FormatException e) {
+      throw damaged(store, name, e);
+    }
+  }
+
+  /** A backup of 0.3.0 has only its catalogs. */
+  private SavedHistory inferHistory(Manifest manifest) throws IOException {
+    SavedHistory history = SavedHistory.NONE;
+    Catalog previous = null;
+    HlcTimestamp unchangedUpTo = HlcTimestamp.MAX;
+    for (Manifest.SavedCatalog saved : manifest.catalogs()) {
+      unchangedUpTo = unchangedUpTo.min(saved.unchangedUpTo());
+      try {
+        Catalog next = readCatalog(manifest, saved.since());
+        history = previous == null ? history : history.plus(previous, unchangedUpTo, next);
+        previous = next;
+        unchangedUpTo = HlcTimestamp.MAX;
+      } catch (BackupException e) {
+        // Verify and the restores to its moments name the damaged file. Other moments don't need
+        // it.
+      }
+    }
+    return history;
   }
 
   public Manifest manifest() throws IOException {

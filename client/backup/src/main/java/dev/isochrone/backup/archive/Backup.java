@@ -2,7 +2,9 @@ package dev.isochrone.backup.archive;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.wire.backup.Catalog;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,7 +16,11 @@ import java.util.List;
  *
  * @param newest its last catalog
  */
-public record Backup(Archive archive, Manifest manifest, Catalog newest) {
+public record Backup(Archive archive, Manifest manifest, Catalog newest, Timeline timeline) {
+  public Backup(Archive archive, Manifest manifest, Catalog newest) {
+    this(archive, manifest, newest, new Timeline(manifest.history(), newest));
+  }
+
   public static Backup read(Archive archive) throws IOException {
     Manifest manifest = archive.manifest();
     return new Backup(archive, manifest, archive.readCatalog(manifest, HlcTimestamp.MAX));
@@ -22,12 +28,30 @@ public record Backup(Archive archive, Manifest manifest, Catalog newest) {
 
   /** The moments to which all its tables can be restored. */
   public RangeSet<HlcTimestamp> moments() {
-    return manifest.moments(manifest.tablesOfUsers(), newest);
+    return moments(manifest.tablesOfUsers());
   }
 
   /** The moments at which a table existed, and to which it can be restored. */
   public RangeSet<HlcTimestamp> moments(SavedTable table) {
-    return manifest.moments(List.of(table), newest).subRangeSet(table.life());
+    RangeSet<HlcTimestamp> moments = moments(List.of(table));
+    moments.removeAll(timeline.lifeOf(table).complement());
+    return moments;
+  }
+
+  /** The moments at which these tables are restorable together, as far as they existed. */
+  public RangeSet<HlcTimestamp> moments(List<SavedTable> tables) {
+    RangeSet<HlcTimestamp> moments = TreeRangeSet.create();
+    moments.add(Range.closedOpen(manifest.floor(), manifest.readAt().max(manifest.floor()).next()));
+    tables.forEach(table -> moments.removeAll(timeline.holesOf(table)));
+    if (tables.stream().anyMatch(table -> table.spec().attributes().isTransactional())) {
+      for (Cut cut : newest.directory().overrides().versions().cuts()) {
+        HlcTimestamp end = cut.endedAt().orElse(HlcTimestamp.MAX);
+        cut.at()
+            .filter(end::isAfter)
+            .ifPresent(at -> moments.remove(Range.closedOpen(at.next(), end)));
+      }
+    }
+    return moments;
   }
 
   /**

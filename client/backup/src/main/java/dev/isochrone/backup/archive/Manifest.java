@@ -1,23 +1,18 @@
 package dev.isochrone.backup.archive;
 
-import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.Streams;
-import com.google.common.collect.TreeRangeSet;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.backup.BackupTables;
-import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.wire.backup.Catalog;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,7 +34,8 @@ public record Manifest(
     HlcTimestamp floor,
     int lastId,
     List<SavedCatalog> catalogs,
-    SortedMap<Integer, SavedTable> tables) {
+    SortedMap<Integer, SavedTable> tables,
+    SavedHistory history) {
   /**
    * Which rows a backup has.
    *
@@ -69,18 +65,23 @@ public record Manifest(
 
   /** A backup before its first round. */
   public static Manifest empty(Source source, HlcTimestamp now) {
-    return new Manifest(0, 0, source, HlcTimestamp.MIN, now, 0, List.of(), new TreeMap<>());
+    return new Manifest(
+        0, 0, source, HlcTimestamp.MIN, now, 0, List.of(), new TreeMap<>(), SavedHistory.NONE);
   }
 
   /** The same state as the successor of a manifest. */
   public Manifest after(Manifest previous, long nextWriter) {
     return new Manifest(
-        previous.number + 1, nextWriter, source, readAt, floor, lastId, catalogs, tables);
+        previous.number + 1, nextWriter, source, readAt, floor, lastId, catalogs, tables, history);
   }
 
   public Manifest with(Map<Integer, SavedTable> others, HlcTimestamp time, int nextLastId) {
     return new Manifest(
-        number, writer, source, time, floor, nextLastId, catalogs, new TreeMap<>(others));
+        number, writer, source, time, floor, nextLastId, catalogs, new TreeMap<>(others), history);
+  }
+
+  Manifest with(SavedHistory other) {
+    return new Manifest(number, writer, source, readAt, floor, lastId, catalogs, tables, other);
   }
 
   /** Replaces a chain of a table. */
@@ -90,9 +91,14 @@ public record Manifest(
     return with(changed, readAt, lastId);
   }
 
+  /** Adds the changes of tables between the last catalog and a newer one. */
+  public Manifest plusChanges(Catalog last, Catalog next) {
+    return with(history.plus(last, readAt, next));
+  }
+
   Manifest plus(SavedCatalog catalog) {
     List<SavedCatalog> all = Stream.concat(catalogs.stream(), Stream.of(catalog)).toList();
-    return new Manifest(number, writer, source, readAt, floor, lastId + 1, all, tables);
+    return new Manifest(number, writer, source, readAt, floor, lastId + 1, all, tables, history);
   }
 
   /** The last catalog that was read by then, or else the first. */
@@ -117,7 +123,16 @@ public record Manifest(
                 table.chains().stream().filter(chain -> isNeeded(table, chain, time)).toList()));
     kept.values().removeIf(table -> table.chains().isEmpty() && time.isAfter(table.until()));
     List<SavedCatalog> later = catalogs.subList(catalogs.indexOf(catalogAt(time)), catalogs.size());
-    return new Manifest(number, writer, source, readAt, floor.max(time), lastId, later, kept);
+    return new Manifest(
+        number,
+        writer,
+        source,
+        readAt,
+        floor.max(time),
+        lastId,
+        later,
+        kept,
+        history.prunedTo(time));
   }
 
   /** A restore to any moment needs the newest erasures. */
@@ -131,38 +146,6 @@ public record Manifest(
   /** The tables that a restore of everything creates. */
   public List<SavedTable> tablesOfUsers() {
     return tables.values().stream().filter(table -> BackupTables.isOfUsers(table.spec())).toList();
-  }
-
-  /**
-   * The moments at which these tables are restorable together, as far as they existed.
-   *
-   * @param wanted ascending by id
-   * @param newest the last catalog, which has the cuts of failovers
-   */
-  public RangeSet<HlcTimestamp> moments(Collection<SavedTable> wanted, Catalog newest) {
-    RangeSet<HlcTimestamp> moments =
-        TreeRangeSet.create(List.of(Range.closedOpen(floor, readAt.max(floor).next())));
-    wanted.forEach(table -> moments.removeAll(table.holes()));
-    for (List<SavedTable> namesakes :
-        wanted.stream()
-            .filter(table -> !table.spec().attributes().hasDefinition())
-            .collect(Collectors.groupingBy(table -> table.spec().name()))
-            .values()) {
-      for (int later = 1; later < namesakes.size(); later++) {
-        for (SavedTable earlier : namesakes.subList(0, later)) {
-          earlier.ambiguityWith(namesakes.get(later)).ifPresent(moments::remove);
-        }
-      }
-    }
-    if (wanted.stream().anyMatch(table -> table.spec().attributes().isTransactional())) {
-      for (Cut cut : newest.directory().overrides().versions().cuts()) {
-        HlcTimestamp end = cut.endedAt().orElse(HlcTimestamp.MAX);
-        cut.at()
-            .filter(end::isAfter)
-            .ifPresent(at -> moments.remove(Range.closedOpen(at.next(), end)));
-      }
-    }
-    return moments;
   }
 
   /** The last of some moments. */

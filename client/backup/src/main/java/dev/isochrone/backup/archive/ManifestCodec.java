@@ -6,6 +6,7 @@ import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.wire.backup.CatalogWire;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,12 @@ final class ManifestCodec {
       out.varint(table.chains().size());
       table.chains().forEach(chain -> encode(out, chain));
     }
+    out.bytes(CatalogWire.encode(new TableHistory(manifest.history().changes())));
+    out.varint(manifest.history().doubts().size());
+    manifest
+        .history()
+        .doubts()
+        .forEach(doubt -> out.u32(doubt.tableId()).hlc(doubt.from()).hlc(doubt.until()));
     return out;
   }
 
@@ -50,7 +57,8 @@ final class ManifestCodec {
     out.u64(chain.files().bytes());
   }
 
-  static Manifest decode(ByteReader in) throws FormatException {
+  /** Reads all but the history, which follows unless 0.3.0 has written the manifest. */
+  static Manifest decodeHead(ByteReader in) throws FormatException {
     return new Manifest(
         in.u64(),
         in.u64(),
@@ -62,7 +70,14 @@ final class ManifestCodec {
         in.u32(),
         in.list(1, each -> new Manifest.SavedCatalog(each.hlc(), each.hlc(), each.string())),
         new TreeMap<>(
-            Maps.uniqueIndex(in.list(1, ManifestCodec::table), table -> table.spec().id())));
+            Maps.uniqueIndex(in.list(1, ManifestCodec::table), table -> table.spec().id())),
+        SavedHistory.NONE);
+  }
+
+  static SavedHistory decodeHistory(ByteReader in) throws FormatException {
+    return new SavedHistory(
+        CatalogWire.decodeHistory(in.bytes()).changes(),
+        in.list(1, each -> new SavedHistory.Doubt(each.u32(), each.hlc(), each.hlc())));
   }
 
   private static SavedTable table(ByteReader in) throws FormatException {

@@ -1,10 +1,8 @@
 package dev.isochrone.backup.archive;
 
-import com.google.common.collect.Range;
-import com.google.common.collect.RangeSet;
 import com.google.common.collect.Streams;
-import com.google.common.collect.TreeRangeSet;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableSpec;
 import java.time.Duration;
 import java.util.List;
@@ -41,29 +39,9 @@ public record SavedTable(
     return !chains.stream().allMatch(Chain::hasBase);
   }
 
-  /**
-   * The moments at which it is unknown which of two tables of one name had that name, because one
-   * was undropped. A table that merely outlasts its drop by a few writes comes first.
-   */
-  Optional<Range<HlcTimestamp>> ambiguityWith(SavedTable later) {
-    boolean isSuccession =
-        later.since.millis() + DROP_MARGIN.toMillis() > until.millis()
-            && later.until.isAfter(until);
-    return isSuccession || !life().isConnected(later.life())
-        ? Optional.empty()
-        : Optional.of(life().intersection(later.life()));
-  }
-
-  /** The moments at which the table existed. */
-  public Range<HlcTimestamp> life() {
-    return Range.closedOpen(since, until);
-  }
-
-  /** The moments of its life that no chain can restore. */
-  public RangeSet<HlcTimestamp> holes() {
-    RangeSet<HlcTimestamp> holes = TreeRangeSet.create(List.of(life()));
-    chains.forEach(chain -> holes.remove(chain.moments()));
-    return holes;
+  /** False for a view, type or schema, whose definition is all that a restore needs. */
+  public boolean hasRows() {
+    return spec.attributes().links().kind() != Links.Kind.NO_ROWS;
   }
 
   /** The chain with the fewest changes before a moment. */

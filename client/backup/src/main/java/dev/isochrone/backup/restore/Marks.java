@@ -5,6 +5,7 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.RowScan;
 import dev.isochrone.client.ScanOptions;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.backup.BackupTables;
 import dev.isochrone.model.backup.RestoreMark;
 import dev.isochrone.model.document.Document;
@@ -42,6 +43,11 @@ final class Marks {
     }
   }
 
+  /** Names a saved table in its marks. */
+  static String sourceOf(ClusterId cluster, TableSpec saved) {
+    return cluster.hex() + "/" + saved.id();
+  }
+
   List<RestoreMark> all() {
     return List.copyOf(all.values());
   }
@@ -60,6 +66,11 @@ final class Marks {
     all.put(mark.key(), mark);
   }
 
+  /** Whether any restore has created this table and not finished it. */
+  boolean isUnfinished(TableSpec present) {
+    return all.values().stream().anyMatch(mark -> !mark.isDone() && mark.isOf(present));
+  }
+
   /** Refuses a table that exists, unless this restore or that of another domain has created it. */
   void requireOwn(TableSpec present, RestoreMark wanted) throws BackupException, RefusedException {
     Optional<RestoreMark> found =
@@ -68,7 +79,7 @@ final class Marks {
             .max(Comparator.comparing(RestoreMark::tableId));
     if (found.isEmpty() || (found.get().tableId() == 0 && hasRows(present))) {
       throw new BackupException(
-          "the table %s exists; drop it, or restore it beside itself with --table and --as"
+          "the table %s exists; drop or rename it, or restore it beside itself with --table and --as"
               .formatted(present.name()));
     } else if (found.get().moment() != wanted.moment()) {
       throw new BackupException(

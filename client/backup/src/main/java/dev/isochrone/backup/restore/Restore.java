@@ -1,5 +1,6 @@
 package dev.isochrone.backup.restore;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.backup.archive.Backup;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.backup.archive.Manifest;
@@ -25,8 +26,6 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.sql.schema.Schema;
-import dev.isochrone.sql.schema.SqlObject;
-import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.wire.backup.Catalog;
 import java.io.IOException;
 import java.time.Instant;
@@ -38,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -103,7 +103,7 @@ public final class Restore {
     this.listener = listener;
     this.cluster = client.backups().catalog();
     this.marks = new Marks(client, cluster.directory());
-    this.selection = Selection.of(backups, order, marks.all());
+    this.selection = Selection.of(backups, order, cluster.directory(), marks.all());
     Catalog newest =
         backups.stream()
             .map(Backup::newest)
@@ -113,19 +113,7 @@ public final class Restore {
         new SavedSubjects(newest.subjects(), cluster.subjects(), order.erasedSubjects());
     this.reader = new PartReader(selection.moment(), subjects, cipher);
     this.erasures = new Erasures(backups, cluster.directory());
-    this.erasurePlan = new ErasurePlan(erasures, savedSchema(), selection, reader, order);
-  }
-
-  /** All objects of the moment, restored or not. */
-  private Schema savedSchema() throws IOException {
-    Map<TableName, TableSpec> tables = new HashMap<>();
-    SavedDefinitions.at(backups.get(0), moment())
-        .before()
-        .sqlTables()
-        .inUse()
-        .forEach(table -> tables.put(table.name(), table));
-    selection.parts().forEach(part -> tables.put(part.table().spec().name(), part.table().spec()));
-    return Schema.of(new StoredTables(0, List.copyOf(tables.values())));
+    this.erasurePlan = new ErasurePlan(erasures, selection.schema(), selection, reader, order);
   }
 
   public HlcTimestamp moment() {
@@ -147,8 +135,8 @@ public final class Restore {
       do {
         write(jobs);
       } while (rewindFailedOver(jobs));
-      notes.addAll(selection.missing(then, order.isWhole()));
-      return new Result(moment(), finish(jobs, then), notes);
+      notes.addAll(selection.missing());
+      return new Result(moment(), finish(jobs), notes);
     } catch (FormatException e) {
       throw new BackupException(
           "the backup has a row that this release can't read: " + e.getMessage());
@@ -163,9 +151,13 @@ public final class Restore {
       throw new BackupException(
           "access control has protected these rows, and this cluster has none; run 'isochrone auth enable' first, or add --waive access-control");
     }
-    List<Destination> destinations = new ArrayList<>();
     for (Selection.Part part : selection.parts()) {
-      destinations.add(checkDestination(part));
+      checkName(part);
+    }
+    List<Selection.Part> parts = fit(selection.schema(), cluster.directory(), note -> {});
+    List<Destination> destinations = new ArrayList<>();
+    for (Selection.Part part : parts) {
+      destinations.add(checkDestination(part, parts));
     }
     if (!order.waives(Waiver.ERASURES)) {
       erasures.addAll(client);
@@ -176,15 +168,24 @@ public final class Restore {
       notes.addAll(erasurePlan.notes());
     }
     List<Job> jobs = new ArrayList<>();
-    for (Selection.Part part : selection.parts()) {
+    for (Selection.Part part : parts) {
       jobs.add(checkFiles(part, destinations.get(jobs.size())));
     }
     return jobs;
   }
 
-  private Destination checkDestination(Selection.Part part) throws IOException, RefusedException {
+  private List<Selection.Part> fit(Schema saved, Directory directory, Consumer<String> onNote)
+      throws BackupException {
+    return new Targets(saved, selection.wanted(), directory, marks.all())
+        .fit(selection.parts(), onNote);
+  }
+
+  /** An index, sequence or type that is not named gives way to a live namesake. */
+  private void checkName(Selection.Part part) throws IOException, RefusedException {
     Optional<TableSpec> present = cluster.directory().table(part.name());
-    if (present.isPresent()) {
+    boolean needsName =
+        !part.attributes().links().isInternal() || order.tables().containsValue(part.name());
+    if (present.isPresent() && (needsName || marks.isUnfinished(present.get()))) {
       marks.requireOwn(present.get(), part.mark(moment()));
       if (present.get().attributes().hasDefinition() && marks.find(part.mark(moment())).isEmpty()) {
         throw new BackupException(
@@ -192,8 +193,12 @@ public final class Restore {
                 .formatted(part.name()));
       }
     }
+  }
+
+  private Destination checkDestination(Selection.Part part, List<Selection.Part> parts)
+      throws IOException, RefusedException {
     Destination destination =
-        Destination.of(selection.definitionOf(part), order.regions(), cluster.directory());
+        Destination.of(Selection.definitionOf(part, parts), order.regions(), cluster.directory());
     Optional<String> outside =
         part.domain().flatMap(domain -> Transit.check(client, destination.directory(), domain));
     if (outside.isPresent() && !order.waives(Waiver.TRANSIT)) {
@@ -299,6 +304,7 @@ public final class Restore {
           !mark.isDone() && mark.files() < job.files.size();
           mark = markOf(job)) {
         Map<Key, List<Document>> batch = read(job.part, job.files.get((int) mark.files())).rows();
+        requireCreated(job, client.directory());
         table.write(batch);
         writes.merge(mark.key(), (long) batch.size(), Long::sum);
         rows += batch.size();
@@ -329,17 +335,19 @@ public final class Restore {
     return hasRewound;
   }
 
-  /** Restores definitions and TTLs. A copy under another name shows the past, so it gets no TTL. */
-  private List<Restored> finish(List<Job> jobs, Catalog then)
-      throws RefusedException, InterruptedException {
+  /**
+   * Restores definitions and TTLs. A copy under another name shows the past, so it gets no TTL. The
+   * named tables end last, so the same order finds all that is unfinished.
+   */
+  private List<Restored> finish(List<Job> jobs)
+      throws RefusedException, InterruptedException, BackupException {
     define(jobs);
     List<Restored> restored = new ArrayList<>();
-    for (Job job : jobs) {
-      TableSpec old = job.part.table().spec();
-      Ttl ttl = then.directory().table(old.id()).orElse(old).attributes().ttl();
-      if (!ttl.isNone() && old.name().equals(job.part.name()) && !markOf(job).isDone()) {
+    for (Job job : Lists.reverse(jobs)) {
+      Ttl ttl = job.part.attributes().ttl();
+      if (!ttl.isNone() && !job.part.isCopy() && !markOf(job).isDone()) {
         var unused =
-            client.schema().setAttributes(old.name(), TableAttributes.Change.NONE.with(ttl));
+            client.schema().setAttributes(job.part.name(), TableAttributes.Change.NONE.with(ttl));
       }
       marks.save(markOf(job).done());
       HlcTimestamp asOf = job.part.table().hasFeed() ? moment() : job.part.chain().from();
@@ -351,30 +359,42 @@ public final class Restore {
               writes.getOrDefault(markOf(job).key(), 0L),
               job.erased));
     }
-    return restored;
+    return Lists.reverse(restored);
   }
 
-  /** Indexes come first, because their table takes no writes without them. */
-  private void define(List<Job> jobs) throws RefusedException, InterruptedException {
+  /**
+   * Fits the definitions again, because SQL may have changed the cluster meanwhile. Indexes and
+   * types come first, because their table takes no writes without them.
+   */
+  private void define(List<Job> jobs)
+      throws RefusedException, InterruptedException, BackupException {
+    Directory directory = client.refreshDirectory();
+    for (Job job : jobs) {
+      requireCreated(job, directory);
+    }
     List<TableName> defined = new ArrayList<>();
-    for (Job job :
-        jobs.stream()
-            .sorted(Comparator.comparing(job -> !job.part.attributes().links().isInternal()))
+    for (Selection.Part part :
+        fit(erasurePlan.schema(), directory, notes::add).stream()
+            .sorted(Comparator.comparing(each -> !each.attributes().links().isInternal()))
             .toList()) {
-      if (job.part.attributes().hasDefinition() && !markOf(job).isDone()) {
-        TableSpec saved = job.part.table().spec();
-        TableSpec amended =
-            erasurePlan.schema().object(saved.name()).map(SqlObject::spec).orElse(saved);
-        client
-            .backups()
-            .define(
-                job.part.name(),
-                job.part.attributes().withDefinition(amended.attributes().definition()));
-        defined.add(job.part.name());
+      if (part.attributes().hasDefinition()) {
+        if (!isDefined(directory, part.name())) {
+          client.backups().define(part.name(), part.attributes());
+        }
+        defined.add(part.name());
       }
     }
     if (!defined.isEmpty()) {
       awaitDefinitions(defined);
+    }
+  }
+
+  /** Calls find a table by its name. */
+  private void requireCreated(Job job, Directory directory) throws BackupException {
+    if (directory.table(job.part.name()).filter(markOf(job)::isOf).isEmpty()) {
+      throw new BackupException(
+          "the table %s was dropped or replaced during the restore; run the restore again"
+              .formatted(job.part.name()));
     }
   }
 

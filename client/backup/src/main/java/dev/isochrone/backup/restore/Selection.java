@@ -16,47 +16,57 @@ import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.wire.backup.Catalog;
-import java.io.IOException;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.sql.schema.Schema;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
-/** The moment of a restore, and the chains that have its tables. */
-record Selection(HlcTimestamp moment, List<Part> parts) {
+/**
+ * The moment of a restore, and the chains that have its tables.
+ *
+ * @param schema all tables of the moment, restored or not
+ * @param parts each before those that came only because it needs them
+ */
+record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
   /**
    * The rows of one table in one backup.
    *
+   * @param table with the name and the definition of the moment
+   * @param isCopy whether the order gives it another name, and so no indexes and foreign keys
    * @param name of the new table
+   * @param attributes of the new table
    */
-  record Part(Backup backup, SavedTable table, Chain chain, TableName name) {
+  record Part(
+      Backup backup,
+      SavedTable table,
+      Chain chain,
+      boolean isCopy,
+      TableName name,
+      TableAttributes attributes) {
+    Part {
+      attributes = isCopy ? attributes.with(Links.NONE) : attributes;
+    }
+
     Optional<DomainName> domain() {
-      return backup.manifest().source().domain();
+      return table.hasRows()
+          ? backup.manifest().source().domain()
+          : table.spec().placement().residency();
     }
 
-    boolean isCopy() {
-      return !name.equals(table.spec().name());
-    }
-
-    /**
-     * Those of the new table. A copy under another name has no part in indexes and foreign keys.
-     */
-    TableAttributes attributes() {
-      TableAttributes saved = table.spec().attributes();
-      return isCopy() ? saved.with(Links.NONE) : saved;
+    /** The part with the name and the definition that fit the cluster. */
+    Part as(TableSpec fitted) {
+      return new Part(
+          backup, table, chain, isCopy, isCopy ? name : fitted.name(), fitted.attributes());
     }
 
     /** A mark without progress. */
     RestoreMark mark(HlcTimestamp moment) {
-      String source = backup.manifest().source().cluster().hex() + "/" + table.spec().id();
+      String source = Marks.sourceOf(backup.manifest().source().cluster(), table.spec());
       return new RestoreMark(
           name.toString(),
           domain().map(DomainName::name).orElse(""),
@@ -74,8 +84,9 @@ record Selection(HlcTimestamp moment, List<Part> parts) {
    *
    * @param marks of earlier restores in the cluster; an unfinished one gives its moment
    */
-  static Selection of(List<Backup> backups, RestoreOrder order, List<RestoreMark> marks)
-      throws IOException {
+  static Selection of(
+      List<Backup> backups, RestoreOrder order, Directory cluster, List<RestoreMark> marks)
+      throws BackupException {
     requireOneCluster(backups);
     Optional<HlcTimestamp> given = order.moment().or(() -> unfinished(backups, order, marks));
     RangeSet<HlcTimestamp> moments = moments(backups, order);
@@ -88,76 +99,42 @@ record Selection(HlcTimestamp moment, List<Part> parts) {
                   given.map(at -> " to " + Instant.ofEpochMilli(at.millis())).orElse(""),
                   Backup.describe(moments)));
     }
-    List<Part> parts = new ArrayList<>();
-    for (Backup backup : backups) {
-      parts.addAll(partsOf(backup, order, moment));
-    }
-    requireParents(parts, order);
-    return new Selection(moment, parts);
-  }
-
-  private static Collection<Part> partsOf(Backup backup, RestoreOrder order, HlcTimestamp moment)
-      throws IOException {
-    SavedDefinitions definitions = SavedDefinitions.at(backup, moment);
-    // The last writes of a dropped table can be later than the start of its successor.
-    Map<TableName, Part> byName = new TreeMap<>();
-    for (SavedTable saved :
-        wanted(backup, order).stream()
-            .filter(table -> table.life().contains(moment))
-            .sorted(Comparator.comparing(SavedTable::until))
-            .toList()) {
-      definitions
-          .of(saved)
-          .ifPresent(
-              table -> {
-                TableName given =
-                    order.tables().getOrDefault(saved.spec().name(), saved.spec().name());
-                TableName name = given.equals(saved.spec().name()) ? table.spec().name() : given;
-                byName.putIfAbsent(
-                    table.spec().name(),
-                    new Part(backup, table, table.chainAt(moment).orElseThrow(), name));
-              });
-    }
-    return byName.values();
-  }
-
-  /** The rows of a foreign key agree only with its parent's rows of the same moment. */
-  private static void requireParents(List<Part> parts, RestoreOrder order) throws BackupException {
-    Set<TableName> names =
-        parts.stream().filter(part -> !part.isCopy()).map(Part::name).collect(Collectors.toSet());
-    for (Part part : parts) {
-      Links links = part.attributes().links();
-      Optional<TableName> missing =
-          Stream.concat(links.owner().stream(), links.parents().stream())
-              .filter(name -> !names.contains(name))
-              .findFirst();
-      if (missing.isPresent() && !order.isWhole()) {
-        throw new BackupException(
-            "%s depends on %s; restore both, or a copy without indexes and constraints with --as"
-                .formatted(part.name(), missing.get()));
+    while (true) {
+      try {
+        return new SavedMoment(backups, order, moment).select(cluster, marks);
+      } catch (SavedMoment.HoleException e) {
+        moments.remove(e.hole);
+        moment =
+            Manifest.newestOf(moments)
+                .filter(any -> given.isEmpty())
+                .orElseThrow(() -> new BackupException(String.valueOf(e.getMessage())));
       }
     }
   }
 
+  HlcTimestamp moment() {
+    return wanted.moment();
+  }
+
   /** The part with the latest definition of a table that several domains share. */
-  Part definitionOf(Part part) {
+  static Part definitionOf(Part part, List<Part> parts) {
     return parts.stream()
         .filter(other -> other.name.equals(part.name))
         .max(Comparator.comparing(other -> other.backup.newest().version()))
         .orElseThrow();
   }
 
-  /** Names the tables of a catalog, or the domains of restored ones, that no part has. */
-  List<String> missing(Catalog catalog, boolean isWhole) {
+  /** Names the tables with rows, or the domains of restored ones, that no part has. */
+  List<String> missing() {
     List<String> notes = new ArrayList<>();
-    for (TableSpec table : catalog.directory().tables().values()) {
+    for (TableSpec table : schema.stored().all()) {
       List<Optional<DomainName>> present =
           parts.stream()
-              .filter(part -> part.table.spec().name().equals(table.name()))
+              .filter(part -> part.table.spec().id() == table.id())
               .map(Part::domain)
               .toList();
-      if ((isWhole || !present.isEmpty())
-          && table.dropped().isEmpty()
+      if ((wanted.isWhole() || !present.isEmpty())
+          && table.attributes().links().kind() != Links.Kind.NO_ROWS
           && BackupTables.isOfUsers(table)) {
         BackupTables.domainsOf(table).stream()
             .filter(domain -> !present.contains(domain))
@@ -188,54 +165,56 @@ record Selection(HlcTimestamp moment, List<Part> parts) {
     RangeSet<HlcTimestamp> moments = TreeRangeSet.create(List.of(Range.<HlcTimestamp>all()));
     for (Backup backup : backups) {
       moments.removeAll(
-          backup.manifest().moments(wanted(backup, order), backup.newest()).complement());
+          (order.isWhole() ? backup.moments() : backup.moments(List.of())).complement());
     }
     for (TableName name : order.tables().keySet()) {
-      List<Range<HlcTimestamp>> lives =
-          backups.stream()
-              .flatMap(backup -> wanted(backup, order).stream())
-              .filter(table -> table.spec().name().equals(name))
-              .map(SavedTable::life)
-              .toList();
+      RangeSet<HlcTimestamp> lives = TreeRangeSet.create();
+      for (Backup backup : backups) {
+        TableNames.meaningsOf(name, backup)
+            .asMapOfRanges()
+            .forEach(
+                (life, table) -> {
+                  lives.add(life);
+                  moments.removeAll(backup.moments(table).complement().subRangeSet(life));
+                });
+      }
       if (lives.isEmpty()) {
         throw new BackupException(
             "the backup has no table " + name + "; 'isochrone backup list' shows its tables");
       }
-      moments.removeAll(TreeRangeSet.create(lives).complement());
+      moments.removeAll(lives.complement());
     }
     return moments;
   }
 
-  private static List<SavedTable> wanted(Backup backup, RestoreOrder order) {
-    return backup.manifest().tablesOfUsers().stream()
-        .filter(table -> order.isWhole() || isNamed(table.spec(), order))
-        .toList();
-  }
-
-  /** A table that keeps its name brings its indexes and sequences. */
-  private static boolean isNamed(TableSpec table, RestoreOrder order) {
-    return order.tables().containsKey(table.name())
-        || table.visibleName().equals(order.tables().get(table.visibleName()));
-  }
-
   private static Optional<HlcTimestamp> unfinished(
       List<Backup> backups, RestoreOrder order, List<RestoreMark> marks) {
-    String cluster = backups.get(0).manifest().source().cluster().hex();
-    Set<String> names =
-        backups.stream()
-            .flatMap(backup -> wanted(backup, order).stream())
-            .map(
-                table ->
-                    order
-                        .tables()
-                        .getOrDefault(table.spec().name(), table.spec().name())
-                        .toString())
-            .collect(Collectors.toSet());
     return marks.stream()
         .filter(
             mark ->
-                !mark.isDone() && mark.source().startsWith(cluster) && names.contains(mark.table()))
+                !mark.isDone()
+                    && backups.stream().anyMatch(backup -> isOrdered(mark, backup, order)))
         .map(mark -> new HlcTimestamp(mark.moment()))
         .findFirst();
+  }
+
+  /** Whether the order, at the mark's moment, restores the mark's table under the mark's name. */
+  private static boolean isOrdered(RestoreMark mark, Backup backup, RestoreOrder order) {
+    HlcTimestamp moment = new HlcTimestamp(mark.moment());
+    TableName created = TableName.parse(mark.table());
+    Predicate<TableName> meansSource =
+        name ->
+            Optional.ofNullable(TableNames.meaningsOf(name, backup).get(moment))
+                .map(table -> Marks.sourceOf(backup.manifest().source().cluster(), table.spec()))
+                .equals(Optional.of(mark.source()));
+    boolean keepsName = meansSource.test(created);
+    return order.isWhole()
+        ? keepsName
+        : order.tables().entrySet().stream()
+            .anyMatch(
+                names ->
+                    (names.getValue().equals(created)
+                            || (keepsName && names.getValue().equals(names.getKey())))
+                        && meansSource.test(names.getKey()));
   }
 }

@@ -9,17 +9,15 @@ import dev.isochrone.backup.archive.Manifest;
 import dev.isochrone.backup.archive.SavedRows;
 import dev.isochrone.backup.archive.SavedTable;
 import dev.isochrone.backup.archive.SubjectCipher;
-import dev.isochrone.client.IsochroneClient;
-import dev.isochrone.client.Transit;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.backup.BackupTables;
 import dev.isochrone.model.backup.Coverage;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.subject.Subject;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.encryption.WrappingKey;
@@ -53,7 +51,7 @@ public final class BackupWriter {
    * @param ids draws the id of each writer
    */
   public record Context(
-      IsochroneClient client,
+      BackupSource source,
       String name,
       Optional<DomainName> domain,
       Schedule schedule,
@@ -90,6 +88,8 @@ public final class BackupWriter {
   private final SubjectCipher cipher;
   private Manifest manifest;
   private Catalog catalog;
+
+  /** The last catalog that was planned. It has the definitions of the newest file. */
   private Optional<Catalog> savedCatalog;
 
   private BackupWriter(Context context, Archive archive, Optional<Manifest> last)
@@ -97,7 +97,7 @@ public final class BackupWriter {
     this.context = context;
     this.archive = archive;
     this.cipher = new SubjectCipher(context.wrappingKeys);
-    this.catalog = context.client.backups().catalog();
+    this.catalog = context.source.catalog(0);
     var source = new Manifest.Source(catalog.directory().cluster().id(), context.domain);
     Manifest previous = last.orElse(Manifest.empty(source, catalog.at()));
     if (!previous.source().equals(source)) {
@@ -135,19 +135,9 @@ public final class BackupWriter {
     return open(context, archive);
   }
 
-  /** Never goes back to an older catalog. */
+  /** Never goes back to an older catalog, and gets all changes since the saved one. */
   private void readCatalog() throws RefusedException, BackupException {
-    catalog =
-        context
-            .client
-            .backups()
-            .catalog(Math.max(catalog.version(), savedCatalog.map(Catalog::version).orElse(0L)));
-    Optional<String> problem =
-        context.domain.flatMap(
-            domain -> Transit.check(context.client, catalog.directory(), domain));
-    if (problem.isPresent()) {
-      throw new BackupException(problem.get());
-    }
+    catalog = context.source.catalog(savedCatalog.orElse(catalog).version());
   }
 
   public Archive archive() {
@@ -169,6 +159,9 @@ public final class BackupWriter {
       // Read after the rows, so that it has all their subjects and columns.
       readCatalog();
       for (ChainReader reader : readers) {
+        if (hasLostItsName(reader.table())) {
+          round.excuse(reader);
+        }
         rows += save(reader, round);
       }
     } catch (FormatException e) {
@@ -179,6 +172,15 @@ public final class BackupWriter {
     return report(rows, new ArrayList<>(round.problems()));
   }
 
+  /** A feed that asks for the old name of a table is refused as if the history were gone. */
+  private boolean hasLostItsName(TableSpec table) {
+    return catalog.directory().table(table.name()).filter(now -> now.id() == table.id()).isEmpty()
+        || catalog.history().changes().stream()
+            .filter(change -> change.tableId() == table.id())
+            .flatMap(change -> change.before().stream())
+            .anyMatch(old -> !old.name().equals(table.name()));
+  }
+
   /** The chains that lag most come first, because a round may end before all had their turn. */
   private List<ChainReader> openReaders() {
     List<ChainReader> readers = new ArrayList<>();
@@ -186,7 +188,8 @@ public final class BackupWriter {
       Optional<TableSpec> present = catalog.directory().table(table.spec().id());
       for (Chain chain : table.chains()) {
         if (present.isPresent() && chain.stage() != Chain.Stage.ENDED) {
-          readers.add(new ChainReader(context.client, present.get(), context.domain, chain));
+          readers.add(
+              new ChainReader(context.source.rowsOf(catalog, present.get()), present.get(), chain));
         }
       }
     }
@@ -226,12 +229,14 @@ public final class BackupWriter {
   }
 
   private void plan(Set<Integer> brokenChains) throws IOException {
-    int knownId = savedCatalog.orElse(catalog).directory().lastTableId();
-    if (savedCatalog.filter(catalog::hasSameDefinitions).isEmpty()) {
+    int known = manifest.history().changes().size();
+    manifest = manifest.plusChanges(savedCatalog.orElse(catalog), catalog);
+    List<TableHistory.Change> changes = manifest.history().changes().stream().skip(known).toList();
+    if (!changes.isEmpty() || savedCatalog.filter(catalog::hasSameDefinitions).isEmpty()) {
       manifest = archive.add(manifest, catalog);
-      savedCatalog = Optional.of(catalog);
     }
-    manifest = new ChainPlan(manifest, catalog, context.schedule, brokenChains).next(knownId);
+    savedCatalog = Optional.of(catalog);
+    manifest = new ChainPlan(manifest, catalog, context.schedule, brokenChains).next(changes);
   }
 
   private void commit() throws IOException, ReplacedException {
@@ -250,7 +255,7 @@ public final class BackupWriter {
     List<SavedTable> tables = manifest.tablesOfUsers();
     // A whole millisecond, so that a restore takes it as it is printed.
     Optional<HlcTimestamp> restorable =
-        Streams.findLast(Backup.spans(manifest.moments(tables, catalog)).stream())
+        Streams.findLast(Backup.spans(new Backup(archive, manifest, catalog).moments()).stream())
             .map(span -> HlcTimestamp.endOf(span.upperEndpoint().toEpochMilli()));
     var coverage =
         new Coverage(
@@ -265,12 +270,7 @@ public final class BackupWriter {
                 .reduce(restorable.orElse(manifest.floor()), HlcTimestamp::min),
             problems.stream().findFirst().orElse(""));
     try {
-      var unused =
-          context
-              .client
-              .backups()
-              .open(BackupTables.defineState())
-              .put(new KeyForm.Typed(coverage.key()), coverage.toDocument());
+      context.source.report(coverage);
     } catch (RefusedException e) {
       problems.add(
           "the backup can't report to " + BackupTables.STATE + ": " + e.refusal().message());

@@ -3,12 +3,13 @@ package dev.isochrone.backup.run;
 import dev.isochrone.backup.archive.Chain;
 import dev.isochrone.backup.archive.Manifest;
 import dev.isochrone.backup.archive.SavedTable;
+import dev.isochrone.backup.archive.Timeline;
 import dev.isochrone.client.Coverable;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.backup.BackupTables;
+import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.backup.Catalog;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,11 @@ final class ChainPlan {
   private final Schedule schedule;
   private final Set<Integer> brokenChains;
   private final SortedMap<Integer, SavedTable> tables = new TreeMap<>();
+  private final Timeline timeline;
+
+  /** When tables were first created, loaded or undropped since the last plan, by their ids. */
+  private final SortedMap<Integer, HlcTimestamp> arrivals = new TreeMap<>();
+
   private int lastId;
 
   /**
@@ -36,20 +42,29 @@ final class ChainPlan {
     this.schedule = schedule;
     this.brokenChains = brokenChains;
     this.lastId = manifest.lastId();
+    this.timeline = new Timeline(manifest.history(), catalog);
   }
 
   /**
    * Returns the next manifest.
    *
-   * @param knownId tables with greater ids were created after the last catalog
+   * @param changes those that the history has got since the last plan
    */
-  Manifest next(int knownId) {
-    manifest.tables().forEach((id, table) -> tables.put(id, update(table)));
-    catalog.directory().tables().values().stream()
-        .filter(table -> !tables.containsKey(table.id()) && isWanted(table.undropped()))
-        .filter(table -> table.dropped().isEmpty() || table.id() > knownId)
-        .sorted(Comparator.comparing(TableSpec::id))
-        .forEachOrdered(table -> tables.put(table.id(), update(discover(table))));
+  Manifest next(List<TableHistory.Change> changes) {
+    changes.stream()
+        .filter(TableHistory.Change::isArrival)
+        .forEachOrdered(change -> arrivals.putIfAbsent(change.tableId(), change.at()));
+    tables.putAll(manifest.tables());
+    catalog.directory().sqlTables().inUse().forEach(this::discover);
+    // A purged table leaves a hole only if other objects of SQL may need it.
+    arrivals.keySet().stream()
+        .flatMap(id -> timeline.periodsOf(id).limit(1))
+        .map(Timeline.Period::table)
+        .filter(
+            table ->
+                table.attributes().hasDefinition() || !catalog.directory().wasDropped(table.id()))
+        .forEach(this::discover);
+    tables.replaceAll((id, table) -> update(table));
     return manifest.with(tables, catalog.at().max(manifest.readAt()), lastId);
   }
 
@@ -60,78 +75,68 @@ final class ChainPlan {
             && Coverable.check(catalog.directory(), table).isEmpty());
   }
 
-  /**
-   * A new table was missing in the last catalog, and begins where its namesake has ended since. If
-   * it is dropped already, it can't be scanned, but its feed has all its rows.
-   */
-  private SavedTable discover(TableSpec found) {
-    TableSpec table = found.undropped();
-    HlcTimestamp since =
-        tables.values().stream()
-            .filter(old -> old.spec().name().equals(table.name()) && old.isGone())
-            .filter(
-                old ->
-                    Optional.ofNullable(manifest.tables().get(old.spec().id()))
-                        .filter(SavedTable::isGone)
-                        .isEmpty())
-            .map(SavedTable::until)
-            .max(Comparator.naturalOrder())
-            .orElse(manifest.readAt());
-    return new SavedTable(
-        table,
-        since,
-        HlcTimestamp.MAX,
-        found.dropped().isPresent() ? List.of(Chain.emptyAt(++lastId, since)) : List.of());
+  private void discover(TableSpec table) {
+    if (!tables.containsKey(table.id()) && isWanted(table)) {
+      HlcTimestamp since = arrivals.getOrDefault(table.id(), manifest.readAt());
+      tables.put(table.id(), new SavedTable(table, since, HlcTimestamp.MAX, List.of()));
+    }
   }
 
   private SavedTable update(SavedTable table) {
     Optional<TableSpec> found =
         catalog.directory().table(table.spec().id()).filter(it -> isWanted(it.undropped()));
     if (found.isEmpty()) {
-      return end(table, table.until().min(replacedAt(table)), chain -> true);
+      HlcTimestamp until = endOf(table);
+      return new SavedTable(
+          table.spec(),
+          table.since(),
+          until,
+          table.chains().stream()
+              .filter(Chain::hasBase)
+              .map(chain -> chain.endedBy(until))
+              .toList());
     }
-    SavedTable present =
-        new SavedTable(found.get().undropped(), table.since(), HlcTimestamp.MAX, table.chains());
-    return found
-        .get()
-        .dropped()
-        .map(drop -> finish(present, drop.at()))
-        .orElseGet(() -> continueChains(present));
+    TableSpec spec = found.get().undropped();
+    return found.get().dropped().isPresent()
+        ? finishChains(new SavedTable(spec, table.since(), endOf(table), table.chains()))
+        : continueChains(new SavedTable(spec, table.since(), HlcTimestamp.MAX, table.chains()));
   }
 
-  private HlcTimestamp replacedAt(SavedTable table) {
-    return catalog
-        .directory()
-        .table(table.spec().name())
-        .filter(next -> next.id() != table.spec().id() && next.firstId() == table.spec().firstId())
-        .map(next -> next.load().loadedAt())
-        .filter(time -> time.isAfter(table.since()))
-        .orElse(catalog.at());
+  /** Nodes take writes until they hear of a drop, so a table lives until after its last change. */
+  private HlcTimestamp endOf(SavedTable table) {
+    int id = table.spec().id();
+    HlcTimestamp end =
+        table.isGone() && !arrivals.containsKey(id) ? table.until() : timeline.endOf(id);
+    return table.chains().stream()
+        .map(chain -> chain.lastChange().next())
+        .reduce(end.equals(HlcTimestamp.MAX) ? catalog.at() : end, HlcTimestamp::max);
   }
 
-  /**
-   * Nodes take writes until they hear of a drop, so the table lives until after its last change.
-   */
-  private SavedTable finish(SavedTable table, HlcTimestamp droppedAt) {
-    HlcTimestamp until =
-        table.chains().stream()
-            .map(chain -> chain.lastChange().next())
-            .reduce(droppedAt, HlcTimestamp::max);
-    long endMillis = droppedAt.millis() + SavedTable.DROP_MARGIN.toMillis();
-    return end(
-        table,
-        until,
-        chain -> chain.upTo().millis() > endMillis || brokenChains.contains(chain.id()));
+  /** Reads a kept table to its end. It gets a base only if no feed leads there. */
+  private SavedTable finishChains(SavedTable table) {
+    long endMillis = table.until().millis() + SavedTable.DROP_MARGIN.toMillis();
+    Predicate<Chain> isOver =
+        chain -> chain.upTo().millis() > endMillis || brokenChains.contains(chain.id());
+    boolean isFollowed =
+        table.chains().stream().anyMatch(chain -> chain.stage() == Chain.Stage.FOLLOWING);
+    SavedTable next =
+        table.with(
+            table.chains().stream()
+                .filter(chain -> chain.hasBase() || !(isFollowed || isOver.test(chain)))
+                .map(chain -> isOver.test(chain) ? chain.endedBy(table.until()) : chain)
+                .toList());
+    return arrivals.containsKey(table.spec().id()) && !isFollowed && !next.isCopying()
+        ? next.plus(Chain.startingAt(++lastId, nextStart(next)))
+        : next;
   }
 
-  /** A table that is gone gets no new base. */
-  private static SavedTable end(SavedTable table, HlcTimestamp until, Predicate<Chain> isComplete) {
-    List<Chain> chains =
-        table.chains().stream()
-            .filter(Chain::hasBase)
-            .map(chain -> isComplete.test(chain) ? chain.endedBy(until) : chain)
-            .toList();
-    return new SavedTable(table.spec(), table.since(), until, chains);
+  /** The first moment that the chains of a table lack; MIN for a table older than the backup. */
+  private HlcTimestamp nextStart(SavedTable table) {
+    Optional<Chain> newest = table.lastWithBase();
+    HlcTimestamp start = newest.map(Chain::upTo).orElse(table.since());
+    return newest.filter(chain -> chain.stage() == Chain.Stage.FOLLOWING).isPresent()
+        ? start
+        : start.max(arrivals.getOrDefault(table.spec().id(), start));
   }
 
   private SavedTable continueChains(SavedTable table) {
@@ -154,7 +159,7 @@ final class ChainPlan {
       return next;
     }
     // The next chain continues without a hole if history still has that moment.
-    HlcTimestamp start = newest.map(Chain::upTo).orElse(table.since());
+    HlcTimestamp start = nextStart(next);
     boolean isNow = isBroken || !table.hasFeed() || start.equals(HlcTimestamp.MIN);
     return next.plus(Chain.startingAt(++lastId, isNow ? catalog.at() : start));
   }

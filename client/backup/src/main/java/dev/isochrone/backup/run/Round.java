@@ -5,16 +5,15 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.table.TableName;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -32,7 +31,7 @@ final class Round {
   private final Ticker ticker;
   private final Queue<Turn> turns = new PriorityQueue<>(Comparator.comparingLong(Turn::dueNanos));
   private final Set<Integer> brokenChains = new HashSet<>();
-  private final SortedMap<TableName, String> problems = new TreeMap<>();
+  private final Map<ChainReader, String> problems = new LinkedHashMap<>();
 
   /** The readers begin in this order. */
   Round(List<ChainReader> readers, Ticker ticker) {
@@ -75,7 +74,13 @@ final class Round {
   }
 
   void onProblem(ChainReader reader, String problem) {
-    problems.putIfAbsent(reader.table().undropped().name(), problem);
+    problems.putIfAbsent(reader, reader.table().undropped().name() + ": " + problem);
+  }
+
+  /** Forgets the refusal of a reader, which tries again in the next round. */
+  void excuse(ChainReader reader) {
+    brokenChains.remove(reader.chain().id());
+    problems.remove(reader);
   }
 
   Set<Integer> brokenChains() {
@@ -84,8 +89,6 @@ final class Round {
 
   /** Why tables have not advanced. */
   List<String> problems() {
-    return problems.entrySet().stream()
-        .map(problem -> problem.getKey() + ": " + problem.getValue())
-        .toList();
+    return problems.values().stream().distinct().sorted().toList();
   }
 }

@@ -1,6 +1,8 @@
 package dev.isochrone.sql.schema;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -142,6 +144,7 @@ public final class Arrivals {
 
     Fitted result() {
       objects.forEach(this::chooseNames);
+      keepStoredReferences();
       List<TableSpec> unlinked = objects.stream().map(this::define).toList();
       Schema after = besideLive(unlinked);
       SortedMap<Integer, TableSpec> tables = new TreeMap<>();
@@ -150,6 +153,29 @@ public final class Arrivals {
           unlinked.stream(),
           (object, table) -> tables.put(table.id(), link(object, table, after)));
       return new Fitted(tables, List.copyOf(notes));
+    }
+
+    /** A definition that a restore has stored fixes the ids of its owner and its parents. */
+    private void keepStoredReferences() {
+      Schema stored = Schema.of(new StoredTables(0, List.copyOf(begun.values())));
+      for (SqlObject object : objects) {
+        Optional.ofNullable(begun.get(object.spec().id()))
+            .flatMap(table -> stored.object(table.name()))
+            .ifPresent(
+                defined -> {
+                  Map<Integer, Long> storedIds = referencesOf(defined);
+                  Maps.filterKeys(referencesOf(object), storedIds::containsKey)
+                      .forEach((part, id) -> keepId(id, storedIds.getOrDefault(part, id)));
+                });
+      }
+    }
+
+    private void keepId(long savedId, long storedId) {
+      if (ids.replace(savedId, storedId) != null && live.object(storedId).isPresent()) {
+        throw SqlState.DUPLICATE_TABLE.error(
+            "%s was undropped during the restore; drop it, finish the restore, and undrop it then",
+            live.object(storedId).orElseThrow().name());
+      }
     }
 
     private void chooseNames(SqlObject object) {
@@ -327,6 +353,17 @@ public final class Arrivals {
 
   private static boolean isBuiltIn(SqlObject object, Dependencies.Name name) {
     return name.holder().isEmpty() && !object.definition().namedIds().containsKey(name.key());
+  }
+
+  /** The ids of the parents by the numbers of their foreign keys, and that of the owner by 0. */
+  private static Map<Integer, Long> referencesOf(SqlObject object) {
+    Map<Integer, Long> ids = new HashMap<>();
+    object.definition().owner().ifPresent(owner -> ids.put(0, owner));
+    if (object.definition().body() instanceof TableDefinition table) {
+      Iterables.filter(table.parts(), Part.ForeignKey.class)
+          .forEach(key -> ids.put(key.number(), key.parent()));
+    }
+    return ids;
   }
 
   private static boolean canGiveWay(SqlObject object) {

@@ -1,0 +1,61 @@
+package dev.isochrone.backup.restore;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeMap;
+import com.google.common.collect.TreeRangeMap;
+import dev.isochrone.backup.archive.Backup;
+import dev.isochrone.backup.archive.SavedTable;
+import dev.isochrone.backup.archive.Timeline;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.backup.BackupTables;
+import dev.isochrone.model.table.TableName;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Finds the table that a name means at each moment of a backup. That is the table that had the name
+ * then. If none had, it is the only one whose last name it is, as in {@code backup list}.
+ */
+final class TableNames {
+  private TableNames() {}
+
+  static RangeMap<HlcTimestamp, SavedTable> meaningsOf(TableName name, Backup backup) {
+    RangeMap<HlcTimestamp, SavedTable> meanings = byLastName(name, backup);
+    RangeMap<HlcTimestamp, SavedTable> certain = TreeRangeMap.create();
+    for (Timeline.Period period :
+        backup.timeline().periods().filter(each -> each.table().name().equals(name)).toList()) {
+      meanings.remove(period.moments());
+      SavedTable table = backup.manifest().tables().get(period.table().id());
+      if (table != null && BackupTables.isOfUsers(table.spec())) {
+        backup
+            .timeline()
+            .lifeOf(table)
+            .subRangeSet(period.moments())
+            .asRanges()
+            .forEach(moments -> meanings.put(moments, table));
+        backup
+            .moments(table)
+            .subRangeSet(period.moments())
+            .asRanges()
+            .forEach(moments -> certain.put(moments, table));
+      }
+    }
+    meanings.putAll(certain); // The name of a table in doubt is a guess.
+    return meanings;
+  }
+
+  private static RangeMap<HlcTimestamp, SavedTable> byLastName(TableName name, Backup backup) {
+    RangeMap<HlcTimestamp, SavedTable> meanings = TreeRangeMap.create();
+    List<Range<HlcTimestamp>> ambiguous = new ArrayList<>();
+    for (SavedTable table : backup.manifest().tablesOfUsers()) {
+      if (table.spec().name().equals(name)) {
+        for (Range<HlcTimestamp> life : backup.timeline().lifeOf(table).asRanges()) {
+          ambiguous.addAll(meanings.subRangeMap(life).asMapOfRanges().keySet());
+          meanings.put(life, table);
+        }
+      }
+    }
+    ambiguous.forEach(meanings::remove);
+    return meanings;
+  }
+}

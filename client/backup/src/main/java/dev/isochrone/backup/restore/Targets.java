@@ -1,0 +1,222 @@
+package dev.isochrone.backup.restore;
+
+import com.google.common.collect.Maps;
+import dev.isochrone.backup.archive.BackupException;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.backup.RestoreMark;
+import dev.isochrone.model.table.Dropped;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.schema.Arrivals;
+import dev.isochrone.sql.schema.Dependency;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.store.StoredTables;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Relates the tables of a restore's moment to the cluster: which ones must come, which ones the
+ * restore has created already, and which names and definitions they get. Pure.
+ */
+final class Targets {
+  private final Schema saved;
+  private final Wanted wanted;
+
+  /** The tables that restores to this moment have created, by the ids of the saved ones. */
+  private final Map<Integer, TableSpec> begun = new HashMap<>();
+
+  /** Without the tables of this restore. */
+  private final Schema live;
+
+  /**
+   * The tables that an order names.
+   *
+   * @param source the cluster of the backups
+   * @param tables those that keep their names
+   * @param copies the names of the others, by their ids
+   */
+  record Wanted(
+      ClusterId source,
+      HlcTimestamp moment,
+      List<TableSpec> tables,
+      Map<Integer, TableName> copies,
+      boolean isWhole) {}
+
+  Targets(Schema saved, Wanted wanted, Directory cluster, List<RestoreMark> marks) {
+    this.saved = saved;
+    this.wanted = wanted;
+    Map<String, TableSpec> bySource =
+        Maps.uniqueIndex(saved.stored().all(), table -> Marks.sourceOf(wanted.source, table));
+    Set<TableName> named = wanted.tables.stream().map(TableSpec::name).collect(Collectors.toSet());
+    Map<Integer, TableSpec> others = cluster.sqlTables().inUseById();
+    for (RestoreMark mark : marks) {
+      TableSpec table = bySource.get(mark.source());
+      Optional<TableSpec> created = cluster.table(TableName.parse(mark.table())).filter(mark::isOf);
+      // What an earlier order has finished is live, and its rows may have changed since.
+      if (table != null
+          && mark.moment() == wanted.moment.packed()
+          && created.filter(present -> isFormOf(table, present)).isPresent()
+          && (!mark.isDone() || wanted.isWhole || named.contains(table.visibleName()))) {
+        begun.put(table.id(), created.get());
+        others.remove(created.get().id());
+      }
+    }
+    this.live = schemaOf(others.values());
+  }
+
+  /** False for a copy, and for the index of a table that was restored and then renamed. */
+  private static boolean isFormOf(TableSpec table, TableSpec created) {
+    Links links = table.attributes().links();
+    boolean isUnlinked = created.attributes().links().equals(Links.NONE);
+    if (!links.isInternal()) {
+      return created.name().equals(table.name());
+    }
+    return isUnlinked
+        ? !created.attributes().hasDefinition()
+        : created.attributes().links().owner().equals(links.owner());
+  }
+
+  static Schema schemaOf(Collection<TableSpec> tables) {
+    return Schema.of(new StoredTables(0, List.copyOf(tables)));
+  }
+
+  /**
+   * The wanted tables but the copies, then what they all need and the cluster lacks, nearest first.
+   */
+  List<TableSpec> withNeeds() {
+    Arrivals arrivals = arrivalsFrom(saved);
+    List<TableSpec> tables = new ArrayList<>(wanted.tables);
+    if (wanted.isWhole) {
+      tables.removeIf(
+          table ->
+              saved
+                  .object(table.name())
+                  .filter(Targets::isShared)
+                  .filter(arrivals::isLive)
+                  .isPresent());
+    }
+    List<SqlObject> roots = new ArrayList<>(objectsOf(saved, tables));
+    copied()
+        .flatMap(table -> saved.dependencies().of(table).stream())
+        .map(Dependency::target)
+        .filter(
+            need ->
+                need.definition().body() instanceof ObjectDefinition.Labels
+                    && !arrivals.isLive(need))
+        .forEach(roots::add);
+    return Stream.concat(tables.stream(), arrivals.withNeeds(roots).stream().map(SqlObject::spec))
+        .distinct()
+        .toList();
+  }
+
+  /** Whether it is a schema, a type, or a sequence of no table. */
+  private static boolean isShared(SqlObject object) {
+    Links links = object.spec().attributes().links();
+    return links.isInternal()
+        && links.owner().isEmpty()
+        && !(object.definition().body() instanceof ObjectDefinition.Query);
+  }
+
+  private Stream<SqlObject> copied() {
+    return saved.tables().stream()
+        .map(table -> table.object())
+        .filter(object -> wanted.copies.containsKey(object.spec().id()));
+  }
+
+  /** Gives the parts their names and definitions, and tells what differs from the saved ones. */
+  List<Selection.Part> fit(List<Selection.Part> parts, Consumer<String> notes)
+      throws BackupException {
+    if (parts.stream().noneMatch(part -> part.attributes().hasDefinition())) {
+      return parts;
+    }
+    Map<Integer, TableSpec> copies = copiesBesideSaved();
+    Schema schema =
+        schemaOf(Stream.concat(saved.stored().all().stream(), copies.values().stream()).toList());
+    List<SqlObject> objects =
+        objectsOf(schema, Stream.concat(arriving(parts), copies.values().stream()).toList());
+    Arrivals.Fitted fitted;
+    try {
+      fitted = arrivalsFrom(schema).fit(objects, begun);
+    } catch (SqlException e) {
+      throw new BackupException(String.valueOf(e.getMessage()));
+    }
+    fitted.notes().forEach(notes);
+    noteLiveNeeds(schema, objects, fitted, notes);
+    List<Selection.Part> result = new ArrayList<>();
+    for (Selection.Part part : parts) {
+      TableSpec table = part.isCopy() ? copies.get(part.table().spec().id()) : part.table().spec();
+      result.add(table == null ? part : part.as(fitted.tables().getOrDefault(table.id(), table)));
+    }
+    return result;
+  }
+
+  /** SQL takes a table with the definition of another one for its copy. */
+  private Map<Integer, TableSpec> copiesBesideSaved() {
+    int lastId = saved.stored().all().stream().mapToInt(TableSpec::id).max().orElse(0);
+    return copied()
+        .map(SqlObject::spec)
+        .collect(
+            Collectors.toMap(
+                TableSpec::id,
+                table ->
+                    table.as(
+                        lastId + table.id(),
+                        new TableName(Dropped.NAMESPACE, "copy_" + table.id()),
+                        LoadState.NONE)));
+  }
+
+  /** A restore of everything keeps the references to other domains, which later runs bring. */
+  private Stream<TableSpec> arriving(List<Selection.Part> parts) {
+    Arrivals arrivals = arrivalsFrom(saved);
+    Set<Integer> ids =
+        parts.stream()
+            .filter(part -> !part.isCopy())
+            .map(part -> part.table().spec().id())
+            .collect(Collectors.toSet());
+    return saved.objects().stream()
+        .filter(
+            object ->
+                ids.contains(object.spec().id())
+                    || (wanted.isWhole
+                        && !arrivals.isLive(object)
+                        && live.object(object.spec().visibleName()).isEmpty()))
+        .map(SqlObject::spec);
+  }
+
+  private static void noteLiveNeeds(
+      Schema schema, List<SqlObject> objects, Arrivals.Fitted fitted, Consumer<String> notes) {
+    for (SqlObject object : objects) {
+      for (Dependency need : schema.dependencies().of(object)) {
+        if (need.kind() == Dependency.Kind.FOREIGN_KEY
+            && !fitted.tables().containsKey(need.target().spec().id())) {
+          notes.accept(
+              "the parent %s of %s is live, so restored rows may lack their parents; check them with ALTER TABLE ... VALIDATE CONSTRAINT"
+                  .formatted(need.target().name(), object.name()));
+        }
+      }
+    }
+  }
+
+  private Arrivals arrivalsFrom(Schema schema) {
+    return new Arrivals(schema, live, wanted.moment.packed());
+  }
+
+  private static List<SqlObject> objectsOf(Schema schema, List<TableSpec> tables) {
+    return tables.stream().flatMap(table -> schema.object(table.name()).stream()).toList();
+  }
+}

@@ -1,0 +1,37 @@
+package dev.isochrone.backup.run;
+
+import dev.isochrone.backup.archive.BackupException;
+import dev.isochrone.backup.archive.Chain;
+import dev.isochrone.backup.archive.SavedRows;
+import dev.isochrone.model.backup.Coverage;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.wire.backup.Catalog;
+import java.util.List;
+
+/** The cluster as a backup uses it. */
+public interface BackupSource {
+  /** Reads a catalog of at least this version, with the recorded changes after that version. */
+  Catalog catalog(long versionMin) throws RefusedException, BackupException;
+
+  /** Returns the rows of a table of a catalog, which may be a dropped one that is kept. */
+  Rows rowsOf(Catalog catalog, TableSpec table);
+
+  void report(Coverage coverage) throws RefusedException, InterruptedException;
+
+  /**
+   * The rows of one table, for one chain and round. Calls never return those of another table. If
+   * the table has lost its name since the catalog, they may refuse with any code.
+   */
+  interface Rows {
+    /** Reads a bounded part of the base. */
+    Page copy(Chain chain) throws RefusedException, InterruptedException, FormatException;
+
+    /** Reads the next changes. */
+    Page follow(Chain chain) throws RefusedException, InterruptedException, FormatException;
+  }
+
+  /** Rows, and the chain that continues after them. */
+  record Page(List<SavedRows.Row> rows, Chain chain) {}
+}

@@ -1,0 +1,187 @@
+package dev.isochrone.backup.run;
+
+import dev.isochrone.backup.archive.BackupException;
+import dev.isochrone.backup.archive.Chain;
+import dev.isochrone.backup.archive.SavedRows;
+import dev.isochrone.client.Feed;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.RowScan;
+import dev.isochrone.client.ScanOptions;
+import dev.isochrone.client.Transit;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.backup.BackupTables;
+import dev.isochrone.model.backup.Coverage;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.feed.FeedOrder;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedScope;
+import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.feed.FeedToken;
+import dev.isochrone.model.feed.RowChange;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.wire.backup.Catalog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a cluster through its client.
+ *
+ * @param domain empty for the rows that no residency domain binds
+ */
+public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
+    implements BackupSource {
+  /** A step of a scan ends after the page with this many bytes. */
+  private static final int STEP_BYTES = 4 << 20;
+
+  /** For tables without a feed. A follower, or a replica that has just started, may lack rows. */
+  private static final ReadLevel FROM_LEADERS = ReadLevel.of(Consistency.REGION_STRONG);
+
+  @Override
+  public Catalog catalog(long versionMin) throws RefusedException, BackupException {
+    Catalog catalog = client.backups().catalog(versionMin);
+    Optional<String> problem =
+        domain.flatMap(name -> Transit.check(client, catalog.directory(), name));
+    if (problem.isPresent()) {
+      throw new BackupException(problem.get());
+    }
+    return catalog;
+  }
+
+  @Override
+  public Rows rowsOf(Catalog catalog, TableSpec table) {
+    return new TableRows(catalog, table);
+  }
+
+  @Override
+  public void report(Coverage coverage) throws RefusedException, InterruptedException {
+    var unused =
+        client
+            .backups()
+            .open(BackupTables.defineState())
+            .put(new KeyForm.Typed(coverage.key()), coverage.toDocument());
+  }
+
+  private final class TableRows implements Rows {
+    private final Catalog catalog;
+    private final TableSpec table;
+    private final boolean hasFeed;
+    private final Optional<DomainName> homeDomain;
+    private @Nullable Feed feed;
+
+    TableRows(Catalog catalog, TableSpec table) {
+      this.catalog = catalog;
+      this.table = table;
+      this.hasFeed = table.placement().locality().isHomed();
+      this.homeDomain = domain.filter(any -> table.placement().isResidentByHome());
+    }
+
+    @Override
+    public Page copy(Chain chain) throws RefusedException, InterruptedException, FormatException {
+      // The feed is opened first, so that it fails if a failover loses rows of the base.
+      Bytes token =
+          chain.token().isEmpty() && hasFeed
+              ? ownToken(openFeed(chain).poll()).rewound().encode()
+              : chain.token();
+      List<SavedRows.Row> rows = new ArrayList<>();
+      Bytes resume = scan(chain, rows);
+      return new Page(
+          rows,
+          resume.isEmpty()
+              ? chain.following(token, chain.from(), HlcTimestamp.MIN)
+              : chain.copying(resume, token));
+    }
+
+    /** Adds whole pages, and returns the token of the next one. */
+    private Bytes scan(Chain chain, List<SavedRows.Row> read)
+        throws RefusedException, FormatException {
+      ScanOptions options =
+          ScanOptions.DEFAULT
+              .withLevel(hasFeed ? ReadLevel.asOf(chain.from()) : FROM_LEADERS)
+              .resumeFrom(chain.resume());
+      try (RowScan scan =
+          client
+              .backups()
+              .scan(catalog, table, homeDomain.map(options::inDomain).orElse(options))) {
+        long readBytes = 0;
+        Bytes pageStart = scan.resumeToken();
+        for (Optional<ScannedRow> next = scan.next(); next.isPresent(); next = scan.next()) {
+          if (readBytes >= STEP_BYTES && !scan.resumeToken().equals(pageStart)) {
+            return scan.resumeToken();
+          }
+          pageStart = scan.resumeToken();
+          HlcTimestamp stamped = next.get().version().stamp().at();
+          SavedRows.Row row =
+              toRow(
+                  next.get().key(),
+                  hasFeed ? stamped.min(chain.from()) : stamped,
+                  next.get().documents());
+          read.add(row);
+          readBytes += row.bytes();
+        }
+        return Bytes.EMPTY;
+      }
+    }
+
+    @Override
+    public Page follow(Chain chain) throws RefusedException, InterruptedException, FormatException {
+      if (feed == null) {
+        feed = openFeed(chain);
+      }
+      FeedPage page = feed.poll();
+      List<SavedRows.Row> rows = new ArrayList<>();
+      HlcTimestamp last = HlcTimestamp.MIN;
+      for (RowChange change : page.changes()) {
+        rows.add(
+            toRow(change.key(), change.time(), change.after().map(List::of).orElse(List.of())));
+        last = last.max(change.time());
+      }
+      return new Page(rows, chain.following(ownToken(page).encode(), page.upTo(), last));
+    }
+
+    private Feed openFeed(Chain chain) {
+      FeedScope all = FeedScope.ALL.with(FeedOrder.TRANSACTION);
+      return client
+          .backups()
+          .feed(
+              table.name(),
+              homeDomain.map(all::inDomain).orElse(all),
+              chain.token().isEmpty()
+                  ? FeedStart.after(chain.from())
+                  : FeedStart.after(chain.token()));
+    }
+
+    /** A feed finds its table by name. */
+    private FeedToken ownToken(FeedPage page) throws RefusedException, FormatException {
+      FeedToken token = FeedToken.decode(page.token());
+      if (token.tableId() != table.id()) {
+        throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "another table has taken its name")
+            .asException();
+      }
+      return token;
+    }
+  }
+
+  private static SavedRows.Row toRow(Key key, HlcTimestamp time, List<Document> documents)
+      throws FormatException {
+    List<Bytes> payloads = new ArrayList<>(documents.size());
+    for (Document document : documents) {
+      payloads.add(DocumentCodec.encode(document));
+    }
+    return new SavedRows.Row(KeyTuple.encode(key), time, payloads);
+  }
+}
