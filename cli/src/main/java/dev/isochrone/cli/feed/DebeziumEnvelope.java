@@ -7,19 +7,30 @@ import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.feed.RowChange;
+import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.ColumnView;
+import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes changes as Debezium does with the JSON converter. Pure. */
-record DebeziumEnvelope(String cluster, TableSpec table, boolean hasSchemas) {
+/**
+ * Writes changes as Debezium does with the JSON converter. Pure.
+ *
+ * @param storedKey has the names that no rename changes
+ * @param table has the names that SQL shows
+ */
+record DebeziumEnvelope(
+    String cluster, String topic, List<KeyColumn> storedKey, TableSpec table, boolean hasSchemas) {
   /** The rows of which a record has only the key columns. */
   enum Omitted {
     NOTHING,
@@ -27,18 +38,30 @@ record DebeziumEnvelope(String cluster, TableSpec table, boolean hasSchemas) {
     BOTH
   }
 
-  /** Debezium's name for the topic of a table. */
-  String topic() {
-    return "isochrone." + table.name();
+  DebeziumEnvelope(String cluster, String topic, TableSpec stored, boolean hasSchemas) {
+    this(cluster, topic, stored.key(), ColumnView.describe(stored), hasSchemas);
+  }
+
+  /** The envelope for a later definition of the table. */
+  DebeziumEnvelope with(TableSpec stored) {
+    return new DebeziumEnvelope(cluster, topic, stored, hasSchemas);
+  }
+
+  /** Whether a row has a column that was added or renamed after this definition. */
+  boolean isOutdatedBy(List<RowChange> changes) {
+    Set<String> known = table.columns().stream().map(Column::name).collect(Collectors.toSet());
+    return changes.stream()
+        .flatMap(change -> Stream.concat(change.before().stream(), change.after().stream()))
+        .anyMatch(row -> !known.isEmpty() && !known.containsAll(row.fields().keySet()));
   }
 
   /** The key columns. Equal rows have equal bytes, and so one partition of the topic. */
   ObjectNode key(RowChange change) {
-    Document key = withKey(change, Document.EMPTY);
+    Document key = withKey(storedKey, change, Document.EMPTY);
     if (!hasSchemas) {
       return DocumentJson.toJson(key);
     }
-    ConnectStruct struct = ConnectStruct.of(topic() + ".Key", List.of(), List.of(key));
+    ConnectStruct struct = ConnectStruct.of(topic + ".Key", List.of(), List.of(key));
     return withSchema(struct.schema(/* isOptional= */ false), struct.payload(key));
   }
 
@@ -46,14 +69,21 @@ record DebeziumEnvelope(String cluster, TableSpec table, boolean hasSchemas) {
     Optional<Document> before =
         change
             .before()
-            .map(row -> withKey(change, omitted == Omitted.NOTHING ? row : Document.EMPTY));
+            .map(
+                row ->
+                    withKey(
+                        table.key(), change, omitted == Omitted.NOTHING ? row : Document.EMPTY));
     Optional<Document> after =
-        change.after().map(row -> withKey(change, omitted == Omitted.BOTH ? Document.EMPTY : row));
+        change
+            .after()
+            .map(
+                row ->
+                    withKey(table.key(), change, omitted == Omitted.BOTH ? Document.EMPTY : row));
     Optional<ConnectStruct> struct =
         hasSchemas
             ? Optional.of(
                 ConnectStruct.of(
-                    topic() + ".Value",
+                    topic + ".Value",
                     table.columns(),
                     Stream.concat(before.stream(), after.stream()).toList()))
             : Optional.empty();
@@ -91,7 +121,7 @@ record DebeziumEnvelope(String cluster, TableSpec table, boolean hasSchemas) {
 
   /** The schema of an envelope or its source. Transformations recognise the end of its name. */
   private ObjectNode describe(String suffix, JsonNode payload, ConnectStruct rows) {
-    ObjectNode struct = DocumentJson.object().put("type", "struct").put("name", topic() + suffix);
+    ObjectNode struct = DocumentJson.object().put("type", "struct").put("name", topic + suffix);
     ArrayNode fields = struct.putArray("fields");
     for (Map.Entry<String, JsonNode> field : payload.properties()) {
       ObjectNode schema =
@@ -111,10 +141,10 @@ record DebeziumEnvelope(String cluster, TableSpec table, boolean hasSchemas) {
   }
 
   /** A key column wins over a field of its name. */
-  private Document withKey(RowChange change, Document row) {
+  private static Document withKey(List<KeyColumn> key, RowChange change, Document row) {
     SortedMap<String, Value> fields = new TreeMap<>(row.fields());
-    for (int i = 0; i < table.key().size(); i++) {
-      fields.put(table.key().get(i).name(), change.key().parts().get(i).toValue());
+    for (int i = 0; i < key.size(); i++) {
+      fields.put(key.get(i).name(), change.key().parts().get(i).toValue());
     }
     return new Document(fields);
   }

@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.base.Throwables;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.feed.DebeziumEnvelope.Omitted;
+import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.model.feed.RowChange;
@@ -111,7 +112,7 @@ final class KafkaSink implements AutoCloseable {
   }
 
   private final Target target;
-  private final DebeziumEnvelope envelope;
+  private DebeziumEnvelope envelope;
   private final PhysicalClock clock;
   private final Properties settings = new Properties();
   private @Nullable Producer<String, String> producer;
@@ -128,7 +129,17 @@ final class KafkaSink implements AutoCloseable {
   }
 
   String topic() {
-    return target.topic.orElse(envelope.topic());
+    return envelope.topic();
+  }
+
+  /** Takes the present columns of the table, if these changes show that it has others. */
+  void followColumns(IsochroneClient client, List<RowChange> changes) throws RefusedException {
+    if (envelope.isOutdatedBy(changes)) {
+      client
+          .refreshDirectory()
+          .table(envelope.table().id())
+          .ifPresent(table -> envelope = envelope.with(table));
+    }
   }
 
   /**

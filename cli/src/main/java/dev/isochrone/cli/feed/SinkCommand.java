@@ -84,13 +84,13 @@ final class SinkCommand extends FollowingCommand {
             new KafkaSink(
                 target,
                 "isochrone-" + client.directory().cluster().id().hex() + "-" + name,
-                envelope(client, member.definition()),
+                envelope(client, member.definition(), target),
                 PhysicalClock.system())) {
       report(
           "sending the changes of %s to the topic %s; 'isochrone feed list' shows the lag"
               .formatted(member.definition().table(), sink.topic()));
       while (wanted() > 0) {
-        if (unlessPassing(() -> Optional.of(forward(member, sink))).isEmpty()) {
+        if (unlessPassing(() -> Optional.of(forward(client, member, sink))).isEmpty()) {
           LockSupport.parkNanos(RETRY_PAUSE.toNanos());
         }
       }
@@ -99,7 +99,7 @@ final class SinkCommand extends FollowingCommand {
   }
 
   /** Returns whether the group has moved. */
-  private boolean forward(GroupMember member, KafkaSink sink)
+  private boolean forward(IsochroneClient client, GroupMember member, KafkaSink sink)
       throws RefusedException, InterruptedException, InputException {
     if (sink.isFenced() && !member.isAlone()) {
       throw new InputException("another sink has taken over this group; run only one");
@@ -110,6 +110,7 @@ final class SinkCommand extends FollowingCommand {
       return false;
     }
     List<RowChange> changes = batch.get().page().changes();
+    sink.followColumns(client, changes);
     if (!send(sink, changes)) {
       return false;
     }
@@ -161,7 +162,8 @@ final class SinkCommand extends FollowingCommand {
     err().flush();
   }
 
-  private DebeziumEnvelope envelope(IsochroneClient client, GroupRows.Definition feed)
+  private DebeziumEnvelope envelope(
+      IsochroneClient client, GroupRows.Definition feed, KafkaSink.Target target)
       throws RefusedException, InputException {
     TableName name = client.table(feed.table().toString()).name();
     Directory directory = client.directory();
@@ -182,7 +184,8 @@ final class SinkCommand extends FollowingCommand {
         throw new InputException(problem.get());
       }
     }
-    return new DebeziumEnvelope(directory.cluster().name(), table, hasSchemas);
+    String topic = target.topic().orElse("isochrone." + name); // As Debezium names it.
+    return new DebeziumEnvelope(directory.cluster().name(), topic, table, hasSchemas);
   }
 
   private Properties readSettings() throws IOException {

@@ -44,9 +44,9 @@ class DebeziumEnvelopeTest {
               TableLocality.REGIONAL_BY_TABLE, new HomeRule.Pinned(EU), Partitioning.HASH),
           TableSpec.Versions.FIRST);
   private static final DebeziumEnvelope PLAIN =
-      new DebeziumEnvelope("local", TABLE, /* hasSchemas= */ false);
+      new DebeziumEnvelope("local", "all.parcels", TABLE, /* hasSchemas= */ false);
   private static final DebeziumEnvelope DESCRIBED =
-      new DebeziumEnvelope("local", TABLE, /* hasSchemas= */ true);
+      new DebeziumEnvelope("local", "all.parcels", TABLE, /* hasSchemas= */ true);
   private static final RowChange UPDATE = update(Map.of("note", "a"), Map.of("note", "b"));
 
   @Test

@@ -15,10 +15,13 @@ import dev.isochrone.testing.InstalledTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -125,6 +128,44 @@ class KafkaSinkTest {
         assertThat(omissions).containsExactly("before");
       }
     }
+  }
+
+  @Test
+  void run_whileSqlReusesTheNameOfTheKey_showsThePresentColumnsUnderTheSameKey() throws Exception {
+    int port = FreePorts.baseFor(1);
+    String address = "127.0.0.1:" + port;
+    Killable broker = startBroker(port);
+    try (broker;
+        BackedUpCluster cluster = new BackedUpCluster(dir, "eu-west");
+        Connection connection = cluster.regions.connectSql("eu-west");
+        Statement sql = connection.createStatement();
+        Consumer<String, String> topic = subscribe(address)) {
+      sql.execute("CREATE TABLE orders (id int PRIMARY KEY, n int)");
+      cluster.runAll("feed create sink orders");
+      try (Killable sink =
+          cluster.start("feed run sink --schemas --to kafka://" + address, Map.of())) {
+        sql.execute("INSERT INTO orders VALUES (1, NULL)");
+        String key = awaitKeyOf("{\"id\":1,\"n\":null}", topic, sink);
+
+        sql.execute("ALTER TABLE orders RENAME id TO number");
+        sql.execute("ALTER TABLE orders RENAME n TO id");
+        sql.execute("UPDATE orders SET id = 5");
+
+        assertThat(awaitKeyOf("{\"id\":5,\"number\":1}", topic, sink)).isEqualTo(key);
+      }
+    }
+  }
+
+  private static String awaitKeyOf(String row, Consumer<String, String> topic, Killable sink) {
+    Map<String, String> keys = new TreeMap<>();
+    eventually(
+        () -> {
+          for (ConsumerRecord<String, String> record : topic.poll(Duration.ofMillis(200))) {
+            keys.put(JSON.readTree(record.value()).at("/payload/after").toString(), record.key());
+          }
+          assertThat(keys).as("%s", sink.output()).containsKey(row);
+        });
+    return Objects.requireNonNull(keys.get(row));
   }
 
   /** Between small changes, updates a row that can't be compressed below 900 kB. */
