@@ -166,7 +166,8 @@ public final class Table {
   /**
    * Changes fields of a row without reading it, in a table with the policy {@code merge}. Creates
    * the row if it does not exist. The client's own repetitions count once. After a refusal of kind
-   * {@code UNKNOWN}, another call may count a second time.
+   * {@code UNKNOWN}, another call may count a second time. A table of SQL takes patches that only
+   * set columns.
    */
   public WriteAnswer patch(KeyForm key, Patch patch) throws RefusedException {
     return execute(singleRow(RowWrite.patch(key, patch)));

@@ -12,6 +12,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.Partitioning;
@@ -123,7 +124,10 @@ public final class Placement {
         return invalidKey(
             "key column %s has type %s, not %s; %s"
                 .formatted(
-                    column.name(), column.type(), parts.get(i).type(), KeyText.describeKey(table)));
+                    ColumnView.describe(table).key().get(i).name(),
+                    column.type(),
+                    parts.get(i).type(),
+                    KeyText.describeKey(table)));
       }
     }
     return Optional.empty();

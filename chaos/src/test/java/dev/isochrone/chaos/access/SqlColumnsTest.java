@@ -159,6 +159,16 @@ class SqlColumnsTest {
   }
 
   @Test
+  void feed_behindARewrite_showsTheColumnsOfItsOwnTable() throws Exception {
+    Table table = migrate(create("rewritten", ""));
+    Feed feed = table.watch();
+
+    sql.run("DELETE FROM rewritten", "ALTER TABLE rewritten ALTER was TYPE text");
+
+    assertThat(first(feed).before()).contains(SHOWN);
+  }
+
+  @Test
   void writes_reachTheColumnsThatTheyName() throws Exception {
     Table table = migrate(create("writes", ""));
     Document row = Document.of(Map.of("note", "new", "price", 5));

@@ -9,6 +9,7 @@ import dev.isochrone.model.document.ScalarText;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
 import java.time.Instant;
@@ -73,7 +74,12 @@ public final class KeyText {
         parts.add(toKeyPart(columns.get(i), percentDecode(components[i])));
       } catch (FormatException | IllegalArgumentException e) {
         return invalid(
-            "key column " + columns.get(i).name() + " is " + reason(e) + "; " + describeKey(table));
+            "key column "
+                + ColumnView.describe(table).key().get(i).name()
+                + " is "
+                + reason(e)
+                + "; "
+                + describeKey(table));
       }
     }
     return Outcome.done(new Key(parts));
@@ -181,7 +187,7 @@ public final class KeyText {
   public static String describeKey(TableSpec table) {
     StringJoiner columns = new StringJoiner("/");
     StringJoiner example = new StringJoiner("/");
-    for (KeyColumn column : table.key()) {
+    for (KeyColumn column : ColumnView.describe(table).key()) {
       columns.add(column.name() + " (" + column.type() + ")");
       example.add(example(column));
     }

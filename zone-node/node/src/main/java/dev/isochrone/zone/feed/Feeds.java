@@ -6,6 +6,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.feed.FeedOrder;
@@ -116,6 +117,10 @@ public record Feeds(
     } catch (RefusedException e) {
       return completedFuture(Outcome.refused(e.refusal()));
     }
+  }
+
+  public static int tableIdOf(Bytes token) throws RefusedException {
+    return FeedTokens.decode(token).tableId();
   }
 
   private static Outcome<Round> limit(Outcome<Round> read, ReplacedTable table) {

@@ -38,7 +38,12 @@ public final class RowViews {
 
   /** Call it before the request reads its rows. */
   public ShownRows open(TableName table, boolean isByColumn) {
-    return new ShownRows(this, directory(), table, isByColumn);
+    return new ShownRows(this, directory(), known -> known.table(table), isByColumn);
+  }
+
+  /** The same for a request that names its table by id. */
+  public ShownRows open(int tableId, boolean isByColumn) {
+    return new ShownRows(this, directory(), known -> known.table(tableId), isByColumn);
   }
 
   Directory directory() {

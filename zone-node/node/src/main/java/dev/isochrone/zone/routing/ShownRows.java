@@ -5,20 +5,25 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.table.ColumnView;
-import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Translates the rows that one request reads, by the newest definition of their table. Tables of
  * SQL have homes, so their rows have no siblings.
  *
  * @param before the directory before the rows were read
+ * @param table finds the table as the request does
  */
-public record ShownRows(RowViews views, Directory before, TableName table, boolean isByColumn) {
+public record ShownRows(
+    RowViews views,
+    Directory before,
+    Function<Directory, Optional<TableSpec>> table,
+    boolean isByColumn) {
   /** Pages are cut by their stored size, and must still fit into a message when they are shown. */
   private static final int PAGE_GROWTH_BYTES_MAX = 1 << 20;
 
@@ -32,7 +37,7 @@ public record ShownRows(RowViews views, Directory before, TableName table, boole
       return wanted;
     }
     // The definition contains all names and values that a row can gain.
-    int growth = before.table(table).orElseThrow().attributes().definition().length();
+    int growth = table.apply(before).orElseThrow().attributes().definition().length();
     return Math.min(wanted == 0 ? Integer.MAX_VALUE : wanted, PAGE_GROWTH_BYTES_MAX / growth);
   }
 
@@ -42,11 +47,11 @@ public record ShownRows(RowViews views, Directory before, TableName table, boole
       return read;
     }
     Directory now = views.directory();
-    Optional<TableSpec> found = now.table(table);
+    Optional<TableSpec> found = table.apply(now);
     Optional<ColumnView> view = found.isEmpty() ? viewIn(before) : views.find(now, found.get());
     if (now.version() != before.version()
         && found.isPresent()
-        && before.table(table).filter(former -> former.id() != found.get().id()).isPresent()
+        && table.apply(before).filter(former -> former.id() != found.get().id()).isPresent()
         && (view.isPresent() || viewIn(before).isPresent())) {
       return read.flatMap(any -> Outcome.refused(REPLACED));
     }
@@ -66,6 +71,6 @@ public record ShownRows(RowViews views, Directory before, TableName table, boole
   }
 
   private Optional<ColumnView> viewIn(Directory directory) {
-    return directory.table(table).flatMap(spec -> views.find(directory, spec));
+    return table.apply(directory).flatMap(spec -> views.find(directory, spec));
   }
 }

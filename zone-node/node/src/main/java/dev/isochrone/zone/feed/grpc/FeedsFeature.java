@@ -131,10 +131,7 @@ public final class FeedsFeature implements NodeFeature {
 
   private CompletableFuture<Outcome<ReadFeedAnswer>> read(ReadFeedRequest message)
       throws RefusedException {
-    ShownRows rows =
-        views.open(
-            RequestWire.table(message.getTable()),
-            views.isByColumn(message.getHeader().getSqlColumns(), message.getPacked()));
+    ShownRows rows = shownRows(message);
     ReadFeedRequest limited =
         message.toBuilder().setLimit(rows.pageRows(message.getLimit())).build();
     FeedRequest request = FeedWire.fromProto(limited, requestIds).orThrow();
@@ -151,6 +148,14 @@ public final class FeedsFeature implements NodeFeature {
                     page -> Outcome.done(FeedWire.toProto(page, message.getPacked())),
                     refusal ->
                         Outcome.refused(gateway.redirects().complete(refusal, request.header()))));
+  }
+
+  /** A token may be that of a table that the named one has replaced. */
+  private ShownRows shownRows(ReadFeedRequest message) throws RefusedException {
+    boolean isByColumn = views.isByColumn(message.getHeader().getSqlColumns(), message.getPacked());
+    return message.getToken().isEmpty()
+        ? views.open(RequestWire.table(message.getTable()), isByColumn)
+        : views.open(Feeds.tableIdOf(ProtoBytes.fromProto(message.getToken())), isByColumn);
   }
 
   private static FeedPage show(FeedPage page, ColumnView view) {

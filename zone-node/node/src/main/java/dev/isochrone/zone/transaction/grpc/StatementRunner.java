@@ -330,10 +330,10 @@ final class StatementRunner {
       Key values =
           ScanWire.bound(lookup.getValues(), path)
               .orElseThrow(() -> path.refused(RefusalCode.INVALID_REQUEST, "are required"));
-      ShownRows shown = shownRows(RequestWire.table(lookup.getTable()));
+      TableName table = RequestWire.table(lookup.getTable());
+      ShownRows shown = shownRows(table);
       var wanted =
-          new DefinedTables.Lookup(
-              find(shown.table()), lookup.getIndex(), values, lookup.getLimit());
+          new DefinedTables.Lookup(find(table), lookup.getIndex(), values, lookup.getLimit());
       return defined
           .lookUp(caller, begun(), wanted, deadline)
           .thenApply(outcome -> shown.show(outcome, StatementRunner::show))
