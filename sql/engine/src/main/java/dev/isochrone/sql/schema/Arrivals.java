@@ -250,7 +250,8 @@ public final class Arrivals {
         if (isBuiltIn(object, name)
             || graph.meaningOf(object, name).flatMap(this::nameOf).isPresent()) {
           continue;
-        } else if (name.kind() == Dependency.Kind.DEFAULT) {
+        }
+        if (name.kind() == Dependency.Kind.DEFAULT) {
           Column column = body.column(name.number()).orElseThrow();
           next = next.with(column.withDefault(Optional.empty()).withIdentity(Column.Identity.NONE));
           noteLoss(object, "the default of " + column.name());
