@@ -12,6 +12,7 @@ import dev.isochrone.client.RowScan;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.backup.BackupTables;
 import dev.isochrone.model.backup.ErasureRecord;
+import dev.isochrone.model.backup.RestoreMark;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -63,7 +64,8 @@ class TableIdentityTest {
     client = cluster.connect(LOCAL);
     sql = cluster.connectSql(EU, "root", "battery-staple");
     for (String table :
-        List.of("blue", "green", "again", "copied", "retyped", "shifted", "old", "other")) {
+        List.of(
+            "blue", "green", "again", "copied", "retyped", "shifted", "old", "other", "resumed")) {
       createWithRows(table);
     }
     sql.run(
@@ -121,6 +123,26 @@ class TableIdentityTest {
 
     assertThat(cluster.administer("erase scratch 7 --yes")).contains("table default.copied");
     assertThat(restoreCopy("copied")).containsExactlyInAnyOrder("7", "8");
+  }
+
+  @Test
+  void restore_continuedAfterErasureInTheOriginal_isRefused() throws Exception {
+    sql.run("ALTER TABLE resumed RENAME TO original");
+    cluster.administer(restore("resumed"));
+    int id = idOf("resumed");
+    RestoreMark unfinished =
+        client.backups().readState(RestoreMark.ALL, row -> row.as(RestoreMark.class)).stream()
+            .filter(mark -> mark.tableId() == id)
+            .findAny()
+            .orElseThrow()
+            .afterFile();
+    var unused =
+        client
+            .table("backups.state")
+            .put(new KeyForm.Typed(unfinished.key()), Document.from(unfinished));
+    erase("original 7");
+
+    assertRefused(restore("resumed"), "after this restore began");
   }
 
   @Test

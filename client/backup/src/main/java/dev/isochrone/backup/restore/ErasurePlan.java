@@ -72,7 +72,8 @@ final class ErasurePlan {
     for (Table table : schema.tables()) {
       if (table.specs().stream().allMatch(spec -> partsOf(spec).isEmpty())) {
         continue;
-      } else if (showsErasedRows(table)) {
+      }
+      if (showsErasedRows(table)) {
         emptyView(table);
       } else {
         findByLaterKeys(table.spec());
@@ -214,7 +215,8 @@ final class ErasurePlan {
     definitions.put(
         child.object(), child.definition().with(key.with(key.name(), /* isValid= */ false)));
     notes.add(
-        cause + ", so it is not valid; delete or change these rows, then drop it and add it again");
+        cause
+            + ", so it is not valid; delete or change these rows, then run ALTER TABLE with VALIDATE CONSTRAINT");
   }
 
   private int countOrphans(Reference reference) throws IOException, FormatException {

@@ -22,6 +22,7 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.Ancestry;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -109,5 +110,14 @@ final class Erasures {
             (scope, prefixes) ->
                 all.add(scope.isOf(source, saved) ? prefixes : prefixes.after(moment)));
     return all;
+  }
+
+  /** Whether rows were erased in a relative of this restored table after its creation. */
+  boolean hasSpared(TableSpec restored) {
+    Ancestry ancestry = restored.attributes().ancestry();
+    return byScope.keySet().stream()
+        .anyMatch(
+            scope ->
+                scope.root().equals(ancestry.root()) && scope.spared().contains(ancestry.copy()));
   }
 }

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -99,7 +100,9 @@ final class NamedErasures {
 
   /** The forms of a saved table in which a group may have erased rows. */
   private List<TableSpec> formsOf(TableSpec saved, Group group, Consumer<String> notes) {
-    List<Directory> around = new ArrayList<>(Lists.transform(group.around, directories::get));
+    List<Directory> around =
+        new ArrayList<>(
+            Lists.transform(group.around, each -> Objects.requireNonNull(directories.get(each))));
     if (group.isRecent) {
       around.add(cluster);
     }

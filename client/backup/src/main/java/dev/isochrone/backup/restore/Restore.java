@@ -169,6 +169,7 @@ public final class Restore {
     }
     List<Job> jobs = new ArrayList<>();
     for (Selection.Part part : parts) {
+      checkNoNewErasure(part);
       jobs.add(checkFiles(part, destinations.get(jobs.size())));
     }
     return jobs;
@@ -205,6 +206,17 @@ public final class Restore {
       throw new BackupException(outside.get() + ", or add --waive transit");
     }
     return destination;
+  }
+
+  /** The rows that are written already would not agree with the indexes that are still to come. */
+  private void checkNoNewErasure(Selection.Part part) throws BackupException {
+    if (!part.isCopy()
+        && marks.find(part.mark(moment())).filter(mark -> !mark.isDone()).isPresent()
+        && cluster.directory().table(part.name()).filter(erasures::hasSpared).isPresent()) {
+      throw new BackupException(
+          "rows were erased in the original of %s after this restore began; drop the unfinished tables, which 'isochrone status' names, and restore again"
+              .formatted(part.name()));
+    }
   }
 
   private Job checkFiles(Selection.Part part, Destination destination)
