@@ -50,11 +50,14 @@ final class ClientDirectoryCache implements AutoCloseable {
   private volatile RoutingTable routingTable;
   private volatile List<NodeId> suspected = List.of();
 
-  @GuardedBy("this") private @Nullable TimeLimit nextCheck;
+  @GuardedBy("this")
+  private @Nullable TimeLimit nextCheck;
 
-  @GuardedBy("this") private int checks;
+  @GuardedBy("this")
+  private int checks;
 
-  @GuardedBy("this") private @Nullable TimeLimit nextLayoutCheck;
+  @GuardedBy("this")
+  private @Nullable TimeLimit nextLayoutCheck;
 
   /**
    * Starts with this first version of the directory.
@@ -124,13 +127,8 @@ final class ClientDirectoryCache implements AutoCloseable {
       return fetchOrJoin(preferredServer, deadline);
     }
     // A fetch that began earlier can miss the change that the caller has just learned of.
-    long known = directory().version();
     return withDeadline(deadline, earlier)
-        .thenCompose(
-            fetched ->
-                fetched.directory().version() > known
-                    ? CompletableFuture.completedFuture(fetched)
-                    : fetchOrJoin(preferredServer, deadline));
+        .thenCompose(any -> fetchOrJoin(preferredServer, deadline));
   }
 
   private CompletableFuture<RoutingTable> fetchOrJoin(Address preferredServer, TimeLimit deadline) {

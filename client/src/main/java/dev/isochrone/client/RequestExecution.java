@@ -16,7 +16,6 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RequestId;
@@ -70,7 +69,8 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
    */
   private volatile Refusal lastRefusal = NOT_ASKED;
 
-  @GuardedBy("this") private boolean ended;
+  @GuardedBy("this")
+  private boolean ended;
 
   private RequestExecution(
       Dispatcher dispatcher, RowRequest<V> request, TimeLimit deadline, RequestPlan plan) {
@@ -88,13 +88,15 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   static <V> CompletableFuture<V> execute(
       Dispatcher dispatcher, RowRequest<V> request, TimeLimit deadline) {
     Outcome<RequestPlan> plan = plan(dispatcher, request);
-    return plan instanceof Outcome.Refused<RequestPlan> refused
-            && refused.refusal().code() == RefusalCode.NO_HOME
+    return plan instanceof Outcome.Refused<RequestPlan>
         ? executeAfterFetch(dispatcher, request, deadline)
         : execute(dispatcher, request, deadline, plan);
   }
 
-  /** The rule may have got the value since the client's directory, or the cluster the region. */
+  /**
+   * Since the client's directory, the table may have got its name, another key, or a home for the
+   * row.
+   */
   private static <V> CompletableFuture<V> executeAfterFetch(
       Dispatcher dispatcher, RowRequest<V> request, TimeLimit deadline) {
     CompletableFuture<V> result = new CompletableFuture<>();

@@ -50,6 +50,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -74,6 +75,10 @@ final class FakeNode implements AutoCloseable {
   private final FakeScans scans = new FakeScans();
   private final FakeConflicts conflicts = new FakeConflicts();
   private final FakeTransactions transactions;
+
+  /** Sends the descriptions of the cluster; a test can hold them back. */
+  volatile Executor descriptions = Runnable::run;
+
   private final AtomicInteger descriptionCount = new AtomicInteger();
   private volatile int port;
   private volatile Consumer<ReceivedRequest> defaultReaction = ReceivedRequest::answer;
@@ -304,7 +309,9 @@ final class FakeNode implements AutoCloseable {
       Directory current = directory.get();
       Optional<Directory> newer =
           request.getKnownVersion() == current.version() ? Optional.empty() : Optional.of(current);
-      complete(answers, ClusterWire.toProto(new ClusterDescription(newer, endpoint(), region)));
+      DescribeAnswer answer =
+          ClusterWire.toProto(new ClusterDescription(newer, endpoint(), region));
+      descriptions.execute(() -> complete(answers, answer));
     }
 
     @Override

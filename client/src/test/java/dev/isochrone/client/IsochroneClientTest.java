@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
@@ -319,6 +320,29 @@ class IsochroneClientTest {
       assertRefused(RefusalCode.RULE_CHANGED, () -> cities.put(LYON, NAME));
     }
     assertThat(cluster.requestCount("eu-1")).isEqualTo(2);
+  }
+
+  @Test
+  void refreshDirectory_whileAnEarlierFetchIsUnderWay_getsTheLaterChange() throws Exception {
+    try (IsochroneClient client = connect(cluster.config())) {
+      CompletableFuture<Runnable> held = new CompletableFuture<>();
+      cluster.node("eu-1").descriptions = held::complete;
+      cluster.publish(2, 1);
+      new Thread(new FutureTask<>(client::refreshDirectory)).start();
+      Runnable earlierAnswer = held.get(60, TimeUnit.SECONDS);
+      cluster.node("eu-1").descriptions = Runnable::run;
+      cluster.publish(3, 1);
+      var later = new FutureTask<>(client::refreshDirectory);
+      Thread asking = new Thread(later);
+      asking.start();
+      Awaitility.await()
+          .atMost(FakeCluster.TIMEOUT)
+          .until(() -> asking.getState() != Thread.State.RUNNABLE);
+
+      earlierAnswer.run();
+
+      assertThat(later.get().version()).isEqualTo(3);
+    }
   }
 
   @Test

@@ -1,9 +1,13 @@
 package dev.isochrone.chaos.application;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Table;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.conformance.CaseFile;
 import dev.isochrone.sql.conformance.GeneratedStatements;
 import dev.isochrone.sql.conformance.Pair;
@@ -15,10 +19,13 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +76,39 @@ class NodeConformanceTest {
       List<String> mismatches =
           CaseFile.read(path).mismatches(sql.connection(), CaseFile.Case::ours);
       assertThat(mismatches).withFailMessage(() -> String.join("\n", mismatches)).isEmpty();
+    }
+  }
+
+  @Test
+  void client_directoryFromBeforeANewKeyOrName_fetchesTheNewOne() throws Exception {
+    try (Sql sql = cluster.connectSql(Cluster.EU);
+        IsochroneClient client = cluster.connect(Cluster.EU)) {
+      sql.run("CREATE TABLE t (id int)");
+      Table table = client.table("t");
+      sql.run("ALTER TABLE t ADD PRIMARY KEY (id)");
+      var unused = table.put("1", Document.EMPTY);
+      sql.run("ALTER TABLE t RENAME TO away");
+      assertThatThrownBy(() -> table.get("1")).hasMessageContaining("NO_SUCH_TABLE");
+      sql.run("ALTER TABLE away RENAME TO t");
+      assertThat(table.get("1").isFound()).isTrue();
+    }
+  }
+
+  /** A client asks another node if the first one is slow. */
+  @Test
+  void undrop_repeatedWhileItRuns_succeedsEachTime() throws Exception {
+    try (Sql sql = cluster.connectSql(Cluster.EU);
+        IsochroneClient client = cluster.connect(Cluster.EU)) {
+      sql.run("CREATE TABLE t (id int)", "DROP TABLE t");
+      TableSpec dropped = client.schema().droppedTables().get(0);
+      List<FutureTask<TableSpec>> calls =
+          Stream.generate(() -> new FutureTask<>(() -> client.schema().undropTable(dropped)))
+              .limit(4)
+              .toList();
+      calls.forEach(call -> new Thread(call).start());
+      for (FutureTask<TableSpec> call : calls) {
+        assertThat(call.get().id()).isEqualTo(dropped.id());
+      }
     }
   }
 

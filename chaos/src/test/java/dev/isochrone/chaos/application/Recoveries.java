@@ -80,6 +80,9 @@ final class Recoveries {
     Relation table = life.table();
     life.ours("DROP TABLE " + table.name() + " CASCADE", Life.DONE);
     life.command("table undrop " + life.qualified(table.name())).requireDone();
+    String unchecked =
+        "SELECT conname FROM pg_constraint WHERE NOT convalidated AND connamespace = current_schema()::text::regnamespace";
+    Cluster.patiently().until(() -> life.sql().rows(unchecked), List::isEmpty);
     for (Relation view : life.present().readers(table)) {
       if (view.isMaterialized()) {
         life.require("REFRESH MATERIALIZED VIEW " + view.name());

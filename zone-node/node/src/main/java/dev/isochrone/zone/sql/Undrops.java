@@ -7,6 +7,8 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.Threads;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.sql.ddl.Undrop;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -64,7 +66,17 @@ public final class Undrops implements AutoCloseable {
     // A context needs a transaction, but DDL begins its own ones.
     StoreTransaction ended = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
     ended.rollBack();
-    Undrop undrop = Undrop.run(engine.library(), engine.context(store, ended), dropped);
+    Undrop undrop;
+    try {
+      undrop = Undrop.run(engine.library(), engine.context(store, ended), dropped);
+    } catch (SqlException e) {
+      // A client repeats a slow call at another node, and either attempt can win.
+      if (e.state() == SqlState.UNDEFINED_TABLE
+          && store.tables().all().stream().anyMatch(table -> table.id() == dropped.id())) {
+        return List.of();
+      }
+      throw e;
+    }
     List<String> failures =
         CompletableFuture.supplyAsync(() -> validate(undrop), pool)
             .copy() // A future that has timed out would skip its task.
