@@ -25,6 +25,7 @@ import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Ttl;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.backup.Catalog;
 import dev.isochrone.wire.backup.CatalogWire;
@@ -128,6 +129,16 @@ public final class Backups {
     var attributes =
         TableAttributesWire.toProto(
             TableAttributes.NONE.withDefinition(saved.definition()).with(saved.links()));
+    setAttributes(table, attributes);
+  }
+
+  /** Gives a restored table its saved ttl, which names a stored field. Idempotent. */
+  public void restoreTtl(TableName table, Ttl saved) throws RefusedException {
+    setAttributes(table, TableAttributesWire.toProto(TableAttributes.Change.NONE.with(saved)));
+  }
+
+  private void setAttributes(TableName table, dev.isochrone.api.v1.TableAttributes attributes)
+      throws RefusedException {
     var unused =
         client.askAnyNode(
             TablesGrpc.getSetAttributesMethod(),

@@ -117,6 +117,7 @@ public final class Schema {
             .setTable(table.name().toString())
             .setTableId(table.id())
             .setAttributes(TableAttributesWire.toProto(change))
+            .setSqlColumns(true)
             .build(),
         Schema::table);
   }

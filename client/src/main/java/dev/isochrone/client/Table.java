@@ -39,6 +39,7 @@ import dev.isochrone.wire.conflict.Conflict;
 import dev.isochrone.wire.conflict.ConflictPage;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -244,7 +245,7 @@ public final class Table {
                         .filter(spec -> spec.attributes().hasDefinition())
                         .isPresent());
     if (former.isPresent() && next.fields().keySet().containsAll(former.get().fields().keySet())) {
-      SortedMap<String, Value> changes = new TreeMap<>(next.fields());
+      NavigableMap<String, Value> changes = new TreeMap<>(next.fields());
       former.get().fields().forEach(changes::remove);
       try {
         return execute(

@@ -24,8 +24,8 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Placement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -215,7 +215,7 @@ public final class TypedTable<T> {
 
   private Row split(T row) {
     ColumnView view = views.apply(spec());
-    SortedMap<String, Value> fields = new TreeMap<>(mapping.toFields(view, row).fields());
+    NavigableMap<String, Value> fields = new TreeMap<>(mapping.toFields(view, row).fields());
     List<KeyPart> key = new ArrayList<>();
     for (KeyColumn column : view.table().key()) {
       String name = view.aliasOf(column.name()).filter(fields::containsKey).orElse(column.name());

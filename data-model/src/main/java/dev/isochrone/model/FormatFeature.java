@@ -76,7 +76,7 @@ public enum FormatFeature {
   LARGE_DIRECTORIES(3),
   /** Every table that a statement or a load removes is kept, and SQL can bring it back. */
   ALL_DROPS_KEPT(4),
-  /** Documents with typed fields have the columns of SQL, at whichever node they are read. */
+  /** Documents with typed fields have the columns of SQL, and rows expire by those columns. */
   SQL_COLUMNS(4),
   /** Definitions of SQL have the ids of the objects that their texts name. */
   REFERENCES_BY_ID(4),

@@ -16,6 +16,7 @@ import dev.isochrone.api.v1.DataGrpc;
 import dev.isochrone.api.v1.DescribeRequest;
 import dev.isochrone.api.v1.GetAnswer;
 import dev.isochrone.api.v1.GetRequest;
+import dev.isochrone.api.v1.PatchRequest;
 import dev.isochrone.api.v1.PutRequest;
 import dev.isochrone.api.v1.ScanRequest;
 import dev.isochrone.client.Feed;
@@ -25,6 +26,8 @@ import dev.isochrone.client.ScanOptions;
 import dev.isochrone.client.Table;
 import dev.isochrone.client.TypedTable;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.model.access.Action;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.feed.FeedScope;
@@ -39,12 +42,16 @@ import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.ColumnView;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Ttl;
 import dev.isochrone.wire.DocumentWire;
 import dev.isochrone.wire.KeyWire;
 import dev.isochrone.wire.backup.Catalog;
 import dev.isochrone.wire.conflict.Conflict;
 import dev.isochrone.wire.grpc.Channels;
+import dev.isochrone.zone.grpc.RowDemands;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -292,6 +299,37 @@ class SqlColumnsTest {
         .containsPattern("home.*place")
         .containsPattern("ttl.*ends")
         .doesNotContain("ends_2", "gone");
+  }
+
+  @Test
+  void restoreTtl_fieldWithTheNameOfAnotherColumn_keepsItsColumn() throws Exception {
+    sql.run(
+        "CREATE TABLE leases (id int PRIMARY KEY, ends timestamptz)",
+        "ALTER TABLE leases RENAME ends TO due",
+        "ALTER TABLE leases ADD ends timestamptz");
+    TableName name = client.table("leases").name();
+
+    client.backups().restoreTtl(name, Ttl.at("ends"));
+
+    await()
+        .atMost(DEADLINE)
+        .until(
+            () ->
+                ColumnView.describe(client.refreshDirectory().table(name).orElseThrow())
+                    .attributes()
+                    .ttl(),
+            Ttl.at("due")::equals);
+  }
+
+  @Test
+  void patch_tableOfSql_needsTheRightsOfAMerge() throws Exception {
+    var patch = PatchRequest.newBuilder().setTable(create("patched", "").name().toString());
+
+    assertThat(
+            new RowDemands(client.directory(), PhysicalClock.system())
+                .patch(patch.build())
+                .actions())
+        .containsExactlyInAnyOrder(Action.READ, Action.WRITE);
   }
 
   @Test

@@ -273,7 +273,9 @@ public final class DirectoriesWire {
     return new TableCommand.SetAttributes(
         name,
         FieldPath.of("table_id").nonNegative(request.getTableId()),
-        request.getAttributes().hasTtl() ? next.with(byField(table, next.ttl())) : next);
+        request.getSqlColumns() && request.getAttributes().hasTtl()
+            ? next.with(byField(table, next.ttl()))
+            : next);
   }
 
   /** A caller names the column of a ttl, and the directory stores its field. */

@@ -18,7 +18,6 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.model.table.DomainName;
-import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.Ttl;
@@ -358,8 +357,7 @@ public final class Restore {
     for (Job job : Lists.reverse(jobs)) {
       Ttl ttl = job.part.attributes().ttl();
       if (!ttl.isNone() && !job.part.isCopy() && !markOf(job).isDone()) {
-        var unused =
-            client.schema().setAttributes(job.part.name(), TableAttributes.Change.NONE.with(ttl));
+        client.backups().restoreTtl(job.part.name(), ttl);
       }
       marks.save(markOf(job).done());
       HlcTimestamp asOf = job.part.table().hasFeed() ? moment() : job.part.chain().from();

@@ -120,7 +120,7 @@ final class NodeFeatures {
         new NodeMetrics(view::status, node.directory(), node.stats(), counts(links, replicas));
     TransactionMeters.bind(metrics.registry(), transactions.transactions());
     this.historyUpkeep = new HistoryUpkeep(node, replicas, gateway::directory);
-    var expiry = new ExpiryFeature(localNode, gateway, node.clock(), replicas::all, node.stalls());
+    var expiry = expiry(localNode, gateway, replicas);
     expiry.bind(metrics.registry());
     feeds.bind(metrics.registry());
     this.sql = new SqlFeature(node, security.access(), stores);
@@ -161,6 +161,11 @@ final class NodeFeatures {
             new TrafficFeature(gateway, replicas, usageMeter(replicas)),
             new DiagnosticsFeature(node, view, metrics),
             sql);
+  }
+
+  private ExpiryFeature expiry(LocalNode local, Gateway gateway, ReplicaManager replicas) {
+    return new ExpiryFeature(
+        local, gateway, node.clock(), replicas::all, node.stalls(), node::formatLevel);
   }
 
   private ClusterView view(

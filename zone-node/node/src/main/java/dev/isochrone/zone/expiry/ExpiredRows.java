@@ -1,7 +1,9 @@
 package dev.isochrone.zone.expiry;
 
 import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.StoredKeyRange;
@@ -32,12 +34,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /**
  * Finds the expired rows that a partition's leader has to delete: those with their home here, and
  * the multi-master rows that this region wrote last. Reads may block on the disk.
  */
-record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock) {
+record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock, IntSupplier formatLevel) {
   /** Bounds how long a sweep holds its thread. */
   private static final int READ_MAX = 1_000;
 
@@ -74,7 +77,7 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock) {
       if (delay.isEmpty()) {
         return Slice.NONE;
       }
-      Deadlines deadlines = new Deadlines(ColumnView.of(table), sealer);
+      Deadlines deadlines = new Deadlines(view(table), sealer);
       PartitionIdentity identity = snapshot.metadata().identity().orElseThrow();
       List<Mutation> deletions = new ArrayList<>();
       BoundedRows rows = new BoundedRows(snapshot.rows(range), READ_MAX);
@@ -88,6 +91,14 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock) {
       }
       return new Slice(deletions, rows.resumeAfter().map(range::after));
     }
+  }
+
+  /** While an upgrade can be taken back, rows expire by their stored fields, as in 0.3.0. */
+  private ColumnView view(TableSpec table) {
+    return ColumnView.of(
+        FormatFeature.SQL_COLUMNS.isOn(formatLevel.getAsInt())
+            ? table
+            : table.with(table.attributes().withDefinition(Bytes.EMPTY)));
   }
 
   /** A load takes no other writes than its own. */

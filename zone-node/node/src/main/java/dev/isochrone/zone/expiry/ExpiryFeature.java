@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,11 +61,12 @@ public final class ExpiryFeature implements NodeFeature {
       Gateway gateway,
       HybridClock clock,
       Supplier<List<PartitionReplica>> replicas,
-      Stalls stalls) {
+      Stalls stalls,
+      IntSupplier formatLevel) {
     this.stalls = stalls;
     this.gateway = gateway;
     this.replicas = replicas;
-    this.expired = new ExpiredRows(gateway, node.sealer(), clock);
+    this.expired = new ExpiredRows(gateway, node.sealer(), clock, formatLevel);
     this.thread = Threads.daemon("expiry-" + node.node(), this::run);
   }
 

@@ -105,9 +105,15 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     return rows(READ_AND_WRITE, AuditLevel.WRITES, merge.getTable(), List.of(merge.getKey()));
   }
 
+  /** In a table of SQL a patch is a merge, whose constraints tell of the row's other columns. */
   public Demand patch(PatchRequest patch) {
+    boolean isMerge =
+        name(patch.getTable())
+            .flatMap(directory::table)
+            .filter(table -> table.attributes().hasDefinition())
+            .isPresent();
     return rows(
-            reads(patch.getCondition()) ? READ_AND_WRITE : WRITE,
+            isMerge || reads(patch.getCondition()) ? READ_AND_WRITE : WRITE,
             AuditLevel.WRITES,
             patch.getTable(),
             List.of(patch.getKey()))
