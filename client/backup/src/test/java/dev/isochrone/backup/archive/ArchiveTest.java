@@ -4,23 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
-import dev.isochrone.backup.store.ObjectStore;
 import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.key.KeyTuple;
-import dev.isochrone.server.encryption.KeyServiceConfig;
-import dev.isochrone.server.encryption.WrappingKeyUri;
-import dev.isochrone.server.encryption.WrappingKeys;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,23 +83,7 @@ class ArchiveTest {
     assertThat(archive.findManifest()).isEmpty();
   }
 
-  /** Each line of the file is a name and its bytes. */
   private Archive golden() throws IOException {
-    try (InputStream in =
-        Objects.requireNonNull(getClass().getResourceAsStream("/golden/backup-1.txt"))) {
-      ObjectStore store = ObjectStore.at(dir.toString());
-      for (String line :
-          new String(in.readAllBytes(), StandardCharsets.UTF_8)
-              .lines()
-              .filter(it -> !it.startsWith("#"))
-              .toList()) {
-        String[] parts = line.split(" ", 2);
-        assertThat(store.create(parts[0], HexFormat.of().parseHex(parts[1]))).isTrue();
-      }
-      return Archive.open(
-          store,
-          WrappingKeys.open(
-              new WrappingKeyUri.File(dir.resolve("wrapping.key")), KeyServiceConfig.DEFAULT));
-    }
+    return GoldenBackups.unpack("backup-1.txt", dir);
   }
 }

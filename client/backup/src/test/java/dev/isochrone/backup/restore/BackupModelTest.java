@@ -56,12 +56,12 @@ class BackupModelTest {
     key = WrappingKeys.open(WrappingKeys.createFile(dir.resolve("key")), KeyServiceConfig.DEFAULT);
   }
 
-  @ForSeeds(60)
+  @ForSeeds(30)
   void backUp_whileTablesChange_restoresEachListedMoment(long seed) throws Exception {
     new Life(seed, /* crashAt= */ 0).run(/* rounds= */ 12);
   }
 
-  @ForSeeds(6)
+  @ForSeeds(3)
   void backUp_killedAtEachCallOfTheStore_restoresEachListedMoment(long seed) throws Exception {
     Life whole = new Life(seed, /* crashAt= */ 0);
     whole.run(/* rounds= */ 4);

@@ -119,6 +119,7 @@ public final class Arrivals {
   private final class Fitting {
     private final List<SqlObject> objects;
     private final Map<Integer, TableSpec> begun;
+    private final Schema begunSchema;
     private final Map<Long, Long> ids = new HashMap<>();
 
     /** The definitions with their new names, by their saved OIDs. */
@@ -130,6 +131,7 @@ public final class Arrivals {
 
     Fitting(Collection<SqlObject> arriving, Map<Integer, TableSpec> begun) {
       this.begun = begun;
+      this.begunSchema = Schema.of(new StoredTables(0, List.copyOf(begun.values())));
       begun.values().forEach(table -> storedNames.add(table.name()));
       // Objects that can't give way choose their names first.
       objects =
@@ -157,10 +159,9 @@ public final class Arrivals {
 
     /** A definition that a restore has stored fixes the ids of its owner and its parents. */
     private void keepStoredReferences() {
-      Schema stored = Schema.of(new StoredTables(0, List.copyOf(begun.values())));
+
       for (SqlObject object : objects) {
-        Optional.ofNullable(begun.get(object.spec().id()))
-            .flatMap(table -> stored.object(table.name()))
+        definedBefore(object)
             .ifPresent(
                 defined -> {
                   Map<Integer, Long> storedIds = referencesOf(defined);
@@ -168,6 +169,12 @@ public final class Arrivals {
                       .forEach((part, id) -> keepId(id, storedIds.getOrDefault(part, id)));
                 });
       }
+    }
+
+    private Optional<SqlObject> definedBefore(SqlObject object) {
+      return Optional.ofNullable(begun.get(object.spec().id()))
+          .filter(table -> table.attributes().hasDefinition())
+          .flatMap(table -> begunSchema.object(table.name()));
     }
 
     private void keepId(long savedId, long storedId) {
@@ -184,7 +191,10 @@ public final class Arrivals {
       TableName stored = created.map(TableSpec::name).orElseGet(() -> freeName(old));
       boolean hasName =
           saved.relation(object.oid()).isPresent() || saved.type(object.oid()).isPresent();
-      String name = hasName ? freeName(object.schema(), object.name()) : object.name();
+      String name =
+          definedBefore(object)
+              .map(SqlObject::name)
+              .orElseGet(() -> hasName ? freeName(object.schema(), object.name()) : object.name());
       if (!canGiveWay(object) && !name.equals(object.name())) {
         throw SqlState.DUPLICATE_TABLE.error(
             "another table is called %s now; rename or drop that first", old);
