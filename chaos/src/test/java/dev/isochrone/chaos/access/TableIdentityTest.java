@@ -120,9 +120,14 @@ class TableIdentityTest {
   @Test
   void erase_inCopyBesideItsOriginal_namesAndSparesTheOriginal() throws Exception {
     cluster.administer(restore("copied --as scratch"));
+    int predecessor = idOf("copied");
+    sql.run("ALTER TABLE copied ALTER id TYPE text");
 
     assertThat(cluster.administer("erase scratch 7 --yes")).contains("table default.copied");
     assertThat(restoreCopy("copied")).containsExactlyInAnyOrder("7", "8");
+    sql.run("DROP TABLE copied");
+    cluster.administer("table undrop copied --id " + predecessor);
+    assertThat(sql.rows("TABLE copied")).containsExactlyInAnyOrder("7", "8");
   }
 
   @Test

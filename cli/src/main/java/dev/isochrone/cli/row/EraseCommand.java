@@ -125,8 +125,10 @@ public final class EraseCommand extends ClientCommand {
     Directory directory = client.directory();
     ClusterId cluster = directory.cluster().id();
     List<Remainder> all = new ArrayList<>();
-    for (TableSpec copy :
-        Ancestry.relativesOf(cluster, spec, directory.sqlTables().inUse().toList())) {
+    List<TableSpec> copies =
+        Ancestry.relativesOf(cluster, spec, directory.sqlTables().inUse().toList());
+    List<Long> spared = Ancestry.sparedBy(spec, copies);
+    for (TableSpec copy : copies) {
       all.add(
           new Remainder(
               "table " + copy.name(),
@@ -136,7 +138,8 @@ public final class EraseCommand extends ClientCommand {
     for (TableSpec dropped : client.schema().droppedTables()) {
       TableSpec former = dropped.undropped();
       boolean isClosed =
-          Ancestry.rootOf(cluster, dropped).equals(Ancestry.rootOf(cluster, spec))
+          (Ancestry.rootOf(cluster, dropped).equals(Ancestry.rootOf(cluster, spec))
+                  && !spared.contains(dropped.attributes().ancestry().copy()))
               || former.attributes().links().isOwnedBy(spec.name());
       if (isClosed
           || former.name().equals(spec.name())

@@ -47,6 +47,15 @@ public record Ancestry(
         .toList();
   }
 
+  /** The copies that an erasure in a table spares, with their predecessors: the others in use. */
+  public static List<Long> sparedBy(TableSpec table, List<TableSpec> relatives) {
+    return new SqlTables(relatives)
+        .inUse()
+        .map(other -> other.attributes().ancestry().copy)
+        .filter(copy -> copy != table.attributes().ancestry().copy)
+        .toList();
+  }
+
   /** The ancestry of a table that is restored from a table of this cluster. */
   public static Ancestry restoredFrom(ClusterId cluster, TableSpec saved, long copy) {
     return new Ancestry(

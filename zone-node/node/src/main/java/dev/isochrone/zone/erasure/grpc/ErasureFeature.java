@@ -17,7 +17,6 @@ import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.scan.ResumeToken;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.Ancestry;
-import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
@@ -92,14 +91,15 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
     TimeLimit deadline = CallDeadlines.of(node.ticker());
     List<TableSpec> relatives =
         Ancestry.relativesOf(node.cluster(), table, directory.tables().values());
-    return markDropped(relatives)
+    List<Long> spared = Ancestry.sparedBy(table, relatives);
+    return markDropped(relatives, spared)
         .thenCompose(
             failure ->
                 failure.isPresent()
                     ? CompletableFuture.completedFuture(
                         Outcome.<RowEraser.Erased>refused(failure.get()))
                     : eraser.erase(directory, table, prefix, resume, deadline))
-        .thenApply(outcome -> outcome.map(erased -> toProto(erased, table, relatives)));
+        .thenApply(outcome -> outcome.map(erased -> toProto(erased, spared)));
   }
 
   private static Optional<ResumeToken> resumeToken(
@@ -116,10 +116,14 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
   }
 
   /** Keeps the dropped ones among these tables from being undropped, one after the other. */
-  private CompletableFuture<Optional<Refusal>> markDropped(List<TableSpec> relatives) {
+  private CompletableFuture<Optional<Refusal>> markDropped(
+      List<TableSpec> relatives, List<Long> spared) {
     CompletableFuture<Optional<Refusal>> all = CompletableFuture.completedFuture(Optional.empty());
     for (TableSpec table : relatives) {
-      if (table.dropped().isPresent() && !table.attributes().ancestry().hasErasedRows()) {
+      Ancestry ancestry = table.attributes().ancestry();
+      if (table.dropped().isPresent()
+          && !ancestry.hasErasedRows()
+          && !spared.contains(ancestry.copy())) {
         all =
             all.thenCompose(
                 failure ->
@@ -171,15 +175,9 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
         : Optional.empty();
   }
 
-  private static EraseAnswer toProto(
-      RowEraser.Erased erased, TableSpec table, List<TableSpec> relatives) {
+  private static EraseAnswer toProto(RowEraser.Erased erased, List<Long> spared) {
     return EraseAnswer.newBuilder()
-        .addAllSparedCopy(
-            new SqlTables(relatives)
-                .inUse()
-                .map(other -> other.attributes().ancestry().copy())
-                .filter(copy -> copy != table.attributes().ancestry().copy())
-                .toList())
+        .addAllSparedCopy(spared)
         .setRows(erased.rows())
         .setHlc(erased.at().packed())
         .setHomeVersion(erased.homeVersion())
