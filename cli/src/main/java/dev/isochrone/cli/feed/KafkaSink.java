@@ -6,6 +6,8 @@ import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.feed.DebeziumEnvelope.Omitted;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.refusal.Refusal;
@@ -59,6 +61,9 @@ final class KafkaSink implements AutoCloseable {
 
   /** Two rows of 1 MiB, which JSON makes larger. */
   static final int REQUEST_BYTES_MAX = 16 << 20;
+
+  /** No row shows that a key column was renamed, or that a column was dropped. */
+  private static final Duration REFRESH_PAUSE = Duration.ofSeconds(5);
 
   /** Failures after which a new producer can go on. */
   private static final List<Class<?>> PASSING =
@@ -118,6 +123,7 @@ final class KafkaSink implements AutoCloseable {
   private @Nullable Producer<String, String> producer;
   private boolean hasValidSettings;
   private boolean isFenced;
+  private TimeLimit nextRefresh = TimeLimit.in(REFRESH_PAUSE, Ticker.system());
 
   /** All sinks of one group have the same id. */
   KafkaSink(Target target, String id, DebeziumEnvelope envelope, PhysicalClock clock) {
@@ -132,9 +138,10 @@ final class KafkaSink implements AutoCloseable {
     return envelope.topic();
   }
 
-  /** Takes the present columns of the table, if these changes show that it has others. */
+  /** Takes the present columns of the table now and then, and if these changes have others. */
   void followColumns(IsochroneClient client, List<RowChange> changes) throws RefusedException {
-    if (envelope.isOutdatedBy(changes)) {
+    if (nextRefresh.isExpired() || envelope.isOutdatedBy(changes)) {
+      nextRefresh = TimeLimit.in(REFRESH_PAUSE, Ticker.system());
       client
           .refreshDirectory()
           .table(envelope.table().id())

@@ -152,6 +152,15 @@ class KafkaSinkTest {
         sql.execute("UPDATE orders SET id = 5");
 
         assertThat(awaitKeyOf("{\"id\":5,\"number\":1}", topic, sink)).isEqualTo(key);
+
+        sql.execute("ALTER TABLE orders RENAME number TO k");
+        eventually(
+            () -> {
+              sql.execute("UPDATE orders SET id = id + 1");
+              assertThat(topic.poll(Duration.ofSeconds(1)))
+                  .anyMatch(
+                      record -> record.key().equals(key) && record.value().contains("\"k\":1"));
+            });
       }
     }
   }
