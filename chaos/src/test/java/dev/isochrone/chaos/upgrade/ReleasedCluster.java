@@ -2,6 +2,7 @@ package dev.isochrone.chaos.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.chaos.drill.InstalledServers;
 import dev.isochrone.chaos.run.ClusterObserver;
 import dev.isochrone.chaos.run.ConvergenceWait;
@@ -12,9 +13,11 @@ import dev.isochrone.local.deployment.FreeLoopbackRange;
 import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.local.deployment.LocalDeploymentFile;
 import dev.isochrone.local.deployment.LocalDeploymentFile.RegionPart;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
 import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.zone.config.NodeFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -24,6 +27,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -91,6 +95,14 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
         .collect(Collectors.joining(","));
   }
 
+  /** Connects to the first node. Releases have SQL from 0.3.0 on. */
+  Sql connectSql() throws SQLException {
+    Address node = deployment.file().clientAddresses().get(0);
+    return Sql.connect(
+        new Address(node.host(), node.port() + NodeFile.Sql.PORT_OFFSET),
+        "user=test&sslmode=disable");
+  }
+
   /** Replaces a server by this build, and waits until the next one may be replaced. */
   void upgrade(String server) throws Exception {
     deployment.stop(List.of(server));
@@ -125,7 +137,7 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
     String unused = releasedCommand("table", "create", "-f", tables.toString());
   }
 
-  /** Ends the upgrade of a cluster of 0.1.0. From then on, the cluster uses new formats. */
+  /** Ends the upgrade. From then on, the cluster uses new formats. */
   void finalizeUpgrade() throws Exception {
     Awaitility.await() // A node that has just started does not know the format level yet.
         .atMost(TIMEOUT)
@@ -156,7 +168,7 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
     Path identity = deployment.directory().resolve(server).resolve("data/identity.properties");
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .until(() -> Files.readString(identity).contains("format.level"));
+        .until(() -> Files.readString(identity).contains("format.level=" + FormatLevel.NEWEST));
   }
 
   /** The result of a command of this build. */

@@ -69,10 +69,8 @@ class ReleasedDataTest {
       cluster.start();
 
       assertThat(scan(cluster)).isEqualTo(rows);
-      if (version.equals("0.1.0")) {
-        cluster.finalizeUpgrade();
-        assertThat(scan(cluster)).isEqualTo(rows);
-      }
+      cluster.finalizeUpgrade();
+      assertThat(scan(cluster)).isEqualTo(rows);
       unused = cluster.releasedCommand("put", HOMED, "eu-west/7", "{\"note\":\"again\"}");
       assertThat(cluster.command("get", HOMED, "eu-west/7")).contains("again");
     }

@@ -101,7 +101,33 @@ class RollingUpgradeTest {
     }
   }
 
-  /** This upgrade raises the format level at its end. */
+  /** The release must read what this build defines, and both must obey it. */
+  @Test
+  void upgrade_withDdlInAMixedClusterAndBackAndToItsEnd_keepsAllSqlObjects() throws Exception {
+    try (ReleasedCluster cluster =
+        ReleasedCluster.create(
+            Release.latest(), dir.resolve("cluster"), Map.of("eu-west", List.of("a")))) {
+      Shop shop = new Shop(cluster);
+      shop.create();
+      cluster.upgrade("eu-west-a");
+      shop.alter("new_node");
+      cluster.upgrade("eu-west-controller");
+      shop.alter("all_new");
+
+      cluster.downgrade("eu-west-a");
+      shop.alter("new_controller");
+      cluster.downgrade("eu-west-controller");
+      shop.verifyAltered("all_new");
+
+      cluster.upgrade("eu-west-controller");
+      cluster.upgrade("eu-west-a");
+      cluster.finalizeUpgrade();
+      cluster.awaitFinalized("eu-west-a");
+      assertThat(cluster.startReleasedFails("eu-west-a")).contains("data of a later release");
+      shop.verifyAltered("new_node");
+    }
+  }
+
   @Test
   void upgrade_fromFirstReleaseAndBackAndToItsEnd_answersAllRequestsAndKeepsAllRows()
       throws Exception {

@@ -235,7 +235,9 @@ class LoadCommandsTest {
       for (Row row : loaded) {
         assertThat(client.table("parts", Row.class).get(row.key())).contains(row);
       }
-      assertThat(run("table truncate parts --yes --timeout 2").err()).contains("is failed over");
+      done(run("table truncate parts --yes --timeout 60"));
+      eventually(
+          () -> assertThat(client.table("parts", Row.class).get(loaded.get(0).key())).isEmpty());
     } finally {
       cluster.startNodes(US);
       done(run("region failback us-east --timeout 60"));

@@ -1,0 +1,216 @@
+package dev.isochrone.chaos.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Iterables;
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.server.encryption.WrappingKeys;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Takes the SQL objects, a backup, a feed token and a consumer group of the latest release through
+ * an upgrade. The tests are the stages of one cluster.
+ */
+@Tag("ci")
+@Tag("processes")
+@Timeout(900)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("NullAway.Init") // JUnit and createWithRelease set the fields.
+class ReleasedSqlTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String WATCH = "watch parcels --from -1h --limit 1";
+
+  /** Commands that print a row which no test changes. */
+  private static final List<String> QUERIES =
+      List.of(
+          "get parcels 1",
+          "scan parcels --index parcels_state_key packed",
+          "history parcels 1",
+          WATCH);
+
+  /** The paths whose values are compared. Others, such as times and tokens, only have to exist. */
+  private static final Pattern STABLE = Pattern.compile(".*/(key|state|version|home)");
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private static Path dir;
+
+  private static ReleasedCluster cluster;
+  private static Shop shop;
+  private static String backup;
+  private static String token;
+  private static Instant backedUp;
+  private static final Map<String, String> releasedOutput = new TreeMap<>();
+
+  @BeforeAll
+  static void createWithRelease() throws Exception {
+    cluster =
+        ReleasedCluster.create(
+            Release.latest(), dir.resolve("cluster"), Map.of("eu-west", List.of("a")));
+    shop = new Shop(cluster);
+    shop.create();
+    for (String table : List.of("parcels", "early", "late")) {
+      shop.run("CREATE TABLE " + table + " (id serial PRIMARY KEY, state text UNIQUE)");
+      shop.run("INSERT INTO " + table + " (state) VALUES ('packed')");
+    }
+    shop.run("DROP TABLE early, late");
+    shop.verify();
+    for (String query : QUERIES) {
+      releasedOutput.put(query, released(query + " -o json"));
+    }
+    token =
+        JSON.readTree(Iterables.getLast(releasedOutput.getOrDefault(WATCH, "").lines().toList()))
+            .required("token")
+            .asText();
+    released("feed create mailer parcels --from -1h --shards 1");
+    assertThat(released("feed consume mailer --limit 1")).contains("packed");
+    backup = dir.resolve("backup") + " --key " + WrappingKeys.createFile(dir.resolve("key"));
+    released("backup run --once --to " + backup);
+    shop.run("INSERT INTO parcels (state) VALUES ('sent')");
+    backedUp = Instant.ofEpochMilli(PhysicalClock.system().millis() + 1);
+    released("backup run --once --to " + backup);
+
+    cluster.deployment().kill(cluster.servers());
+    cluster.start();
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @Order(1)
+  @Test
+  void sql_beforeFinalize_usesAndAltersAllObjects() throws Exception {
+    shop.verify();
+    shop.alter("early");
+    assertUndrops("early");
+  }
+
+  @Order(2)
+  @Test
+  void backup_beforeFinalize_continuesAndStaysReadableForTheRelease() throws Exception {
+    shop.run("INSERT INTO parcels (state) VALUES ('held')");
+    current("backup run --once --to " + backup);
+
+    released("restore --table parcels --as by_release --from " + backup);
+
+    assertThat(states("by_release")).containsExactly("packed", "sent", "held");
+  }
+
+  @Order(3)
+  @Test
+  void sql_afterFinalize_usesAndAltersAllObjects() throws Exception {
+    cluster.finalizeUpgrade();
+
+    shop.verifyAltered("early");
+    shop.alter("late");
+    assertUndrops("late");
+  }
+
+  @Order(4)
+  @Test
+  void feed_tokenAndGroupOfRelease_continueWithTheNextChange() throws Exception {
+    assertThat(current("watch parcels --limit 1 --from " + token)).contains("sent");
+    assertThat(current("feed consume mailer --limit 2"))
+        .contains("sent", "held")
+        .doesNotContain("packed");
+
+    shop.run("INSERT INTO parcels (state) VALUES ('delivered')");
+    assertThat(released("feed consume mailer --limit 1"))
+        .contains("delivered")
+        .doesNotContain("held");
+  }
+
+  @Order(5)
+  @Test
+  void commands_ofReleaseAndOfThisBuild_printAllReleasedFields() throws Exception {
+    for (Map.Entry<String, String> before : releasedOutput.entrySet()) {
+      String line = before.getKey() + " -o json";
+      Map<String, JsonNode> expected = fields(before.getValue());
+      assertThat(before.getValue()).contains("packed");
+      assertThat(fields(released(line))).as(line).containsAllEntriesOf(expected);
+      assertThat(fields(current(line))).as(line).containsAllEntriesOf(expected);
+    }
+    for (String line : List.of("table list -o json", "feed list -o json")) {
+      assertThat(fields(current(line)).keySet())
+          .as(line)
+          .containsAll(fields(released(line)).keySet());
+    }
+  }
+
+  @Order(6)
+  @Test
+  void backup_continuedAfterFinalize_restoresMomentsOfBothReleases() throws Exception {
+    current("backup run --once --to " + backup);
+    current("restore --table parcels --as newest --from " + backup);
+    assertThat(states("newest")).containsExactly("packed", "sent", "held", "delivered");
+
+    shop.drop();
+    shop.run("DROP TABLE parcels, by_release, newest");
+    current("table drop feed_groups.mailer --yes");
+    current("restore --at " + backedUp + " --from " + backup);
+
+    assertThat(states("parcels")).containsExactly("packed", "sent");
+    shop.verify();
+  }
+
+  private static void assertUndrops(String table) throws SQLException {
+    current("table undrop " + table);
+    shop.run(
+        "INSERT INTO " + table + " (state) VALUES ('packed'), ('sent') ON CONFLICT DO NOTHING");
+    assertThat(states(table)).containsExactly("packed", "sent");
+  }
+
+  private static List<String> states(String table) throws SQLException {
+    return shop.rows("SELECT state FROM " + table + " ORDER BY id");
+  }
+
+  /** The first value at each path of some lines of JSON. Paths have no positions in arrays. */
+  private static Map<String, JsonNode> fields(String output) throws IOException {
+    Map<String, JsonNode> fields = new TreeMap<>();
+    for (String line : output.lines().filter(each -> each.startsWith("{")).toList()) {
+      addFields("", JSON.readTree(line), fields);
+    }
+    return fields;
+  }
+
+  private static void addFields(String path, JsonNode node, Map<String, JsonNode> fields) {
+    if (node.isValueNode()) {
+      fields.putIfAbsent(path, STABLE.matcher(path).matches() ? node : JSON.nullNode());
+    } else if (node.isArray()) {
+      node.forEach(element -> addFields(path, element, fields));
+    }
+    for (Map.Entry<String, JsonNode> field : node.properties()) {
+      addFields(path + "/" + field.getKey(), field.getValue(), fields);
+    }
+  }
+
+  private static String released(String line) throws Exception {
+    return cluster.releasedCommand((line + " --timeout 60").split(" ", -1));
+  }
+
+  private static String current(String line) {
+    return cluster.command((line + " --timeout 60").split(" ", -1));
+  }
+}
