@@ -2,6 +2,7 @@ package dev.isochrone.client;
 
 import dev.isochrone.model.feed.FeedToken;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableIdentity;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -11,23 +12,24 @@ import dev.isochrone.placement.Directory;
  *
  * @param name the last name that it was known by
  * @param id the id in the feed's token; 0 if unknown
- * @param firstId its {@link TableSpec#firstId}, which loads keep; 0 if unknown
+ * @param identity finds its successor after a load
  */
-record FollowedTable(TableName name, int id, int firstId) {
+record FollowedTable(TableName name, int id, TableIdentity identity) {
   /** The table that has issued this token under this name. */
   static FollowedTable of(IsochroneClient client, TableName name, FeedToken token)
       throws RefusedException {
     int id = token.tableId();
     Directory directory =
         client.directory().table(id).isPresent() ? client.directory() : client.refreshDirectory();
-    return new FollowedTable(name, id, directory.table(id).map(TableSpec::firstId).orElse(id));
+    return new FollowedTable(
+        name, id, directory.table(id).map(TableIdentity::of).orElse(TableIdentity.UNKNOWN));
   }
 
   /** The name of the table, or of its successor; the last name if it was dropped. */
   TableName nameIn(Directory directory) {
     return directory
         .table(id)
-        .or(() -> directory.tableByFirstId(firstId))
+        .or(() -> directory.sqlTables().inUse().filter(identity::matches).findAny())
         .map(TableSpec::name)
         .orElse(name);
   }

@@ -247,7 +247,7 @@ public final class GroupMember implements AutoCloseable {
             () -> client.feed(definition.table(), definition.scopeOf(shard), from.start()));
     feed.seek(from.start());
     int tableId = from.findToken().map(FeedToken::tableId).orElse(table.id());
-    feed.follow(new FollowedTable(definition.table(), tableId, table.firstId()));
+    feed.follow(new FollowedTable(definition.table(), tableId, table.identity()));
     return new Read(feed, from, CompletableFuture.supplyAsync(() -> next(feed), readers));
   }
 

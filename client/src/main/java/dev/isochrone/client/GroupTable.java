@@ -16,6 +16,7 @@ import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.TableIdentity;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.wire.FieldPath;
 import java.util.HashMap;
@@ -52,7 +53,7 @@ record GroupTable(IsochroneClient client, Table table) {
             .orElse(0);
     try {
       Definition stored = Definition.of(row.get());
-      var followed = new FollowedTable(stored.table(), id, GroupRows.firstTableId(row.get()));
+      var followed = new FollowedTable(stored.table(), id, GroupRows.tableOf(row.get()));
       TableName name = followed.nameIn(client.refreshDirectory());
       return Optional.of(new Source(new Definition(name, stored.scope()), followed));
     } catch (FormatException | IllegalArgumentException e) {
@@ -81,8 +82,8 @@ record GroupTable(IsochroneClient client, Table table) {
   /** Each shard gets a token, which no other table accepts. */
   private void reset(Transaction transaction, Definition feed, FeedToken start)
       throws RefusedException {
-    int firstId = FollowedTable.of(client, feed.table(), start).firstId();
-    transaction.put(table, DEFINITION, feed.toDocument(firstId));
+    TableIdentity identity = FollowedTable.of(client, feed.table(), start).identity();
+    transaction.put(table, DEFINITION, feed.toDocument(identity));
     for (int shard = 0; shard < feed.shards(); shard++) {
       int scope = feed.scopeOf(shard).fingerprint(client.directory().cluster().id());
       Position first = new Position(start.inScope(scope).encode(), start.since());

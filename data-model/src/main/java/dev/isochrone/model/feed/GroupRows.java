@@ -14,6 +14,7 @@ import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableIdentity;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -39,12 +40,15 @@ public final class GroupRows {
       List.of(new KeyColumn("kind", KeyType.STRING), new KeyColumn("id", KeyType.STRING));
 
   private static final String FIRST_ID = "first_table_id";
+  private static final String COPY = "table_copy";
 
   private GroupRows() {}
 
-  /** The {@link TableSpec#firstId} in the row of a definition; 0 if a client of 0.3.0 wrote it. */
-  public static int firstTableId(Document definition) {
-    return definition.fields().containsKey(FIRST_ID) ? (int) definition.getLong(FIRST_ID) : 0;
+  /** The table in the row of a definition; unknown if a client of 0.3.0 wrote it. */
+  public static TableIdentity tableOf(Document definition) {
+    return definition.fields().containsKey(FIRST_ID)
+        ? new TableIdentity((int) definition.getLong(FIRST_ID), definition.getLong(COPY))
+        : TableIdentity.UNKNOWN;
   }
 
   /**
@@ -63,16 +67,18 @@ public final class GroupRows {
 
     /** The row of a group that knows only its table's name. */
     public Document toDocument() {
-      return toDocument(0);
+      return toDocument(TableIdentity.UNKNOWN);
     }
 
-    public Document toDocument(int firstTableId) {
+    public Document toDocument(TableIdentity identity) {
       return Document.of(
           Map.of(
               "table",
               table.toString(),
               FIRST_ID,
-              (long) firstTableId,
+              (long) identity.firstId(),
+              COPY,
+              identity.copy(),
               "prefix",
               new Value.Binary(scope.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY)),
               "domain",

@@ -133,7 +133,9 @@ final class LeaderRounds {
                     outcome.fold(state -> run(steps, state, term), why -> refuse(steps, why)))
             .whenComplete(
                 (done, failure) -> {
-                  controlPlane.stalls().onEnd("the work on leases and failovers", done, failure);
+                  controlPlane
+                      .stalls()
+                      .onEnd("the work on leases and failovers", /* result= */ null, failure);
                   if (failure != null) {
                     steps.forEach(step -> step.result().completeExceptionally(failure));
                   }

@@ -6,6 +6,7 @@ import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableIdentity;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.sql.view.StateRows;
@@ -29,7 +30,7 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
     }
     return directory
         .table(FeedTokens.decode(given.token()).tableId())
-        .filter(kept -> kept.dropped().isPresent() && kept.firstId() == successor.firstId())
+        .filter(kept -> kept.dropped().isPresent() && TableIdentity.of(successor).matches(kept))
         .filter(kept -> isReadLike(kept, successor) && !isDerived(directory, successor))
         .filter(kept -> !kept.attributes().ancestry().hasErasedRows())
         .map(
@@ -38,9 +39,10 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
                     kept, kept.dropped().orElseThrow().at().max(successor.load().loadedAt())));
   }
 
-  /** Grants and prefixes depend on homes and keys. */
+  /** Grants and prefixes depend on names, homes and keys. */
   private static boolean isReadLike(TableSpec kept, TableSpec successor) {
-    return kept.key().equals(successor.key())
+    return kept.undropped().name().equals(successor.name())
+        && kept.key().equals(successor.key())
         && kept.placement().equals(successor.placement())
         && successor.attributes().hasHistory();
   }

@@ -14,6 +14,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.VersionPage;
 import dev.isochrone.model.request.VersionsRequest;
 import dev.isochrone.model.table.ColumnView;
+import dev.isochrone.model.table.TableIdentity;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -125,16 +126,15 @@ public record HistoryFeature(
 
   /** Feeds also serve the history of the kept tables that a table has replaced. */
   private static List<Integer> withPredecessors(Directory directory, int id) {
-    int firstId =
+    TableIdentity identity =
         directory
             .table(id)
             .filter(table -> table.dropped().isEmpty())
-            .map(TableSpec::firstId)
-            .orElse(0);
+            .map(TableIdentity::of)
+            .orElse(TableIdentity.UNKNOWN);
     return directory.tables().values().stream()
         .filter(
-            table ->
-                table.id() == id || (table.firstId() == firstId && table.dropped().isPresent()))
+            table -> table.id() == id || (identity.matches(table) && table.dropped().isPresent()))
         .map(TableSpec::id)
         .toList();
   }
