@@ -17,7 +17,6 @@ import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,7 +103,7 @@ final class History {
   private final List<Preview> previews = new ArrayList<>();
   private final SortedMap<Region, HlcTimestamp> lostAfter = new TreeMap<>();
   private final Set<Region> forgottenUnfenced = new TreeSet<>();
-  private final Map<Stamp, Directory> firstArrivals = new HashMap<>();
+  private final Map<Stamp, Directory> firstArrivals = new TreeMap<>();
   private Optional<Rollback> rollback = Optional.empty();
 
   History(SimulationScheduler scheduler) {
