@@ -171,6 +171,10 @@ final class Migrations {
     Relation table = life.table();
     String rule = life.pick(table.rules().keySet(), each -> !each.equals(Relation.KEY));
     life.remember();
+    dropRuleOf(life, table, rule);
+  }
+
+  static void dropRuleOf(Life life, Relation table, String rule) throws SQLException {
     life.model.sql.run(table.drop(rule));
     life.ours(Snapshot.read(life.sql()).get(table.name()).drop(rule), Life.DONE);
   }

@@ -17,6 +17,7 @@ enum Step {
   TRUNCATE(1, Writes::truncate),
   EXPIRE(1, Writes::expire),
   ERASE(3, Writes::erase),
+  UNLINK_AND_ERASE(3, Writes::unlinkAndErase),
 
   GET(2, Reads::get),
   SCAN(2, Reads::scan),

@@ -117,7 +117,33 @@ final class Writes {
   }
 
   static void erase(Life life) throws SQLException {
-    Relation table = life.table(each -> each.hasKey() && life.operator.areAllServing());
+    eraseIn(life, life.table(each -> each.hasKey() && life.operator.areAllServing()));
+  }
+
+  /**
+   * Drops the indexes, foreign keys and views that prevent an erasure. The backup still has them.
+   */
+  static void unlinkAndErase(Life life) throws SQLException, RefusedException {
+    Snapshot present = life.present();
+    Relation table =
+        life.table(
+            each -> each.hasKey() && present.isLinked(each) && life.operator.areAllServing());
+    life.remember();
+    life.require("DROP MATERIALIZED VIEW IF EXISTS m");
+    for (Relation each : present.tables()) {
+      for (String rule : each.rules().keySet()) {
+        if (each.equals(table)
+            ? !rule.equals(Relation.KEY)
+            : rule.contains("REFERENCES " + table.name())) {
+          Migrations.dropRuleOf(life, each, rule);
+        }
+      }
+    }
+    life.compare();
+    eraseIn(life, life.present().get(table.name()));
+  }
+
+  private static void eraseIn(Life life, Relation table) throws SQLException {
     int id = life.choose.below(ColumnType.IDS);
     if (isDoneUnlessLinked(
         life, table, "erase %s %s --yes".formatted(life.qualified(table.name()), id))) {
