@@ -33,6 +33,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -216,16 +217,20 @@ public final class Schema {
 
   /** The same. For a table of SQL, the notes say what else came back, and what did not. */
   public TableSpec undropTable(TableSpec dropped, Consumer<String> notes) throws RefusedException {
-    return client.askAnyNode(
-        TablesGrpc.getUndropTableMethod(),
+    UndropTableRequest request =
         UndropTableRequest.newBuilder()
             .setTable(dropped.undropped().name().toString())
             .setTableId(dropped.id())
-            .build(),
+            .build();
+    Function<TableAnswer, Outcome<TableSpec>> parser =
         answer -> {
           answer.getNoteList().forEach(notes);
           return table(answer);
-        });
+        };
+    // DDL can take longer than one of several attempts may, and goes on when the client gives up.
+    return dropped.attributes().hasDefinition()
+        ? client.askOneNode(TablesGrpc.getUndropTableMethod(), request, parser)
+        : client.askAnyNode(TablesGrpc.getUndropTableMethod(), request, parser);
   }
 
   /**

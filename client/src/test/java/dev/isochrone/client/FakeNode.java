@@ -14,6 +14,9 @@ import dev.isochrone.api.v1.ScanPage;
 import dev.isochrone.api.v1.ScanRequest;
 import dev.isochrone.api.v1.StatusAnswer;
 import dev.isochrone.api.v1.StatusRequest;
+import dev.isochrone.api.v1.TableAnswer;
+import dev.isochrone.api.v1.TablesGrpc;
+import dev.isochrone.api.v1.UndropTableRequest;
 import dev.isochrone.api.v1.WhereAnswer;
 import dev.isochrone.api.v1.WhereRequest;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -97,6 +100,7 @@ final class FakeNode implements AutoCloseable {
             .permitKeepAliveTime(1, TimeUnit.SECONDS)
             .addService(new Rows())
             .addService(new Describing())
+            .addService(new BrokenUndrops())
             .addService(conflicts)
             .addService(transactions)
             .build();
@@ -299,6 +303,14 @@ final class FakeNode implements AutoCloseable {
                 header(Optional.empty()), opened.value(), HlcTimestamp.of(opened.value(), 0));
         complete(answers, AnswerWire.toOpenSession(opening));
       }
+    }
+  }
+
+  /** Loses the answer to each undrop. */
+  private static final class BrokenUndrops extends TablesGrpc.TablesImplBase {
+    @Override
+    public void undropTable(UndropTableRequest request, StreamObserver<TableAnswer> answers) {
+      answers.onError(Status.DEADLINE_EXCEEDED.asException());
     }
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.type;
 import dev.isochrone.client.FakeNode.ReceivedRequest;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.Outcome;
@@ -18,6 +19,8 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.testing.TestPorts;
 import dev.isochrone.wire.grpc.Address;
 import io.grpc.Status;
@@ -342,6 +345,16 @@ class IsochroneClientTest {
       earlierAnswer.run();
 
       assertThat(later.get().version()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void undropTable_ofSqlWithoutAnAnswer_hasAnUnknownOutcome() throws Exception {
+    try (IsochroneClient client = connect(cluster.config())) {
+      TableSpec cities = client.findTable(TableName.parse("cities"));
+      TableSpec defined = cities.with(cities.attributes().withDefinition(Bytes.wrap(new byte[1])));
+
+      assertRefused(RefusalCode.OUTCOME_UNKNOWN, () -> client.schema().undropTable(defined));
     }
   }
 

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import org.awaitility.core.ConditionFactory;
 
 /**
@@ -113,7 +114,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Runs a command of {@code isochrone}, and repeats it while it is refused for now. */
-  Result run(Region region, String command) {
+  Result run(Region region, String command, Consumer<Result> onAttempt) {
     String[] words = (command + " --endpoints " + node(region).client().address()).split(" ", -1);
     return patiently()
         .alias(command)
@@ -121,7 +122,9 @@ final class Cluster implements AutoCloseable {
             () -> {
               StringWriter output = new StringWriter();
               PrintWriter writer = new PrintWriter(output, /* autoFlush= */ true);
-              return new Result(Main.run(writer, writer, words), output.toString());
+              Result result = new Result(Main.run(writer, writer, words), output.toString());
+              onAttempt.accept(result);
+              return result;
             },
             result -> result.exit() != ExitCode.LATER.number());
   }

@@ -7,10 +7,12 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.client.Schema;
 import dev.isochrone.client.Table;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.sql.conformance.Choices;
 import java.sql.SQLException;
@@ -221,10 +223,22 @@ final class Life {
     return operator.client(region).table(qualified(table.name()));
   }
 
+  /** Undrops the table with this id. */
+  void undrop(int id) throws RefusedException {
+    note("undrop table " + id);
+    isCatalogCompared = false;
+    Schema schema = operator.client(region).schema();
+    List<TableSpec> kept =
+        schema.droppedTables().stream().filter(table -> table.id() == id).toList();
+    assertThat(kept).as("the kept table").hasSize(1);
+    var unused = schema.undropTable(kept.get(0));
+  }
+
   Cluster.Result command(String line) {
     note("isochrone " + line);
     isCatalogCompared = false;
-    return operator.cluster.run(region, line);
+    return operator.cluster.run(
+        region, line, result -> note("--   " + (result.isDone() ? "done" : result)));
   }
 
   String qualified(String name) {

@@ -94,7 +94,7 @@ class NodeConformanceTest {
     }
   }
 
-  /** A client asks another node if the first one is slow. */
+  /** A client of 0.3.0 asks another node if the first one is slow. */
   @Test
   void undrop_repeatedWhileItRuns_succeedsEachTime() throws Exception {
     try (Sql sql = cluster.connectSql(Cluster.EU);

@@ -145,7 +145,7 @@ final class Operator implements AutoCloseable {
 
   private void run(String command) {
 
-    cluster.run(other, command).requireDone();
+    cluster.run(other, command, attempt -> {}).requireDone();
   }
 
   @Override

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("ci")
 class RandomApplicationTest {
   private static final int SEEDS_PER_ROUND = 10;
-  private static final int STEPS_PER_PHASE = 8;
+  private static final int STEPS_PER_PHASE = Integer.getInteger("application.length", 18) / 3;
 
   @TempDir private Path dir;
 

@@ -1,7 +1,9 @@
 package dev.isochrone.chaos.application;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -76,10 +78,11 @@ final class Recoveries {
   }
 
   /** The table must come back with its views, and with its foreign keys in both directions. */
-  static void dropAndUndrop(Life life) throws SQLException {
+  static void dropAndUndrop(Life life) throws SQLException, RefusedException {
     Relation table = life.table();
+    int id = requireNonNull(life.tableIds().get(table.name()));
     life.ours("DROP TABLE " + table.name() + " CASCADE", Life.DONE);
-    life.command("table undrop " + life.qualified(table.name())).requireDone();
+    life.undrop(id);
     String unchecked =
         "SELECT conname FROM pg_constraint WHERE NOT convalidated AND connamespace = current_schema()::text::regnamespace";
     Cluster.patiently().until(() -> life.sql().rows(unchecked), List::isEmpty);
@@ -93,7 +96,7 @@ final class Recoveries {
   /**
    * Brings back a table without views and foreign keys, which an earlier step dropped or rewrote.
    */
-  static void undrop(Life life) throws SQLException {
+  static void undrop(Life life) throws SQLException, RefusedException {
     Model.Kept kept = life.pick(life.model.kept);
     Relation table = kept.table();
     for (Relation successor : life.present().tables()) {
@@ -103,16 +106,12 @@ final class Recoveries {
     }
     free(life, List.of(table.name()));
     life.model.kept.remove(kept);
-    Cluster.Result result =
-        life.command(
-            "table undrop %s --id %s"
-                .formatted(
-                    life.qualified(table.name()), kept.moment().tableIds().get(table.name())));
+    int id = requireNonNull(kept.moment().tableIds().get(table.name()));
     if (life.model.erasedSince(kept.moment(), table).isEmpty()) {
-      result.requireDone();
+      life.undrop(id);
       assertThat(life.model.recreate(List.of(table), lineage -> lineage)).isTrue();
     } else {
-      result.requireRefused("--waive-erasures");
+      assertThatThrownBy(() -> life.undrop(id)).hasMessageContaining("--waive-erasures");
     }
   }
 
