@@ -103,6 +103,11 @@ public final class Backups {
     return client.feed(table, scope, start).stored();
   }
 
+  /** A table for restored rows. No write reaches another table that takes its name meanwhile. */
+  public Table target(TableName name, int id) {
+    return new Table(client, name).withId(id);
+  }
+
   /** Creates a table whose rows belong to the subjects of another one, given by its first id. */
   public TableSpec createCopy(TableSpec table, int subjectsOf)
       throws RefusedException, InterruptedException {

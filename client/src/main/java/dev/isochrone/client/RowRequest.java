@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * A read or write of rows that belong to one partition.
@@ -93,8 +94,9 @@ sealed interface RowRequest<V> {
    * A write of one row, or of several rows with the same partition key.
    *
    * @param rows valid for {@link WriteRequest}
+   * @param tableId refuses any other table of this name; empty if any will do
    */
-  record Write(TableName table, List<RowWrite> rows, WriteConcern concern)
+  record Write(TableName table, OptionalInt tableId, List<RowWrite> rows, WriteConcern concern)
       implements RowRequest<WriteAnswer> {
     @Override
     public KeyForm key() {
@@ -118,6 +120,10 @@ sealed interface RowRequest<V> {
 
     @Override
     public Outcome<Operation.Builder> operation(RequestHeader header, Route route) {
+      if (tableId.isPresent() && tableId.getAsInt() != route.table().id()) {
+        return Outcome.refused(
+            Refusal.of(RefusalCode.NO_SUCH_TABLE, "another table has taken the name " + table));
+      }
       try {
         return OperationWire.toProto(new WriteRequest(header, table, typedRows(route), concern));
       } catch (RefusedException e) {

@@ -41,6 +41,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -76,24 +77,35 @@ import java.util.function.Function;
 public final class Table {
   private final IsochroneClient client;
   private final TableName name;
+  private final OptionalInt id;
   private final Optional<Session> session;
   private final WriteConcern concern;
 
   Table(IsochroneClient client, TableName name) {
-    this(client, name, Optional.empty(), WriteConcern.HOME);
+    this(client, name, OptionalInt.empty(), Optional.empty(), WriteConcern.HOME);
   }
 
   private Table(
-      IsochroneClient client, TableName name, Optional<Session> session, WriteConcern concern) {
+      IsochroneClient client,
+      TableName name,
+      OptionalInt id,
+      Optional<Session> session,
+      WriteConcern concern) {
     this.client = client;
     this.name = name;
+    this.id = id;
     this.session = session;
     this.concern = concern;
   }
 
+  /** Returns the same table, whose writes are refused unless it has this id. */
+  Table withId(int tableId) {
+    return new Table(client, name, OptionalInt.of(tableId), session, concern);
+  }
+
   /** Returns the same table for use in a session. */
   Table in(Session session) {
-    return new Table(client, name, Optional.of(session), concern);
+    return new Table(client, name, id, Optional.of(session), concern);
   }
 
   /**
@@ -103,7 +115,7 @@ public final class Table {
    * it later.
    */
   public Table with(WriteConcern writeConcern) {
-    return new Table(client, name, session, writeConcern);
+    return new Table(client, name, id, session, writeConcern);
   }
 
   public TableName name() {
@@ -318,7 +330,7 @@ public final class Table {
     Optional<Refusal> refusal = checkRowCount(rows);
     return refusal.isPresent()
         ? CompletableFuture.failedFuture(refusal.get().asException())
-        : executeAsync(new RowRequest.Write(name, List.copyOf(rows), concern));
+        : executeAsync(new RowRequest.Write(name, id, List.copyOf(rows), concern));
   }
 
   /** Like {@link #writeAsync}, but blocks. */
@@ -327,7 +339,7 @@ public final class Table {
     if (refusal.isPresent()) {
       throw refusal.get().asException();
     }
-    return execute(new RowRequest.Write(name, List.copyOf(rows), concern));
+    return execute(new RowRequest.Write(name, id, List.copyOf(rows), concern));
   }
 
   private static Optional<Refusal> checkRowCount(List<RowWrite> rows) {
@@ -339,7 +351,7 @@ public final class Table {
   }
 
   private RowRequest.Write singleRow(RowWrite write) {
-    return new RowRequest.Write(name, List.of(write), concern);
+    return new RowRequest.Write(name, id, List.of(write), concern);
   }
 
   /**

@@ -12,7 +12,9 @@ import dev.isochrone.backup.restore.Restore;
 import dev.isochrone.backup.restore.RestoreOrder;
 import dev.isochrone.backup.store.ObjectStore;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Table;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.server.encryption.KeyServiceConfig;
@@ -89,6 +91,19 @@ class SqlRestoreTest {
     assertThat(sql.rows("TABLE notes")).containsExactly("1 1 tea");
     assertThat(sql.state("INSERT INTO notes VALUES (2, 2, 'tea')")).isEqualTo("23505");
     assertThat(sql.rows("TABLE rewritten")).containsExactlyInAnyOrder("1 10", "2 two");
+  }
+
+  @Test
+  void target_afterAnotherTableHasTakenItsName_refusesWrites() throws Exception {
+    sql.run("CREATE TABLE taken (id int PRIMARY KEY)");
+    TableName name = client.table("taken").name();
+    Table target = client.backups().target(name, client.directory().table(name).orElseThrow().id());
+    target.put("1", Document.EMPTY);
+    sql.run("DROP TABLE taken", "CREATE TABLE taken (id int PRIMARY KEY)");
+
+    assertThatThrownBy(() -> target.put("2", Document.EMPTY))
+        .hasMessageContaining("taken the name");
+    assertThat(sql.rows("TABLE taken")).isEmpty();
   }
 
   @Test

@@ -101,11 +101,16 @@ final class InferredChanges {
     changes.add(new TableHistory.Change(next.version(), at.min(until), id, replaced));
   }
 
+  /** A load keeps the schema version. After an undrop, it may have replaced any earlier table. */
   private boolean wasRedefined(TableSpec table) {
     int known =
         previous
             .table(table.id())
-            .or(() -> previous.tableByFirstId(table.firstId()))
+            .or(
+                () ->
+                    previous.tables().values().stream()
+                        .filter(old -> old.firstId() == table.firstId())
+                        .min(Comparator.comparing(old -> old.versions().schema())))
             .map(old -> old.versions().schema())
             .orElse(1);
     return table.attributes().hasDefinition() && table.versions().schema() != known;

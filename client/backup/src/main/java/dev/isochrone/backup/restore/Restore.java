@@ -310,7 +310,9 @@ public final class Restore {
     int earlierFiles = 0;
     for (Job job : jobs) {
       var table =
-          new TableWriter(client.table(job.part.name().toString()), job.destination.table());
+          new TableWriter(
+              client.backups().target(job.part.name(), (int) markOf(job).tableId()),
+              job.destination.table());
       for (RestoreMark mark = markOf(job);
           !mark.isDone() && mark.files() < job.files.size();
           mark = markOf(job)) {

@@ -60,7 +60,7 @@ import java.util.stream.Stream;
  * A cluster in memory whose users write rows and change tables at random, also while a backup
  * reads. It remembers everything, so it can tell what any moment looked like.
  */
-final class ModelCluster implements BackupSource {
+public final class ModelCluster implements BackupSource {
   static final List<TableName> NAMES = Stream.of("a", "b", "c").map(TableName::parse).toList();
   private static final Region REGION = new Region("eu-west");
   private static final int PAGE_ROWS = 2;
@@ -218,7 +218,7 @@ final class ModelCluster implements BackupSource {
     return HlcTimestamp.of(millis, 0);
   }
 
-  static Directory directory(SortedMap<TableName, TableSpec> tables, int lastId) {
+  public static Directory directory(SortedMap<TableName, TableSpec> tables, int lastId) {
     NodeId id = new NodeId("eu-west-a");
     var endpoint = new Endpoint(id, "127.0.0.1", 1);
     var node = new NodeEntry(id, new Zone("a"), endpoint, endpoint, Optional.empty(), 1);
