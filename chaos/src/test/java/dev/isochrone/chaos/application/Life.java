@@ -105,6 +105,7 @@ final class Life {
     Snapshot ours = isCatalogCompared ? present.withRowsOf(sql()) : Snapshot.read(sql());
     present = isCatalogCompared ? present.withRowsOf(model.sql) : Snapshot.read(model.sql);
     isCatalogCompared = true;
+    model.onSnapshot(present);
     assertThat(ours.toString()).as("the schema").isEqualTo(present.toString());
   }
 

@@ -9,9 +9,11 @@ import dev.isochrone.hlc.HlcTimestamp;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -34,6 +36,10 @@ final class Model {
   final Sql sql;
   final List<Moment> moments = new ArrayList<>();
   final List<Kept> kept = new ArrayList<>();
+
+  /** The lineages that have ever had a view or a foreign key. */
+  final Set<String> referenced = new HashSet<>();
+
   private final List<Erasure> erasures = new ArrayList<>();
   private int lineages;
 
@@ -52,11 +58,15 @@ final class Model {
     sql.run("COMMENT ON TABLE %s IS '%s'".formatted(table, lineage));
   }
 
+  void onSnapshot(Snapshot snapshot) {
+    snapshot.tables().stream()
+        .filter(table -> !snapshot.isAlone(table))
+        .forEach(table -> referenced.add(table.lineage()));
+  }
+
   /** Offers a table for a later undrop, unless that would also bring views or foreign keys. */
   void keep(Moment moment, Relation table) {
-    if (table.isTable()
-        && !moment.snapshot().isInForeignKey(table)
-        && moment.snapshot().readers(table).isEmpty()) {
+    if (table.isTable() && moment.snapshot().isAlone(table)) {
       kept.add(new Kept(moment, table));
     }
   }

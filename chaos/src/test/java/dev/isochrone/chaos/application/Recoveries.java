@@ -110,8 +110,32 @@ final class Recoveries {
     if (life.model.erasedSince(kept.moment(), table).isEmpty()) {
       life.undrop(id);
       assertThat(life.model.recreate(List.of(table), lineage -> lineage)).isTrue();
+      dropInherited(life, table);
     } else {
       assertThatThrownBy(() -> life.undrop(id)).hasMessageContaining("--waive-erasures");
+    }
+  }
+
+  /**
+   * An undrop also brings the views and foreign keys that were dropped with a later form of its
+   * table.
+   */
+  private static void dropInherited(Life life, Relation table) throws SQLException {
+    if (!life.model.referenced.contains(table.lineage())) {
+      return;
+    }
+    if (life.present().find("m").isEmpty()) {
+      life.ours("DROP MATERIALIZED VIEW IF EXISTS m", Life.DONE);
+    }
+    if (life.present().find("v").isEmpty()) {
+      life.ours("DROP VIEW IF EXISTS v", Life.DONE);
+    }
+    for (Relation child : Snapshot.read(life.sql()).tables()) {
+      for (String rule : child.rules().keySet()) {
+        if (rule.contains("REFERENCES " + table.name())) {
+          life.ours(child.drop(rule), Life.DONE);
+        }
+      }
     }
   }
 

@@ -112,7 +112,11 @@ record Snapshot(List<Relation> relations) {
     return ImmutableList.copyOf(needs.depthFirstPostOrder(relation));
   }
 
-  boolean isInForeignKey(Relation table) {
+  boolean isAlone(Relation table) {
+    return !isInForeignKey(table) && readers(table).isEmpty();
+  }
+
+  private boolean isInForeignKey(Relation table) {
     return !table.parents().isEmpty()
         || relations.stream().anyMatch(other -> other.parents().contains(table.name()));
   }
