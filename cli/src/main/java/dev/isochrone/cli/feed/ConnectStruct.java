@@ -15,8 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A struct of Kafka Connect that fits some documents. Connect's JSON converter silently drops what
- * a schema does not describe, so the values decide over the declared columns. Pure.
+ * A struct of Kafka Connect whose schema describes the given documents. Connect's JSON converter
+ * silently drops what a schema does not describe, so the types of the values override those of the
+ * declared columns. Pure.
  */
 record ConnectStruct(String name, SortedMap<String, ValueType> types) {
   /** A field whose values differ in their types is a string. */

@@ -18,9 +18,10 @@ import java.util.Objects;
  * regions and backups.
  *
  * @param erasedIn the table, as {@link Ancestry#nameOf} gives it
- * @param tableId its id then
+ * @param tableId the table's id at the time of the erasure
  * @param root the erasures also apply to the other tables with this {@link Ancestry#root}
- * @param spared except to these {@linkplain Ancestry#copy copies}, which were in use beside it
+ * @param spared the other {@linkplain Ancestry#copy copies} that were in use then, and keep their
+ *     rows
  * @param key the columns of the erased prefixes
  */
 public record ErasureScope(
@@ -41,7 +42,7 @@ public record ErasureScope(
       }
     }
 
-    /** The first columns of a table's key, as far as it has so many. */
+    /** The first {@code count} columns of a table's key, or all if it has fewer. */
     public static List<Field> ofKey(TableSpec table, long count) {
       Ancestry ancestry = table.attributes().ancestry();
       return table.key().stream()

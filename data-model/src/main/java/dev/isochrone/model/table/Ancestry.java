@@ -47,7 +47,7 @@ public record Ancestry(
         .toList();
   }
 
-  /** The copies that an erasure in a table spares, with their predecessors: the others in use. */
+  /** The other copies in use. An erasure in the table spares them and their predecessors. */
   public static List<Long> sparedBy(TableSpec table, List<TableSpec> relatives) {
     return new SqlTables(relatives)
         .inUse()

@@ -68,7 +68,7 @@ public final class ColumnView {
     this.showsStored = implied.isEmpty() && table.columns().equals(stored.columns());
   }
 
-  /** A column whose name in SQL is no valid name of a field goes by its field. */
+  /** If a column's SQL name is not valid for a field, the column is shown under its stored name. */
   private void assignNames(List<SqlColumns.Entry> columns) {
     Set<String> defined = new HashSet<>(droppedFields);
     columns.forEach(column -> defined.add(column.field()));
@@ -163,7 +163,7 @@ public final class ColumnView {
     return fieldOf(given).isPresent() || droppedFields.contains(given);
   }
 
-  /** The column's field, if no column has that as its name. Callers may use it for the name. */
+  /** The column's stored name, which callers may also use, unless a column has that name now. */
   public Optional<String> aliasOf(String name) {
     return Optional.ofNullable(fieldsByName.get(name))
         .filter(field -> !fieldsByName.containsKey(field));
@@ -241,8 +241,9 @@ public final class ColumnView {
   }
 
   /**
-   * The same for a caller that reads stored documents. It may write back what it has read, but may
-   * not change a field that was dropped, or that looks like the name of another column.
+   * Like {@link #resolve(Document)}, for a caller that reads stored documents. That caller may
+   * write back what it has read, but may not change a field that was dropped, or that looks like
+   * the name of another column.
    *
    * @param present supplies the row's stored document, if that is needed
    */
@@ -270,7 +271,10 @@ public final class ColumnView {
     return new Document(row);
   }
 
-  /** A caller that writes the other column by its alias can't mean that column here. */
+  /**
+   * Whether a field could also mean another column, which has its name now. It can't if the
+   * document already sets that column by its alias.
+   */
   private boolean isAmbiguous(String field, Document given) {
     String other = fieldsByName.getOrDefault(field, field);
     return !other.equals(field)

@@ -6,7 +6,7 @@ package dev.isochrone.model.table;
  * @param copy see {@link Ancestry}. A restored copy with subjects has its original's first id
  */
 public record TableIdentity(int firstId, long copy) {
-  /** That of no table. */
+  /** Matches no table. */
   public static final TableIdentity UNKNOWN = new TableIdentity(0, 0);
 
   public static TableIdentity of(TableSpec table) {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** Decides when the leader purges {@linkplain DroppedTables kept tables}. Pure functions. */
 public record DropWindows(GlobalDirectoryState state) {
-  /** Of the tables that loads of one table have replaced, the oldest and this many newest stay. */
+  /** After repeated loads of a table, its oldest predecessor and this many newest ones stay. */
   static final int REPLACED_MAX = 10;
 
   /** The others stay this long, so that a backup can read their last changes. */
@@ -27,7 +27,7 @@ public record DropWindows(GlobalDirectoryState state) {
   /**
    * The commands that purge the tables whose window has ended. None can hit a table in use. An
    * index waits for its table. A sequence, type, view or schema waits for all tables that were
-   * dropped until then, because their definitions may need it.
+   * dropped with it or earlier, because their definitions may need it.
    */
   public List<TableCommand.DropTable> expired(Instant now) {
     Set<Integer> surplus = surplus();

@@ -34,7 +34,7 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
         : state;
   }
 
-  /** Whether rows were never in a region to which a failback would move them. */
+  /** Whether a failback would move the rows to a region that has never been their home. */
   static boolean hasBegunAtHeir(MovedScope rows) {
     return !rows.former().keySet().containsAll(rows.takenFrom());
   }

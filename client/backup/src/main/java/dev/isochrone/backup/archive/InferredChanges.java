@@ -19,8 +19,9 @@ import java.util.Optional;
 
 /**
  * The changes between two catalogs that the directory has not recorded, because it was below format
- * level 4 or has forgotten them. Drops and loads have their times. A new table begins as early as
- * it can, and a table that SQL has changed is in doubt. Pure; used once.
+ * level 4 or has forgotten them. The catalogs give the times of drops and loads. A new table is
+ * assumed to exist from the earliest possible time. If SQL has changed a table, its definition in
+ * between is in doubt. Pure; used once.
  */
 final class InferredChanges {
   private final Directory previous;

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 public record SavedHistory(List<TableHistory.Change> changes, List<Doubt> doubts) {
   static final SavedHistory NONE = new SavedHistory(List.of(), List.of());
 
-  /** The name or definition of a table is unknown from one time until before another. */
+  /** The name or definition of a table is unknown in a span, which excludes {@code until}. */
   public record Doubt(int tableId, HlcTimestamp from, HlcTimestamp until) {}
 
   public SavedHistory {
@@ -28,7 +28,7 @@ public record SavedHistory(List<TableHistory.Change> changes, List<Doubt> doubts
   /**
    * Adds what has happened between two catalogs.
    *
-   * @param unchangedUpTo when the previous one was last read
+   * @param unchangedUpTo when the previous catalog was last read
    */
   SavedHistory plus(Catalog previous, HlcTimestamp unchangedUpTo, Catalog next) {
     List<TableHistory.Change> recorded = next.history().after(previous.version()).changes();

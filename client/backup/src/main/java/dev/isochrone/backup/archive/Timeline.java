@@ -59,7 +59,7 @@ public final class Timeline {
     return periods().filter(period -> period.moments.contains(moment)).map(Period::table);
   }
 
-  /** When a table was last dropped or replaced; MAX if it is in use, MIN if that is pruned. */
+  /** When a table was last dropped or replaced; MAX if it is in use, MIN if its past is pruned. */
   public HlcTimestamp endOf(int tableId) {
     return periodsOf(tableId)
         .findFirst()

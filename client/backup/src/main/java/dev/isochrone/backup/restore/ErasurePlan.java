@@ -131,7 +131,7 @@ final class ErasurePlan {
         .anyMatch(source -> !erasedLater(source.spec()).isEmpty());
   }
 
-  /** The nodes fill a continuous view by themselves once they miss its progress. */
+  /** The nodes fill a continuous view by themselves once they find no record of its progress. */
   private void emptyView(Table table) {
     table.specs().forEach(spec -> rowsOf(spec).addAll());
     Materialization view = table.materialization().orElseThrow();

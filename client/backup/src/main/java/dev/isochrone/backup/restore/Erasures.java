@@ -100,8 +100,8 @@ final class Erasures {
   }
 
   /**
-   * Those that apply to a table of the backups as of a moment. If it outlived an erasure in a
-   * related table, it has kept the rows.
+   * The erasures that apply to a saved table as of a moment. An erasure in a related table counts
+   * only if it is after the moment, because a table that outlived such an erasure kept its rows.
    */
   List<ErasedPrefixes> of(TableSpec saved, HlcTimestamp moment, Consumer<String> notes) {
     List<ErasedPrefixes> all = new ArrayList<>(byName.of(saved, moment, notes));

@@ -27,7 +27,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The tables that backups have of one moment, and those among them that an order means. Pure. */
+/** The tables in the backups as of one moment. It selects the tables for a restore order. Pure. */
 final class SavedMoment {
   private final List<Backup> backups;
   private final RestoreOrder order;
@@ -36,7 +36,7 @@ final class SavedMoment {
   /** All tables of the cluster as they were then, by their ids. */
   private final SortedMap<Integer, TableSpec> tables = new TreeMap<>();
 
-  /** Those that were dropped just before, by the statement that dropped a named table. */
+  /** The tables dropped just before the moment, by the statement that dropped a named table. */
   private final Set<Integer> justDropped = new HashSet<>();
 
   private final List<TableSpec> wanted = new ArrayList<>();

@@ -14,7 +14,8 @@ import java.util.List;
 
 /**
  * Finds the table that a name means at each moment of a backup. That is the table that had the name
- * then. If none had, it is the only one whose last name it is, as in {@code backup list}.
+ * then. Otherwise it is the table that {@code backup list} shows under the name, unless several
+ * such tables existed at that moment.
  */
 final class TableNames {
   private TableNames() {}

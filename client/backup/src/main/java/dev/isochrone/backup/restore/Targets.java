@@ -96,7 +96,8 @@ final class Targets {
   }
 
   /**
-   * The wanted tables but the copies, then what they all need and the cluster lacks, nearest first.
+   * The wanted tables except the copies, followed by the objects that the tables and copies need
+   * and the cluster lacks. Direct dependencies come first.
    */
   List<TableSpec> withNeeds() {
     Arrivals arrivals = arrivalsFrom(saved);
@@ -165,7 +166,7 @@ final class Targets {
     return result;
   }
 
-  /** SQL takes a table with the definition of another one for its copy. */
+  /** SQL treats a table as a copy if it has the definition of another table. */
   private Map<Integer, TableSpec> copiesBesideSaved() {
     int lastId = saved.stored().all().stream().mapToInt(TableSpec::id).max().orElse(0);
     return copied()

@@ -165,7 +165,7 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
                   : FeedStart.after(chain.token()));
     }
 
-    /** A feed finds its table by name. */
+    /** Refuses a page of another table. A feed finds its table by name, and names are reused. */
     private FeedToken ownToken(FeedPage page) throws RefusedException, FormatException {
       FeedToken token = FeedToken.decode(page.token());
       if (token.tableId() != table.id()) {

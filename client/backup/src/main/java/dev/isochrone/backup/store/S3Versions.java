@@ -17,7 +17,7 @@ record S3Versions(S3Client client, String bucket) {
   /** The backup saves nothing during a purge, so a large backlog goes in parts. */
   private static final int FILES_MAX = 10_000;
 
-  /** Single files may be held. After so many, the younger ones are probably locked too. */
+  /** A purge skips locked files. After this many, it stops: newer files are probably locked too. */
   private static final int REFUSALS_MAX = 100;
 
   /** Purges the obsolete keys with a prefix, and returns why some remain. */

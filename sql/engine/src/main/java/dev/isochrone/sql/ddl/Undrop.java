@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  * drop has taken: docs/adr/0111.
  *
  * <p>{@link #run} is one change of the directory. A foreign key between tables that have changed
- * apart is enforced from then on, and valid after {@link #validate}.
+ * independently is enforced from then on, and valid after {@link #validate}.
  */
 public final class Undrop {
   private final Edit edit;
@@ -257,7 +257,7 @@ public final class Undrop {
     }
   }
 
-  /** A severed key stays away if another one has taken its place. */
+  /** Adds a severed foreign key again, unless another key has taken its place. */
   private void rejoin(Table child, Part.ForeignKey key, Table parent) {
     Reference reference =
         new Reference(child, key.withNumber(child.definition().freePartNumber()), parent);

@@ -31,8 +31,8 @@ import java.util.stream.Stream;
  * Fits definitions from a backup or from a drop into a live schema. Pure.
  *
  * <p>An arriving object takes nothing from a live one. If its id is in use, it gets a new one,
- * which only the other arrivals refer to. Indexes, sequences and types also give way if their names
- * are in use. For example, {@code users} returns beside its renamed original with {@code
+ * which only the other arrivals refer to. Indexes, sequences and types also get new names if their
+ * names are in use. For example, {@code users} returns beside its renamed original with {@code
  * users_id_seq_2}.
  */
 public final class Arrivals {
@@ -107,7 +107,7 @@ public final class Arrivals {
   }
 
   /**
-   * The same for a restore that is resumed.
+   * Like {@link #fit(Collection)}, for a restore that is resumed.
    *
    * @param begun the tables that it has created, by the ids of the saved ones. They keep their
    *     names and ids, and must not be in the live schema
@@ -133,7 +133,7 @@ public final class Arrivals {
       this.begun = begun;
       this.begunSchema = Schema.of(new StoredTables(0, List.copyOf(begun.values())));
       begun.values().forEach(table -> storedNames.add(table.name()));
-      // Objects that can't give way choose their names first.
+      // Objects that can't be renamed choose their names first.
       objects =
           arriving.stream()
               .sorted(Comparator.comparing(Arrivals::canGiveWay).thenComparing(SqlObject::oid))

@@ -43,7 +43,7 @@ public final class Dependencies {
   /**
    * A name in a text.
    *
-   * @param key tells it from the other names of its definition
+   * @param key distinguishes it from the other names of its definition
    * @param holder the object that has the name now
    */
   record Name(Kind kind, int number, String key, Optional<SqlObject> holder) {}

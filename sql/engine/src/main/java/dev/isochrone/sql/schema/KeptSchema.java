@@ -18,8 +18,8 @@ import java.util.Set;
  * The schema in which the definition of a dropped table is read.
  *
  * <p>Each load replaces the stored table of an object, so the object can be kept in several
- * <b>forms</b>. This schema has one form of each object: that of the same drop, or else the live
- * one, or else the last that is kept. Its names need not be unique.
+ * <b>forms</b>. This schema has one form of each object: the form that was dropped with the table,
+ * or else the live form, or else the newest kept form. Names in this schema need not be unique.
  */
 public final class KeptSchema {
   private final List<TableSpec> chosen = new ArrayList<>();

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds the consumer groups that stand still, of those whose positions this node leads.
- * Thread-safe.
+ * Finds the consumer groups that stand still. It watches only groups whose positions this node
+ * leads. Thread-safe.
  */
 public final class GroupStalls {
   /** Members commit about once a second, even without changes, and may hold a batch this long. */

@@ -47,7 +47,7 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
         && successor.attributes().hasHistory();
   }
 
-  /** Earlier indexes and materialized views may have values of erased rows, and don't say so. */
+  /** Earlier indexes and materialized views may have values of erased rows, but no mark for it. */
   private static boolean isDerived(Directory directory, TableSpec table) {
     return table.attributes().links().isInternal()
         || directory.tables().values().stream()

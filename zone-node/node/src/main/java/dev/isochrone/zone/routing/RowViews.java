@@ -29,8 +29,8 @@ public final class RowViews {
   }
 
   /**
-   * Whether a request means columns. Packed documents are stored ones unless it says otherwise,
-   * because the backups of 0.3.0 read them.
+   * Whether a request uses the columns of SQL. Packed documents have stored fields unless the
+   * request asks for columns, because the backups of 0.3.0 read packed documents.
    */
   public boolean isByColumn(boolean asksForColumns, boolean isPacked) {
     return asksForColumns || (!isPacked && FormatFeature.SQL_COLUMNS.isOn(formatLevel.getAsInt()));

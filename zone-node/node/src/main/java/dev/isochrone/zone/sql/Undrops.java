@@ -28,7 +28,7 @@ public final class Undrops implements AutoCloseable {
   private static final int THREADS_MAX = 8;
   private static final int WAITING_MAX = 64;
 
-  /** The answer waits so long for the validation of foreign keys, which then goes on. */
+  /** The answer waits this long for the validation of foreign keys, which then goes on. */
   private static final long VALIDATION_WAIT_SECONDS = 3;
 
   private static final String UNFINISHED =
@@ -63,7 +63,7 @@ public final class Undrops implements AutoCloseable {
   }
 
   private List<String> undrop(Store store, TableSpec dropped) {
-    // A context needs a transaction, but DDL begins its own ones.
+    // A context needs a transaction, but DDL begins its own transactions.
     StoreTransaction ended = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
     ended.rollBack();
     Undrop undrop;

@@ -17,7 +17,7 @@ import java.util.Optional;
  * docs/adr/0115. Only an heir can tell whether a write is late. Another region applies it, and
  * would serve it if it became the next heir. Pure.
  *
- * @param region the sender's
+ * @param region the sending region
  * @param log the applied state of the sending partition
  */
 public record HeirsFirst(Region region, Directory directory, PartitionMetadata log) {
