@@ -18,7 +18,7 @@ public record Advice(boolean startsServers, List<String> commands) {
   /** The commands that repair something. Others only show something, or give up data. */
   private static final Pattern REPAIR =
       Pattern.compile(
-          "isochrone ((?:node (?:replace|remove)|region (?:failback|forget)"
+          "isochrone ((?:node (?:replace|remove)|region (?:failback|forget|failover(?= \\S+, then:))"
               + "|replication (?:resume|accept-loss))(?: [a-z0-9-]+)+)");
 
   private static final Pattern START = Pattern.compile("isochrone local up|^bring |^start ");

@@ -145,6 +145,7 @@ public enum Story {
       script.failOver(region, heir);
       script.add(Verb.KILL, heir);
       script.add(Verb.START, nodes);
+      script.run(PATIENTLY, "region failover %s", heir);
       script.forget(heir);
       script.failBack(region);
     }

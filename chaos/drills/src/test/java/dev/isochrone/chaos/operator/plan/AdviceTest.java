@@ -25,6 +25,15 @@ class AdviceTest {
   }
 
   @Test
+  void of_lostHeir_failsItOverBeforeItForgetsIt() {
+    String next =
+        "start east. If it is lost: isochrone region failover east, then: isochrone region forget east --lost";
+
+    assertThat(Advice.of("east", next, Set.of("east"), /* isUpgradeFinal= */ true).commands())
+        .containsExactly("region failover east", "region forget east --lost --yes");
+  }
+
+  @Test
   void of_commandWithOptions_takesItWholeAndStartsNothing() {
     assertThat(
             Advice.of(
