@@ -16,6 +16,7 @@ import dev.isochrone.api.v1.NodesGrpc;
 import dev.isochrone.api.v1.RemoveAnswer;
 import dev.isochrone.api.v1.SplitRequest;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
@@ -61,6 +62,7 @@ record NodeRequests(
             RegisterNodeAnswer.newBuilder()
                 .setClusterId(registration.cluster().hex())
                 .setNode(registration.node().name())
+                .setFormatLevel(formatLevel())
                 .build());
     services.add(DirectoriesGrpc.getReportLogsMethod(), this::report, answered -> answerToReport());
     services.add(DirectoriesGrpc.getReplaceNodeMethod(), this::replace, answer -> answer);
@@ -102,12 +104,13 @@ record NodeRequests(
             .thenApply(outcome -> outcome.map(state -> request));
   }
 
-  private ReportLogsAnswer answerToReport() {
-    ReportLogsAnswer.Builder answer = ReportLogsAnswer.newBuilder();
+  private int formatLevel() {
     GlobalDirectoryState global = controlPlane.global();
-    if (global.cluster().isPresent()) {
-      answer.setFormatLevel(global.formatLevel());
-    }
+    return global.cluster().isPresent() ? global.formatLevel() : FormatLevel.UNKNOWN;
+  }
+
+  private ReportLogsAnswer answerToReport() {
+    ReportLogsAnswer.Builder answer = ReportLogsAnswer.newBuilder().setFormatLevel(formatLevel());
     certificateExpires.get().ifPresent(at -> answer.setCertificateExpires(at.getEpochSecond()));
     votes.get().forEach(each -> answer.addVotes(VotesWire.toProto(each)));
     answer.addAllStalled(StallWire.toProto(stalls.get()));

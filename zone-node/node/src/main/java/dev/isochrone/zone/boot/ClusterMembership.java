@@ -93,7 +93,8 @@ public final class ClusterMembership implements AutoCloseable {
   private final Region region;
   private final boolean isNew;
 
-  @GuardedBy("this") private @Nullable RegionLease lease;
+  @GuardedBy("this")
+  private @Nullable RegionLease lease;
 
   /**
    * What servers may write; 0 until a controller has said it. From level 3 on, the disk remembers
@@ -293,12 +294,11 @@ public final class ClusterMembership implements AutoCloseable {
 
   private void checkControllers() {
     controllerHealth.checkAll();
-    adoptFormatLevel();
+    adoptFormatLevel(controllerHealth.formatLevel());
   }
 
   /** Only controllers that have accepted the disk are known to be those of its cluster. */
-  private void adoptFormatLevel() {
-    int level = controllerHealth.formatLevel();
+  private void adoptFormatLevel(int level) {
     try {
       if (isConfirmed && level > formatLevel) {
         data.raiseFormatLevel(level);
@@ -358,7 +358,7 @@ public final class ClusterMembership implements AutoCloseable {
         data.accept(done.value().cluster());
         data.startNote().delete();
         isConfirmed = true;
-        adoptFormatLevel();
+        adoptFormatLevel(Math.max(done.value().formatLevel(), controllerHealth.formatLevel()));
         acceptance.complete(data);
         LOG.info("node {} registered in region {}", data.node(), report.region());
       }

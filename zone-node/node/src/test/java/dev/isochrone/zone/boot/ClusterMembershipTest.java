@@ -93,6 +93,7 @@ class ClusterMembershipTest {
     private final AtomicInteger logReports = new AtomicInteger();
     private volatile Optional<Refusal> refusal = Optional.empty();
 
+    private volatile int reportedLevel = FormatLevel.NEWEST;
     private volatile Directory directory = TwoRegions.directory();
 
     /** The id that new disks get; empty: the requested one. */
@@ -113,6 +114,7 @@ class ClusterMembershipTest {
             RegisterNodeAnswer.newBuilder()
                 .setClusterId(TwoRegions.CLUSTER.hex())
                 .setNode(request.getNewDisk() ? name : "")
+                .setFormatLevel(FormatLevel.NEWEST)
                 .build());
         observer.onCompleted();
       }
@@ -123,7 +125,7 @@ class ClusterMembershipTest {
       if (!request.getNode().isEmpty()) { // Otherwise the node asks about the controller.
         logReports.incrementAndGet();
       }
-      observer.onNext(ReportLogsAnswer.newBuilder().setFormatLevel(FormatLevel.NEWEST).build());
+      observer.onNext(ReportLogsAnswer.newBuilder().setFormatLevel(reportedLevel).build());
       observer.onCompleted();
     }
 
@@ -156,6 +158,16 @@ class ClusterMembershipTest {
   void close() {
     server.close();
     assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void awaitDirectory_noHealthCheckHasNamedTheLevel_knowsItFromTheRegistration() throws Exception {
+    controller.reportedLevel = FormatLevel.UNKNOWN;
+    try (ClusterMembership membership = open()) {
+      Directory unused = membership.awaitDirectory();
+
+      assertThat(membership.controllers().formatLevel()).isEqualTo(FormatLevel.NEWEST);
+    }
   }
 
   @Test

@@ -52,8 +52,9 @@ public record NodeRegistrar(ControllerClient controllers) {
    *
    * @param cluster the cluster that it now belongs to
    * @param node its id, which is not the requested one if that belongs to another data directory
+   * @param formatLevel that of the cluster, or {@link FormatLevel#UNKNOWN}
    */
-  public record Registration(ClusterId cluster, NodeId node) {}
+  public record Registration(int formatLevel, ClusterId cluster, NodeId node) {}
 
   /** Registers the node. */
   public CompletableFuture<Outcome<Registration>> register(Report report) {
@@ -102,6 +103,7 @@ public record NodeRegistrar(ControllerClient controllers) {
                         FieldPath.toOutcome(
                             () ->
                                 new Registration(
+                                    answer.getFormatLevel(),
                                     FieldPath.of("cluster_id")
                                         .construct(() -> new ClusterId(answer.getClusterId())),
                                     answer.getNode().isEmpty()
