@@ -17,6 +17,7 @@ import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyText;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
@@ -57,13 +58,27 @@ final class Reads {
         isStrong
             ? ScanOptions.DEFAULT.withConsistency(Consistency.STRONG)
             : ScanOptions.DEFAULT.withLevel(ReadLevel.asOf(Cluster.now()));
+    Table scanned = life.grpc(table);
+    // A strong scan is a transaction, which its caller must repeat after a conflict.
+    List<Row> rows =
+        Cluster.patiently()
+            .ignoreExceptionsMatching(
+                e ->
+                    isStrong
+                        && e instanceof RefusedException refused
+                        && refused.refusal().code() == RefusalCode.TRANSACTION_CONFLICT)
+            .until(() -> rowsOf(scanned, options), any -> true);
+    assertThat(rows).containsExactlyInAnyOrderElementsOf(table.rows());
+  }
+
+  private static List<Row> rowsOf(Table table, ScanOptions options) throws RefusedException {
     List<Row> rows = new ArrayList<>();
-    try (RowScan scan = life.grpc(table).scan(ScanRange.ALL, options)) {
+    try (RowScan scan = table.scan(ScanRange.ALL, options)) {
       for (Optional<ScannedRow> row = scan.next(); row.isPresent(); row = scan.next()) {
         rows.add(rowOf(row.get()));
       }
     }
-    assertThat(rows).containsExactlyInAnyOrderElementsOf(table.rows());
+    return rows;
   }
 
   /** Finds each value of a column through its index. */
