@@ -39,7 +39,7 @@ public record SavedHistory(List<TableHistory.Change> changes, List<Doubt> doubts
         HlcTimestamp.endOf(next.at().millis() + HybridClock.OFFSET_MAX.toMillis());
     List<TableHistory.Change> all = new ArrayList<>(changes);
     for (TableHistory.Change change : Iterables.concat(inferred.changes, recorded)) {
-      HlcTimestamp earliest = all.isEmpty() ? HlcTimestamp.MIN : Iterables.getLast(all).at();
+      HlcTimestamp earliest = all.isEmpty() ? HlcTimestamp.MIN : all.get(all.size() - 1).at();
       all.add(
           new TableHistory.Change(
               change.version(),

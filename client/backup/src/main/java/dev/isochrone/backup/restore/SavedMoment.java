@@ -122,7 +122,7 @@ final class SavedMoment {
         new Targets.Wanted(
             backups.get(0).manifest().source().cluster(), moment, wanted, copies, order.isWhole());
     List<Selection.Part> parts = new ArrayList<>();
-    for (TableSpec table : Maps.filterKeys(tables, copies::containsKey).values()) {
+    for (TableSpec table : Maps.filterKeys(tables, id -> copies.containsKey(id)).values()) {
       TableName name = copies.getOrDefault(table.id(), table.name());
       if (schema
           .object(table.name())

@@ -89,7 +89,8 @@ class BackupModelTest {
 
     Life(long seed, int crashAt) {
       store = new CrashingStore(files, crashAt);
-      mode = ModelCluster.Mode.values()[(int) ((seed - 1) % ModelCluster.Mode.values().length)];
+      List<ModelCluster.Mode> modes = List.of(ModelCluster.Mode.values());
+      mode = modes.get((int) ((seed - 1) % modes.size()));
       random = new Random(seed);
       cluster = new ModelCluster(random.nextLong(), mode);
     }

@@ -3,7 +3,6 @@ package dev.isochrone.backup.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.backup.archive.Backup;
 import dev.isochrone.backup.archive.GoldenBackups;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -55,7 +54,8 @@ class SelectionTest {
 
   @Test
   void of_momentAroundTheSwap_isAListedHole() {
-    HlcTimestamp between = Iterables.getLast(backup.manifest().catalogs()).unchangedUpTo().next();
+    var catalogs = backup.manifest().catalogs();
+    HlcTimestamp between = catalogs.get(catalogs.size() - 1).unchangedUpTo().next();
 
     assertThat(backup.moments().contains(between)).isFalse();
     assertThatThrownBy(() -> select(USERS, between, EMPTY))
