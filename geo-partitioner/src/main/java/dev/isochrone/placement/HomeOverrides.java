@@ -130,7 +130,7 @@ public record HomeOverrides(
   }
 
   /** For each home of the table's moved rows, the same for all their former homes. */
-  Map<Region, Map<Region, Integer>> formerHomes(TableSpec table) {
+  public Map<Region, Map<Region, Integer>> formerHomes(TableSpec table) {
     SortedMap<Bytes, MovedHome> moved = byTable.get(table.id());
     return moved == null ? Map.of() : IndexedMap.indexOf(moved);
   }

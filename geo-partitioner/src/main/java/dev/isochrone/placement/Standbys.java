@@ -2,11 +2,9 @@ package dev.isochrone.placement;
 
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -26,25 +24,6 @@ public record Standbys(Directory directory) {
         .flatMap(table -> of(table, region).stream())
         .distinct()
         .toList();
-  }
-
-  /**
-   * Whether the region is an heir in an open failover, and a standby could take these rows. Only a
-   * failover of the region makes that standby keep their late writes out.
-   */
-  public boolean canPassOnInheritance(Region region) {
-    HomeVersions versions = directory.overrides().versions();
-    return directory.tables().values().stream()
-        .filter(
-            table ->
-                directory
-                    .overrides()
-                    .formerHomes(table)
-                    .getOrDefault(region, Map.of())
-                    .entrySet()
-                    .stream()
-                    .anyMatch(former -> versions.isForced(former.getKey(), former.getValue())))
-        .anyMatch(table -> of(table, region).isPresent());
   }
 
   /** Empty if the rows would stay with the region. */

@@ -2,8 +2,8 @@ package dev.isochrone.wire.backup;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.access.AccessPolicy;
+import dev.isochrone.model.backup.TableHistory;
 import dev.isochrone.model.subject.Subjects;
-import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.placement.Directory;
 import java.util.List;
 

@@ -118,7 +118,8 @@ public enum MutatedClass {
   LATE_WRITES_LEFT_TO_HEIR("HeirContext", "rules.freeze().failed().isEmpty()", "true"),
 
   /** An heir is forgotten without a failover, so the next one applies late writes. */
-  HEIR_FORGOTTEN_AT_ONCE("FailoverHeirs", "standbys.canPassOnInheritance(region)", "false"),
+  HEIR_FORGOTTEN_AT_ONCE(
+      "FailoverHeirs", "new Inheritance(directory, region).canBePassedOn()", "false"),
 
   /** A region with older disks goes on without the rows that it has lost. */
   LOST_ROWS_GIVEN_UP("LossRestorer", "region.origin().equals(due.own().self().origin())", "true"),

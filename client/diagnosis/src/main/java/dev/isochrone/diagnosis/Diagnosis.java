@@ -17,6 +17,7 @@ import dev.isochrone.placement.Standbys;
 import dev.isochrone.wire.cluster.Measured;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
+import dev.isochrone.wire.failover.Inheritance;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -121,9 +122,9 @@ public final class Diagnosis {
 
   /** A region with transactional or inherited rows must be failed over before it is forgotten. */
   private String forget(Region region) {
-    Standbys standbys = new Standbys(directory);
     String first =
-        standbys.of(region).isEmpty() && !standbys.canPassOnInheritance(region)
+        new Standbys(directory).of(region).isEmpty()
+                && !new Inheritance(directory, region).canBePassedOn()
             ? ""
             : "isochrone region failover " + region + ", then: ";
     return first + "isochrone region forget " + region + " --lost";

@@ -2,10 +2,10 @@ package dev.isochrone.region.core;
 
 import static dev.isochrone.server.FutureOutcomes.refused;
 
+import dev.isochrone.model.backup.TableHistory;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.region.directory.DirectoryLimits;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;

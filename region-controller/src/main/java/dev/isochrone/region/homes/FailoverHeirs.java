@@ -12,6 +12,7 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.HomeScopes;
 import dev.isochrone.wire.failover.FailoverOrder;
 import dev.isochrone.wire.failover.FailoverPlan;
+import dev.isochrone.wire.failover.Inheritance;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -78,12 +79,11 @@ public final class FailoverHeirs {
         || new HomeChecks(state, directory).checkFailover(region, Optional.empty()).isPresent()) {
       return Optional.empty();
     }
-    Standbys standbys = new Standbys(directory);
     String next = "; first run 'isochrone region failover " + region + "'";
-    if (!standbys.of(region).isEmpty()) {
+    if (!new Standbys(directory).of(region).isEmpty()) {
       String why = " has rows of transactional tables, and forgetting it could tear transactions";
       return Optional.of(Refusal.of(RefusalCode.INVALID_REQUEST, region + why + next));
-    } else if (standbys.canPassOnInheritance(region)) {
+    } else if (new Inheritance(directory, region).canBePassedOn()) {
       String why = " is an heir in an open failover, and late writes could change its rows";
       return Optional.of(Refusal.of(RefusalCode.REGION_BUSY, region + why + next));
     }

@@ -8,6 +8,7 @@ import static dev.isochrone.model.refusal.RefusalCode.NO_SUCH_TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.backup.TableHistory;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.home.HomeScope;
@@ -19,7 +20,6 @@ import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableAttributes;
-import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.Ttl;

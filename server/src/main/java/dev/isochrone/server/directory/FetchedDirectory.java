@@ -2,9 +2,9 @@ package dev.isochrone.server.directory;
 
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.AccessPolicy;
+import dev.isochrone.model.backup.TableHistory;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.subject.Subjects;
-import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.encryption.RegionKeys;
 import java.util.Optional;

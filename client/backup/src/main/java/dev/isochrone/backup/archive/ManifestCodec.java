@@ -2,11 +2,11 @@ package dev.isochrone.backup.archive;
 
 import com.google.common.collect.Maps;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.backup.TableHistory;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.table.DomainName;
-import dev.isochrone.model.table.TableHistory;
 import dev.isochrone.wire.backup.CatalogWire;
 import java.util.List;
 import java.util.Optional;

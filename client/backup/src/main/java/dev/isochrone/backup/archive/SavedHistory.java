@@ -3,7 +3,7 @@ package dev.isochrone.backup.archive;
 import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
-import dev.isochrone.model.table.TableHistory;
+import dev.isochrone.model.backup.TableHistory;
 import dev.isochrone.wire.backup.Catalog;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.model.table.TableHistory;
+import dev.isochrone.model.backup.TableHistory;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.backup.Catalog;
 import java.util.HashMap;

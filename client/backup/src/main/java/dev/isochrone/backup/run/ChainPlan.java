@@ -7,7 +7,7 @@ import dev.isochrone.backup.archive.Timeline;
 import dev.isochrone.client.Coverable;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.backup.BackupTables;
-import dev.isochrone.model.table.TableHistory;
+import dev.isochrone.model.backup.TableHistory;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.backup.Catalog;
 import java.util.List;

@@ -1,8 +1,11 @@
-package dev.isochrone.model.table;
+package dev.isochrone.model.backup;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.SqlTables;
+import dev.isochrone.model.table.TableSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
