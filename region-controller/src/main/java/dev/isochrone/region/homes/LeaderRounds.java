@@ -67,11 +67,9 @@ final class LeaderRounds {
   private final Ticker ticker;
   private final Function<Round, CompletableFuture<?>> upkeep;
 
-  @GuardedBy("this")
-  private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private boolean isRunning;
+  @GuardedBy("this") private boolean isRunning;
 
   // Accessed by the running round only.
   private Optional<Term> ledgerTerm = Optional.empty();

@@ -40,24 +40,18 @@ public final class LockQueue {
   public record Turn(StoredKey key, CompletableFuture<Boolean> isGranted) {}
 
   /** The first owner in a queue holds the row. */
-  @GuardedBy("this")
-  private final Map<StoredKey, LinkedHashMap<TransactionId, Turn>> queues = new HashMap<>();
+  @GuardedBy("this") private final Map<StoredKey, LinkedHashMap<TransactionId, Turn>> queues = new HashMap<>();
 
-  @GuardedBy("this")
-  private final Map<TransactionId, List<Turn>> byOwner = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<TransactionId, List<Turn>> byOwner = new LinkedHashMap<>();
 
   /** The owners that have kept another one from a row, with the id of its table. */
-  @GuardedBy("this")
-  private final Map<TransactionId, Integer> blockers = new HashMap<>();
+  @GuardedBy("this") private final Map<TransactionId, Integer> blockers = new HashMap<>();
 
-  @GuardedBy("this")
-  private final Set<TransactionId> plainWrites = new HashSet<>();
+  @GuardedBy("this") private final Set<TransactionId> plainWrites = new HashSet<>();
 
-  @GuardedBy("this")
-  private final Queue<Runnable> wakeUps = new ArrayDeque<>();
+  @GuardedBy("this") private final Queue<Runnable> wakeUps = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private boolean isWaking;
+  @GuardedBy("this") private boolean isWaking;
 
   private final Supplier<TransactionId> newOwner;
 
