@@ -33,12 +33,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Tests that nodes recover from a crash with Xodus and their logs, and that no replica of any
  * region misses an acknowledged write.
  */
 @Tag("ci")
+@Isolated("beside its writers, other clusters miss their deadlines")
 class KilledNodesTest {
   @TempDir Path dir;
   private ThreeRegionCluster cluster;
