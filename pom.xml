@@ -768,7 +768,7 @@
             <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- Where chaos/install-toxiproxy.sh puts the server. -->
+            <!-- Where chaos/tools/install-toxiproxy.sh puts the server. -->
             <PATH>${env.PATH}:${maven.multiModuleProjectDirectory}/chaos/.tools</PATH>
           </environmentVariables>
         </configuration>

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
-/** Finds the programs of {@code chaos/install-NAME.sh}. */
+/** Finds the programs of {@code chaos/tools/install-NAME.sh}. */
 public final class InstalledTools {
   private InstalledTools() {}
 
@@ -24,7 +24,7 @@ public final class InstalledTools {
             .map(directory -> directory.resolve(name))
             .filter(Files::isExecutable)
             .findFirst();
-    String reason = name + " is not installed: run chaos/install-" + name + ".sh";
+    String reason = name + " is not installed: run chaos/tools/install-" + name + ".sh";
     if (found.isEmpty() && Boolean.getBoolean("chaos.required")) {
       throw new AssertionError(reason);
     }

@@ -27,7 +27,7 @@ import org.openqa.selenium.logging.LogType;
 /** Headless Chromium, with the words of a user. It waits for what it looks for. */
 public final class Browser implements AutoCloseable {
   private static final Duration DEADLINE = Duration.ofSeconds(90);
-  private static final String SOURCE = "chaos/install-chromium.sh";
+  private static final String SOURCE = "chaos/tools/install-chromium.sh";
 
   private final ChromeDriver driver;
 

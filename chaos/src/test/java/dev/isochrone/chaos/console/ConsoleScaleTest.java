@@ -69,7 +69,7 @@ class ConsoleScaleTest {
   @Test
   @Timeout(1_200)
   void pages_ofALargeCluster_showItAndACut(@TempDir Path dir) throws Exception {
-    var unusedCheck = Tool.find("toxiproxy-server", "chaos/install-toxiproxy.sh");
+    var unusedCheck = Tool.find("toxiproxy-server", "chaos/tools/install-toxiproxy.sh");
     LocalDeploymentFile file = plan();
     LocalDeployment deployment =
         LocalDeployment.create(

@@ -81,7 +81,7 @@ class BalancersTest {
   @ValueSource(strings = {"haproxy", "nginx"})
   void drainAndStop_behindABalancer_failsNoRequest(String product, @TempDir Path dir)
       throws Exception {
-    Path program = Tool.find(product, "chaos/install-balancers.sh").program();
+    Path program = Tool.find(product, "chaos/tools/install-balancers.sh").program();
     List<Zone> zones = Stream.of("a", "b", "c").map(Zone::new).toList();
     LocalDeployment cluster =
         LocalDeployment.create(

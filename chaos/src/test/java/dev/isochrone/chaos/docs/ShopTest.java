@@ -37,7 +37,7 @@ class ShopTest {
 
   @Test
   void firstSteps_inPython_findTheCustomer(@TempDir Path dir) throws Exception {
-    Tool python = Tool.find("sql-clients/bin/python", "chaos/install-sql-clients.sh");
+    Tool python = Tool.find("sql-clients/bin/python", "chaos/tools/install-sql-clients.sh");
     String script =
         """
         set -e

@@ -65,7 +65,7 @@ class SlowReplicaTest {
   @Test
   @Timeout(900)
   void eventualGets_oneSlowReplica_areAnsweredByTheOthers(@TempDir Path dir) throws Exception {
-    Path program = Tool.find("toxiproxy-server", "chaos/install-toxiproxy.sh").program();
+    Path program = Tool.find("toxiproxy-server", "chaos/tools/install-toxiproxy.sh").program();
     SortedMap<Region, List<Zone>> zones =
         new TreeMap<>(Map.of(EU, Stream.of("a", "b", "c").map(Zone::new).toList()));
     int ports = FreePorts.baseFor(5);

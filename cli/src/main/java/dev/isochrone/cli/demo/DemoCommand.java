@@ -83,7 +83,7 @@ public final class DemoCommand extends Subcommand {
       split = ",",
       description =
           "Emulated round-trip times between ap-south, eu-west and us-east; requires Toxiproxy"
-              + " (chaos/install-toxiproxy.sh).")
+              + " (chaos/tools/install-toxiproxy.sh).")
   private List<String> wan = List.of();
 
   @Override

@@ -20,7 +20,7 @@ public record ToxiproxyProgram(Path file) {
 
   /** Instructions for users who don't have it. */
   public static final String HOW_TO_GET_IT =
-      "install it with chaos/install-toxiproxy.sh (needs Go), or name its executable in "
+      "install it with chaos/tools/install-toxiproxy.sh (needs Go), or name its executable in "
           + VARIABLE;
 
   /**

@@ -64,7 +64,8 @@ final class Tpch {
   }
 
   /**
-   * Writes all files for {@code chaos/measure-queries.sh}. Arguments: the directory and the scale.
+   * Writes all files for {@code chaos/benchmarks/measure-queries.sh}. Arguments: the directory and
+   * the scale.
    */
   public static void main(String[] arguments) throws IOException {
     Path directory = Files.createDirectories(Path.of(arguments[0]));

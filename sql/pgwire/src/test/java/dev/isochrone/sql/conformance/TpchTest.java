@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 
 /**
- * The queries of TPC-H give PostgreSQL's answers. {@code chaos/measure-queries.sh} runs them on
- * clusters.
+ * The queries of TPC-H give PostgreSQL's answers. {@code chaos/benchmarks/measure-queries.sh} runs
+ * them on clusters.
  */
 @Tag("full")
 class TpchTest {

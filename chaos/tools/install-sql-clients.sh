@@ -5,7 +5,7 @@ set -euo pipefail
 python_packages=("psycopg[binary]==3.3.11" "SQLAlchemy==2.1.10")
 node_package=pg@8.23.1
 here=$(dirname "${BASH_SOURCE[0]}")
-clients=$(readlink -f "$here/.tools")/sql-clients
+clients=$(readlink -f "$here/../.tools")/sql-clients
 
 for program in python3 npm go; do
   command -v "$program" >/dev/null || {
@@ -22,5 +22,5 @@ if [ "$(cat "$clients/versions" 2>/dev/null)" != "$versions" ]; then
   echo "$versions" >"$clients/versions"
 fi
 # go.mod pins pgx. After this build, the test compiles only its own program.
-go build -C "$here/../sql/pgwire/src/test/resources/clients/pgx" -o /dev/null .
+go build -C "$here/../../sql/pgwire/src/test/resources/clients/pgx" -o /dev/null .
 echo "$clients"

@@ -5,7 +5,7 @@
 #   install-from-conda.sh NAME PACKAGE VERSION [PREFIX]   a program on the PATH counts only if 'NAME version' begins with PREFIX
 set -euo pipefail
 name=$1 package=$2 version=$3 prefix=${4:-}
-tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/.tools")
+tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../.tools")
 program=$tools/$name
 
 if [ "$program" -ef "$tools/$name-$version/bin/$name" ]; then

@@ -12,7 +12,7 @@ set -euo pipefail
 dir=${1:?usage: measure-peers.sh DIR [PART...]}
 parts=("${@:2}")
 [ $# -gt 1 ] || parts=(peers start partitions kill longest large pgbench tpch)
-chaos=$(cd "$(dirname "$0")" && pwd)
+chaos=$(cd "$(dirname "$0")/.." && pwd)
 isochrone=${ISOCHRONE:-$chaos/../isochrone}
 export ISOCHRONE=$isochrone
 warm=100 seconds=6 long=600 rows=1000000 scale=16 tpch_scale=0.1
@@ -67,11 +67,11 @@ END
 peer() {
   [ ! -e "$1" ] || return 0
   local bin class_path i
-  bin=$("$chaos/install-peers.sh" 2>>log)
-  mvn -q -B -f "$chaos/peers/pom.xml" dependency:build-classpath -Dmdep.outputFile="$PWD/clients" >>log
+  bin=$("$chaos/tools/install-peers.sh" 2>>log)
+  mvn -q -B -f "$chaos/benchmarks/peers/pom.xml" dependency:build-classpath -Dmdep.outputFile="$PWD/clients" >>log
   "$chaos/../isochrone" --version >>log # Builds this checkout, which has the loop.
   class_path=classes:$(cat clients)$(printf ':%s' "$chaos"/../target/launcher/{isochrone-,lib/isochrone-,lib/HdrHistogram-}*.jar)
-  javac -proc:none -d classes -cp "$class_path" "$chaos/peers/PeerBench.java" 2>>log
+  javac -proc:none -d classes -cp "$class_path" "$chaos/benchmarks/peers/PeerBench.java" 2>>log
   for i in 1 2 3; do
     "start_$1" $i "$bin"
     started+=($!)
@@ -147,7 +147,7 @@ measure_large() {
 }
 
 measure_pgbench() {
-  "$chaos/measure-sql.sh" "$PWD/sql" $scale $((warm / 2)) $((2 * seconds)) >pgbench
+  "$chaos/benchmarks/measure-sql.sh" "$PWD/sql" $scale $((warm / 2)) $((2 * seconds)) >pgbench
   local work goal theirs rate
   for work in 'tpcb-like, '{16,64} 'simple-update, '{16,64} 'select-only, 64'; do
     read -r theirs rate < <(sed -n "s|^$work clients: postgres \([0-9]*\)/s.*isochrone \([0-9]*\)/s.*|\1 \2|p" pgbench)
@@ -159,7 +159,7 @@ measure_pgbench() {
 
 measure_tpch() {
   "$chaos/../isochrone" --version >>log # Builds this checkout, whose libraries generate the rows.
-  "$chaos/measure-queries.sh" "$PWD/queries" times $tpch_scale >tpch 2>>log
+  "$chaos/benchmarks/measure-queries.sh" "$PWD/queries" times $tpch_scale >tpch 2>>log
   figure TPC-H "$(awk '/^pass 3/ { print $7 }' tpch)" " ms" PostgreSQL "$(awk '/^pass 3/ { print $4 }' tpch)" '<=' 2
 }
 
@@ -170,5 +170,5 @@ for part in "${parts[@]}"; do
   echo "== $part; progress is in $PWD/log" >&2
   "measure_$part"
 done
-awk -f "$chaos/peers/goals.awk" figures.tsv
+awk -f "$chaos/benchmarks/peers/goals.awk" figures.tsv
 cat goals.md

@@ -2,8 +2,8 @@
 # Installs a Kafka broker for the tests, from its Maven artifacts. chaos/.tools/kafka then runs any of its classes.
 set -euo pipefail
 here=$(dirname "${BASH_SOURCE[0]}")
-version=$(sed -n 's#.*<kafka.version>\(.*\)</kafka.version>#\1#p' "$here/../pom.xml")
-tools=$(readlink -f "$here/.tools")
+version=$(sed -n 's#.*<kafka.version>\(.*\)</kafka.version>#\1#p' "$here/../../pom.xml")
+tools=$(readlink -f "$here/../.tools")
 home=$tools/kafka-$version
 
 if ! [ "$tools/kafka" -ef "$home/kafka" ]; then

@@ -8,7 +8,7 @@
 set -euo pipefail
 usage='usage: measure-backup.sh DIR ROWS'
 dir=${1:?$usage} rows=${2:?$usage}
-isochrone=${ISOCHRONE:-$(cd "$(dirname "$0")/.." && pwd)/isochrone}
+isochrone=${ISOCHRONE:-$(cd "$(dirname "$0")/../.." && pwd)/isochrone}
 
 mkdir "$dir"
 head -c 32 /dev/urandom | base64 >"$dir/key"

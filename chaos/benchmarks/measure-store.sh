@@ -6,7 +6,7 @@
 #   ISOCHRONE   the command to measure; by default that of this checkout
 set -euo pipefail
 dir=${1:?usage: measure-store.sh DIR ROWS VALUE_BYTES} rows=${2:?ROWS} value_bytes=${3:?VALUE_BYTES}
-isochrone=${ISOCHRONE:-$(cd "$(dirname "$0")/.." && pwd)/isochrone}
+isochrone=${ISOCHRONE:-$(cd "$(dirname "$0")/../.." && pwd)/isochrone}
 export ISOCHRONE_ENDPOINTS=127.0.0.1:7400
 
 if (: </dev/tcp/127.0.0.1/7400) 2>/dev/null; then

@@ -10,7 +10,7 @@ set -euo pipefail
 [ $# -ge 4 ] || { echo 'usage: compare-options.sh WARM_SECONDS SECONDS VARIANT VARIANT...' >&2 && exit 2; }
 warm=$1 seconds=$2
 variants=("${@:3}")
-isochrone=${ISOCHRONE:-$(cd "$(dirname "$0")/.." && pwd)/isochrone}
+isochrone=${ISOCHRONE:-$(cd "$(dirname "$0")/../.." && pwd)/isochrone}
 dir=$(mktemp -d)
 
 # Each benchmark and its nodes are one process group.

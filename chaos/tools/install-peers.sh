@@ -3,7 +3,7 @@
 # some minutes.
 set -euo pipefail
 etcd=3.7.3 nats=2.15.2
-bin=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/.tools")/etcd-$etcd-nats-$nats
+bin=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../.tools")/etcd-$etcd-nats-$nats
 
 if [ ! -x "$bin/nats-server" ]; then
   work=$(mktemp -d)

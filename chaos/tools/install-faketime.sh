@@ -2,7 +2,7 @@
 # Extracts libfaketime, which sets the clocks of servers in drills, from Debian's package to chaos/.tools. Prints the path of the
 # library, for the variable FAKETIME_LIB. Exits with status 3 if apt is missing.
 set -euo pipefail
-tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/.tools")
+tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../.tools")
 library=$tools/libfaketimeMT.so.1
 [ ! -f "${FAKETIME_LIB:-}" ] || library=$FAKETIME_LIB
 

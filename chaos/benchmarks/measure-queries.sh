@@ -12,9 +12,9 @@
 set -euo pipefail
 usage='usage: measure-queries.sh DIR times|faults|wan SIZE'
 dir=${1:?$usage} mode=${2:?$usage} size=${3:?$usage}
-root=$(cd "$(dirname "$0")/.." && pwd)
+root=$(cd "$(dirname "$0")/../.." && pwd)
 isochrone=${ISOCHRONE:-$root/isochrone}
-PATH=$(dirname "$(readlink -f "$("$root/chaos/install-postgres.sh")")"):$PATH
+PATH=$(dirname "$(readlink -f "$("$root/chaos/tools/install-postgres.sh")")"):$PATH
 mkdir -p "$(dirname "$dir")"
 mkdir "$dir" "$dir/postgres"
 cd "$dir"

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Runs `isochrone bench --history` with a backup of its cluster beside it. It is a variant for compare-options.sh:
 #
-#   compare-options.sh 60 30 --history chaos/bench-with-backup.sh
+#   compare-options.sh 60 30 --history chaos/benchmarks/bench-with-backup.sh
 set -euo pipefail
-isochrone=${ISOCHRONE:-$(cd "$(dirname "$0")/.." && pwd)/isochrone}
+isochrone=${ISOCHRONE:-$(cd "$(dirname "$0")/../.." && pwd)/isochrone}
 dir=$(mktemp -d)
 head -c 32 /dev/urandom | base64 >"$dir/key"
 

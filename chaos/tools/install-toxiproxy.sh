@@ -4,7 +4,7 @@
 # status 3 if Go is missing.
 set -euo pipefail
 version=2.12.0
-tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/.tools")
+tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../.tools")
 program=$tools/toxiproxy-server
 
 if [ -n "${TOXIPROXY_SERVER:-}" ] && [ -x "$TOXIPROXY_SERVER" ]; then

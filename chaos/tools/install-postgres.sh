@@ -3,7 +3,7 @@
 # installed, else conda-forge's, with micromamba. Prints the path of the server. Exits with status 3 if micromamba is missing.
 set -euo pipefail
 version=15
-tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/.tools")
+tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../.tools")
 mkdir -p "$tools"
 
 programs=/usr/lib/postgresql/$version/bin

@@ -9,9 +9,9 @@
 set -euo pipefail
 usage='usage: measure-sql.sh DIR SCALE WARM_SECONDS SECONDS'
 dir=${1:?$usage} scale=${2:?$usage} warm=${3:?$usage} seconds=${4:?$usage}
-chaos=$(cd "$(dirname "$0")" && pwd)
+chaos=$(cd "$(dirname "$0")/.." && pwd)
 isochrone=${ISOCHRONE:-$chaos/../isochrone}
-PATH=$(dirname "$(readlink -f "$("$chaos/install-postgres.sh")")"):$PATH
+PATH=$(dirname "$(readlink -f "$("$chaos/tools/install-postgres.sh")")"):$PATH
 mkdir -p "$(dirname "$dir")"
 mkdir "$dir" "$dir/postgres"
 cd "$dir"

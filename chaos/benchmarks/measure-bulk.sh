@@ -12,7 +12,7 @@ case ${2:-} in
   3) zones=(a b c) ;;
   *) echo "$usage" >&2 && exit 2 ;;
 esac
-root=$(cd "$(dirname "$0")/.." && pwd)
+root=$(cd "$(dirname "$0")/../.." && pwd)
 isochrone=${ISOCHRONE:-$root/isochrone}
 export ISOCHRONE_ENDPOINTS=127.0.0.1:7400
 

@@ -2,7 +2,7 @@
 # Extracts HAProxy and nginx from Debian's packages to chaos/.tools, without starting their services. Exits with status 3 if apt is
 # missing.
 set -euo pipefail
-tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/.tools")
+tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../.tools")
 [ ! -x "$tools/haproxy" ] || exit 0
 command -v apt-get >/dev/null || {
   echo "install-balancers.sh: apt is required. Put haproxy, nginx and ngx_stream_module.so into $tools." >&2
