@@ -31,6 +31,7 @@
     <module>zone-node/storage</module>
     <module>zone-node/partition</module>
     <module>zone-node/node</module>
+    <module>zone-node/sql</module>
     <module>region-controller</module>
     <module>client/import</module>
     <module>client</module>
@@ -200,6 +201,11 @@
       <dependency>
         <groupId>dev.isochrone</groupId>
         <artifactId>isochrone-zone-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.isochrone</groupId>
+        <artifactId>isochrone-zone-sql</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -15,7 +15,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.isochrone</groupId>
-      <artifactId>isochrone-zone-node</artifactId>
+      <artifactId>isochrone-zone-sql</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.isochrone</groupId>

@@ -19,7 +19,7 @@
     </dependency>
     <dependency>
       <groupId>dev.isochrone</groupId>
-      <artifactId>isochrone-zone-node</artifactId>
+      <artifactId>isochrone-zone-sql</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.isochrone</groupId>

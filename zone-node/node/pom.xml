@@ -24,14 +24,6 @@
     </dependency>
     <dependency>
       <groupId>dev.isochrone</groupId>
-      <artifactId>isochrone-sql-engine</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.isochrone</groupId>
-      <artifactId>isochrone-sql-pgwire</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.isochrone</groupId>
       <artifactId>isochrone-zone-storage</artifactId>
       <type>test-jar</type>
     </dependency>

@@ -10,6 +10,7 @@ import dev.isochrone.sql.session.Session;
 import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.type.Environment;
+import dev.isochrone.zone.sql.grpc.NodeSql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,9 +75,8 @@ final class SqlRun implements Client {
   static Answer run(Visit visit, boolean isConfirmed) {
     SqlRun run = new SqlRun();
     try (Session session =
-        visit
-            .node()
-            .sql()
+        NodeSql.of(visit.node())
+            .connections()
             .openSession(
                 visit.caller(), SessionCalls.user(visit).orElse("console"), SETTINGS, run)) {
       var unused =

@@ -18,6 +18,7 @@ import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.wire.traffic.Rate;
 import dev.isochrone.wire.traffic.RegionTraffic;
+import dev.isochrone.zone.sql.grpc.NodeSql;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -99,7 +100,8 @@ final class TableCalls {
 
   static Definition describe(Visit visit) throws RefusedException {
     TableSpec spec = visit.spec();
-    Optional<Table> table = visit.node().sql().schema(visit.caller()).table(spec.name());
+    Optional<Table> table =
+        NodeSql.of(visit.node()).connections().schema(visit.caller()).table(spec.name());
     return new Definition(
         Summary.of(spec),
         ColumnView.describe(spec).key().stream()

@@ -20,6 +20,7 @@ import dev.isochrone.zone.boot.ZoneNode;
 import dev.isochrone.zone.config.NodeFile;
 import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.disk.DataDirectory;
+import dev.isochrone.zone.sql.grpc.NodeSql;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
@@ -298,8 +299,9 @@ public final class InProcessCluster implements AutoCloseable {
     Consumer<Throwable> onFault = fault -> onFailure.accept(id, fault);
     ZoneNode started =
         controllers.isEmpty()
-            ? ZoneNode.start(node, overrides.directory(id, directory), clocks, onFault)
-            : ZoneNode.start(node, join(id, node, onFault), clocks, onFault);
+            ? ZoneNode.start(
+                node, overrides.directory(id, directory), clocks, NodeSql::new, onFault)
+            : ZoneNode.start(node, join(id, node, onFault), clocks, NodeSql::new, onFault);
     running.put(id, started);
     attached.put(id, attachment.start(started));
   }

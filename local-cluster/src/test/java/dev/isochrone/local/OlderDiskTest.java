@@ -42,6 +42,7 @@ import dev.isochrone.zone.boot.grpc.NodeRegistrar;
 import dev.isochrone.zone.config.NodeFile;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.grpc.ControllerLink;
+import dev.isochrone.zone.sql.grpc.NodeSql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -266,6 +267,7 @@ class OlderDiskTest {
             settings.config(),
             context,
             new ZoneNode.Clocks(PhysicalClock.system(), Ticker.system()),
+            NodeSql::new,
             failures::add);
     return new RunningNode(node, context, membership);
   }

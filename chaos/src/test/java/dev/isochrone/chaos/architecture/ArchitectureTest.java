@@ -4,6 +4,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import dev.isochrone.model.key.KeyPart;
@@ -68,6 +69,68 @@ class ArchitectureTest {
         // Keys and requests depend on tables. Released signatures force these two ways back.
         .ignoreDependency(TableSpec.Placement.class, ReadLevel.class)
         .ignoreDependency(HomeRule.ByRange.Span.class, KeyPart.class)
+        .check(ProductClasses.ALL);
+  }
+
+  @Test
+  void node_knowsNothingOfSql() {
+    noClasses()
+        .that()
+        .resideInAPackage("dev.isochrone.zone..")
+        .and()
+        .resideOutsideOfPackage("dev.isochrone.zone.sql..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("dev.isochrone.sql..", "dev.isochrone.zone.sql..")
+        .check(ProductClasses.ALL);
+  }
+
+  /** Subpackages count, so that no feature closes a cycle through its package {@code grpc}. */
+  @Test
+  void sqlAndTransactions_lieAboveTheOtherFeatures() {
+    String sql = "dev.isochrone.zone.sql..";
+    String boot = "dev.isochrone.zone.boot..";
+    String transactions = "dev.isochrone.zone.transaction..";
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(sql, boot, transactions)
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(transactions)
+        .check(ProductClasses.ALL);
+    noClasses()
+        .that()
+        .resideInAPackage(transactions)
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(boot)
+        .check(ProductClasses.ALL);
+  }
+
+  /** A coordinator and the leaders are on different nodes, so they share only the protocol. */
+  @Test
+  void rolesOfTransactions_keepTheirBorders() {
+    String root = "dev.isochrone.zone.transaction";
+    layeredArchitecture()
+        .consideringOnlyDependenciesInLayers()
+        .layer("assembly")
+        .definedBy(root, root + ".grpc..")
+        .layer("coordinator")
+        .definedBy(root + ".coordinator..")
+        .layer("recovery")
+        .definedBy(root + ".recovery..")
+        .layer("participant")
+        .definedBy(root + ".participant..")
+        .layer("protocol")
+        .definedBy(root + ".protocol..")
+        .whereLayer("assembly")
+        .mayNotBeAccessedByAnyLayer()
+        .whereLayer("coordinator")
+        .mayOnlyBeAccessedByLayers("assembly")
+        .whereLayer("recovery")
+        .mayOnlyBeAccessedByLayers("assembly")
+        .whereLayer("participant")
+        .mayOnlyBeAccessedByLayers("assembly", "recovery")
         .check(ProductClasses.ALL);
   }
 

@@ -160,7 +160,7 @@ public enum MutatedClass {
   PREPARES_RESOLVED("OpenTransactions", "return oldest == null", "return true"),
   /** A commit is acknowledged before the other participants have its writes. */
   ANSWERED_BEFORE_DECISIONS(
-      "transaction/Commit",
+      "coordinator/Commit",
       "each.equals(written) ? done : insist(each, decide)",
       "each.equals(written) || insist(each, decide) != null ? done : done"),
   /** Recovery takes a partition that it can't reach for lost. */
@@ -189,14 +189,14 @@ public enum MutatedClass {
   INTENTS_NOT_COMPLETED(
       "CutRevert", "for (Redo redo : redos)", "for (Redo redo : List.<Redo>of())"),
   /** A commit over regions does not wait until the standbys have what it has read. */
-  READS_BEYOND_CUT("transaction/Commit", "read.equals(HlcTimestamp.MIN)", "true"),
+  READS_BEYOND_CUT("coordinator/Commit", "read.equals(HlcTimestamp.MIN)", "true"),
 
   /**
    * No bug. If the directory {@code -Dstops} has a file such as "before Commit in eu-west", the
    * next such call renames it to "stopped", and waits until that is gone.
    */
   CALLS_STOP(
-      "transaction/Participant",
+      "participant/Participant",
       "Step<Reply> serve(int partition, Call call, TimeLimit deadline) {",
       """
       Step<Reply> serve(int partition, Call call, TimeLimit deadline) {

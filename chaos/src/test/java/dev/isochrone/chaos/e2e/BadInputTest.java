@@ -47,6 +47,7 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.zone.boot.ZoneNode;
 import dev.isochrone.zone.config.ZoneNodeConfig;
+import dev.isochrone.zone.sql.grpc.NodeSql;
 import dev.isochrone.zone.store.record.Digest;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -429,6 +430,7 @@ class BadInputTest {
                         new ZoneNodeConfig.EngineConfig(16L << 20, /* allowRamDisk= */ true)),
         directory,
         new ZoneNode.Clocks(PhysicalClock.system(), Ticker.system()),
+        NodeSql::new,
         fault -> {});
   }
 

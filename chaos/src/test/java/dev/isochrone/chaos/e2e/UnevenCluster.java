@@ -35,6 +35,7 @@ import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.disk.DiskWatermarks;
 import dev.isochrone.zone.disk.OutboxLimits;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.sql.grpc.NodeSql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,6 +112,7 @@ final class UnevenCluster implements AutoCloseable {
                                 ProcessDiagnostics.GUEST)),
             directory,
             new ZoneNode.Clocks(PhysicalClock.system(), Ticker.system()),
+            NodeSql::new,
             errors::add));
   }
 

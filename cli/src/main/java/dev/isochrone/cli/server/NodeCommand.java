@@ -24,6 +24,7 @@ import dev.isochrone.zone.boot.ZoneNode;
 import dev.isochrone.zone.config.NodeFile;
 import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.disk.DataDirectory;
+import dev.isochrone.zone.sql.grpc.NodeSql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +83,11 @@ public final class NodeCommand extends Subcommand {
       ZoneNode.Clocks clocks = new ZoneNode.Clocks(PhysicalClock.system(), Ticker.system());
       ZoneNode node =
           ZoneNode.start(
-              withDiagnostics(settings.config(), log, config), nodeContext, clocks, lifetime::fail);
+              withDiagnostics(settings.config(), log, config),
+              nodeContext,
+              clocks,
+              NodeSql::new,
+              lifetime::fail);
       shutdown.add(node::close);
       if (settings.http().isPresent()) {
         shutdown.add(JvmMeters.bind(node.metrics().registry())::close);

@@ -19,6 +19,7 @@ import dev.isochrone.zone.boot.ZoneNode;
 import dev.isochrone.zone.config.NodeFile;
 import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.disk.DataDirectory;
+import dev.isochrone.zone.sql.grpc.NodeSql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,6 +223,7 @@ final class SmallRegions implements AutoCloseable {
                 membership.controllers()),
             new ZoneNode.Clocks(
                 () -> PhysicalClock.system().millis() + skippedMillis.get(), ticker),
+            NodeSql::new,
             failures::add));
   }
 

@@ -18,6 +18,7 @@ import dev.isochrone.zone.boot.NodeContext;
 import dev.isochrone.zone.boot.ZoneNode;
 import dev.isochrone.zone.config.NodeFile;
 import dev.isochrone.zone.disk.DataDirectory;
+import dev.isochrone.zone.sql.grpc.NodeSql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,6 +137,7 @@ final class OneRegion implements AutoCloseable {
                   one.membership()::directory,
                   one.membership().controllers()),
               new ZoneNode.Clocks(PhysicalClock.system(), Ticker.system()),
+              NodeSql::new,
               failures::add);
       closing.push(node::close);
       nodes.add(node);

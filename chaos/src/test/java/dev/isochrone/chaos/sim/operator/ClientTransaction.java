@@ -13,8 +13,8 @@ import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableName;
-import dev.isochrone.zone.transaction.Transaction;
 import dev.isochrone.zone.transaction.Transactions;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +80,7 @@ final class ClientTransaction {
   static Optional<ClientTransaction> begin(Server client, Node node, String name) {
     boolean locksAll = client.scheduler.chance(8);
     return node.transactions()
+        .coordinator()
         .begin(new Transaction.Options(Optional.empty(), locksAll))
         .toOptional()
         .map(begun -> new ClientTransaction(client, node, begun, name, locksAll));

@@ -3,7 +3,7 @@ package dev.isochrone.chaos.sim.operator;
 import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
-import dev.isochrone.zone.transaction.Call;
+import dev.isochrone.zone.transaction.protocol.Call;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

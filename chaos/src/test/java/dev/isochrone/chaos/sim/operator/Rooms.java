@@ -7,7 +7,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableName;
-import dev.isochrone.zone.transaction.Transaction;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

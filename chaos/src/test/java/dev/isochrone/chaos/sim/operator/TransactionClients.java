@@ -6,7 +6,7 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.zone.transaction.Transaction;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -10,10 +10,10 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.gateway.grpc.PartitionLeaders;
 import dev.isochrone.zone.routing.RequestForwarder;
-import dev.isochrone.zone.transaction.Call;
-import dev.isochrone.zone.transaction.CallCodec;
-import dev.isochrone.zone.transaction.Reply;
-import dev.isochrone.zone.transaction.Transactions;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.CallCodec;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * Replaces {@code GrpcEnvironment} for one run of a node. Calls and replies pass the product's
  * codec, overtake each other, get lost, and arrive after their callers have given up.
  */
-final class TransactionNetwork implements Transactions.Environment {
+final class TransactionNetwork implements TransactionEnvironment {
   private static final long LATE_MILLIS_MAX = 4_000;
   private static final Refusal UNANSWERED = Refusal.of(RefusalCode.OUTCOME_UNKNOWN, "no answer");
   private static final Refusal UNREACHABLE =

@@ -12,11 +12,10 @@ import dev.isochrone.model.document.MappingException;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
-import dev.isochrone.model.table.KeyColumn;
-import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.ViewState;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.spill.ValueCodec;
@@ -32,20 +31,13 @@ import org.jspecify.annotations.Nullable;
 public final class StateRows {
   private static final String FIELD = "sql_state";
 
-  private static final List<KeyColumn> KEY = List.of(new KeyColumn("sql_id", KeyType.UUID));
-
   private StateRows() {}
-
-  /** Whether a table is the hidden table of this one, which is then a materialized view. */
-  public static boolean isStateOf(TableSpec state, TableSpec view) {
-    return state.attributes().links().isOwnedBy(view.name()) && state.key().equals(KEY);
-  }
 
   public static TableSpec newSpec(
       int id, TableName name, TableSpec.Placement placement, TableAttributes attributes) {
 
     return new TableSpec(
-        id, name, KEY, 1, List.of(), placement, TableSpec.Versions.FIRST, attributes);
+        id, name, ViewState.KEY, 1, List.of(), placement, TableSpec.Versions.FIRST, attributes);
   }
 
   /** A group has the same key in the view and in the hidden table. */

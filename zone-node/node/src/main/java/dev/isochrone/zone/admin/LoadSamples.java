@@ -3,7 +3,6 @@ package dev.isochrone.zone.admin;
 import com.google.common.collect.EvictingQueue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.model.Region;
-import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.wire.cluster.NodeSample;
 import dev.isochrone.zone.health.stats.NodeStats;
 import dev.isochrone.zone.health.stats.RequestKind;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** A node's load in the last hour, for the console's charts. Thread-safe. */
 public final class LoadSamples {
@@ -18,17 +18,20 @@ public final class LoadSamples {
 
   private final ClusterView view;
   private final NodeStats stats;
-  private final NodeActivity sql;
+  private final Supplier<Requests> sql;
 
   @GuardedBy("this") private final EvictingQueue<NodeSample> samples =
       EvictingQueue.create((int) Duration.ofHours(1).dividedBy(PERIOD));
 
   @GuardedBy("this") private Counters last;
 
+  /** A number of requests, and the sum of their times. */
+  public record Requests(long count, long nanos) {}
+
   private record Counters(
       long atNanos, long requests, long requestNanos, Map<Region, Long> linkBytes) {}
 
-  public LoadSamples(ClusterView view, NodeStats stats, NodeActivity sql) {
+  public LoadSamples(ClusterView view, NodeStats stats, Supplier<Requests> sql) {
     this.view = view;
     this.stats = stats;
     this.sql = sql;
@@ -63,8 +66,9 @@ public final class LoadSamples {
   }
 
   private Counters read() {
-    long requests = sql.calls();
-    long nanos = sql.nanos();
+    Requests statements = sql.get();
+    long requests = statements.count();
+    long nanos = statements.nanos();
     for (RequestKind kind : RequestKind.values()) {
       requests += stats.clients().count(kind);
       nanos += stats.clients().latencies(kind).totalNanos();

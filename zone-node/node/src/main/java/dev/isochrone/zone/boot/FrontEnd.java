@@ -5,7 +5,6 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.zone.security.grpc.Delegations;
-import dev.isochrone.zone.sql.grpc.SqlFeature;
 import java.util.function.Supplier;
 
 /** What the console needs of its node to act for a caller. */
@@ -15,4 +14,4 @@ public record FrontEnd(
     Supplier<Directory> directory,
     AccessControl access,
     Delegations delegations,
-    SqlFeature sql) {}
+    SqlLayer sql) {}

@@ -66,8 +66,6 @@ import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.security.grpc.AccessInterceptor;
 import dev.isochrone.zone.security.grpc.Delegations;
 import dev.isochrone.zone.security.grpc.SecurityFeature;
-import dev.isochrone.zone.sql.grpc.SqlFeature;
-import dev.isochrone.zone.sql.grpc.StoreFeature;
 import dev.isochrone.zone.transaction.TransactionMeters;
 import dev.isochrone.zone.transaction.grpc.TransactionsFeature;
 import dev.isochrone.zone.transaction.grpc.TransactionsService;
@@ -89,13 +87,15 @@ final class NodeFeatures {
   private final ClusterView view;
   private final NodeMetrics metrics;
   private final HistoryUpkeep historyUpkeep;
-  private final SqlFeature sql;
+  private final SqlLayer sql;
   private final GossipFeature gossip;
 
   /** The port for clients comes first. */
   private final Deque<RpcServer> ports = new ArrayDeque<>();
 
-  NodeFeatures(NodeParts node, ReplicaManager replicas, Watchdog watchdog) throws IOException {
+  NodeFeatures(
+      NodeParts node, ReplicaManager replicas, Watchdog watchdog, SqlLayer.Factory sqlFactory)
+      throws IOException {
     this.node = node;
     this.security = SecurityFeature.open(node);
     this.gossip = new GossipFeature(node);
@@ -105,13 +105,20 @@ final class NodeFeatures {
     var comparisons = new ComparisonFeature(node, localNode, gateway, replicas, replicas::links);
     ScanManager scans = scans(localNode, gateway, replicas);
     long scanBytes = node.config().memory().scanBytes();
-    var transactions = new TransactionsFeature(node, localNode, gateway, replicas, replicas::all);
+    var transactions = new TransactionsFeature(node, localNode, gateway, replicas);
     var requestIds = new RequestIdGenerator(localNode.node().name(), node.clock().now().packed());
     var feeds = new FeedsFeature(node, localNode, gateway, replicas, historyReads, requestIds);
-    var stores =
-        new StoreFeature(
-            node, gateway, transactions.transactions(), scans, feeds.feeds(), security.access());
-    DataFeature data = new DataFeature(node, gateway, scans, stores.definedTables(), requestIds);
+    this.sql =
+        sqlFactory.create(
+            new SqlLayer.Parts(
+                node,
+                gateway,
+                replicas::all,
+                transactions.transactions(),
+                scans,
+                feeds.feeds(),
+                security.access()));
+    DataFeature data = new DataFeature(node, gateway, scans, sql.writes(), requestIds);
     LinksFeature links = new LinksFeature(node, localNode, gateway, replicas);
     ConflictSettler conflicts = conflictSettler(localNode, gateway, replicas);
     this.view =
@@ -123,15 +130,13 @@ final class NodeFeatures {
     var expiry = expiry(localNode, gateway, replicas);
     expiry.bind(metrics.registry());
     feeds.bind(metrics.registry());
-    this.sql = new SqlFeature(node, security.access(), stores);
     this.features =
         List.of(
             security,
             data,
             transactions,
-            new TransactionsService(
-                node, gateway, transactions.transactions(), stores.definedTables()),
-            stores,
+            new TransactionsService(node, gateway, transactions.transactions(), sql.statements()),
+            sql.engine(),
             new ClocksFeature(node),
             gossip,
             new ReplicasFeature(node, replicas, gossip::takeAnswering),
@@ -149,8 +154,8 @@ final class NodeFeatures {
             erasure(gateway, replicas, historyReads),
             new MembershipFeature(node, security.audit()),
             new ClusterService(
-                view, new LoadSamples(view, node.stats(), stores.engine().activity()), requestIds),
-            new TablesFeature(node, stores.undrops()),
+                view, new LoadSamples(view, node.stats(), sql::requests), requestIds),
+            new TablesFeature(node, sql.undrops()),
             new LoadsFeature(node, replicas::all),
             new HomesFeature(node),
             new RelocationsFeature(node, replicas::relocatedSlots),
@@ -160,7 +165,7 @@ final class NodeFeatures {
             new EncryptionFeature(node, localNode::region, security.subjects()::subjects),
             new TrafficFeature(gateway, replicas, usageMeter(replicas)),
             new DiagnosticsFeature(node, view, metrics),
-            sql);
+            sql.connections());
   }
 
   private ExpiryFeature expiry(LocalNode local, Gateway gateway, ReplicaManager replicas) {

@@ -94,11 +94,15 @@ public final class ZoneNode implements AutoCloseable {
    * belongs to a new node. If it can't know that, it uses {@link FirstStart}.
    */
   public static ZoneNode start(
-      ZoneNodeConfig config, Directory directory, Clocks clocks, Consumer<Throwable> onFailure)
+      ZoneNodeConfig config,
+      Directory directory,
+      Clocks clocks,
+      SqlLayer.Factory sql,
+      Consumer<Throwable> onFailure)
       throws IOException {
     NodeContext nodeContext = NodeContext.fixed(config, directory);
     nodeContext.data().accept(directory.cluster().id());
-    return start(config, nodeContext, clocks, onFailure);
+    return start(config, nodeContext, clocks, sql, onFailure);
   }
 
   /**
@@ -116,15 +120,17 @@ public final class ZoneNode implements AutoCloseable {
       ZoneNodeConfig configured,
       NodeContext nodeContext,
       Clocks clocks,
+      SqlLayer.Factory sql,
       Consumer<Throwable> onFailure)
       throws IOException {
-    return new ZoneNode(configured, nodeContext, clocks, onFailure);
+    return new ZoneNode(configured, nodeContext, clocks, sql, onFailure);
   }
 
   private ZoneNode(
       ZoneNodeConfig configured,
       NodeContext nodeContext,
       Clocks clocks,
+      SqlLayer.Factory sql,
       Consumer<Throwable> onFailure)
       throws IOException {
     ZoneNodeConfig config = configured.with(draft -> draft.node = nodeContext.self().id());
@@ -159,7 +165,7 @@ public final class ZoneNode implements AutoCloseable {
               clocks.ticker(),
               stuckReplicaHandler(watchdogExits, clocks.physical(), onFailure));
       cleanup.add(watchdog);
-      features = new NodeFeatures(parts, replicas, watchdog);
+      features = new NodeFeatures(parts, replicas, watchdog, sql);
       cleanup.add(features::close);
       features.listen(nodeContext.listenAt(), connections);
       mover =

@@ -8,8 +8,8 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableIdentity;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.ViewState;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.sql.view.StateRows;
 import java.util.Optional;
 
 /**
@@ -51,7 +51,7 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
   private static boolean isDerived(Directory directory, TableSpec table) {
     return table.attributes().links().isInternal()
         || directory.tables().values().stream()
-            .anyMatch(other -> StateRows.isStateOf(other, table));
+            .anyMatch(other -> ViewState.isStateOf(other, table));
   }
 
   /** Lets no page pass the end, and refuses the page after the last change. */

@@ -1,5 +1,7 @@
 package dev.isochrone.zone.transaction;
 
+import dev.isochrone.zone.transaction.coordinator.Ending;
+import dev.isochrone.zone.transaction.protocol.OpenTransaction;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -11,8 +13,9 @@ public final class TransactionMeters {
   private TransactionMeters() {}
 
   public static void bind(MeterRegistry registry, Transactions transactions) {
-    for (Transactions.Ending ending : Transactions.Ending.values()) {
-      FunctionCounter.builder("isochrone_transactions", transactions, all -> all.count(ending))
+    for (Ending ending : Ending.values()) {
+      FunctionCounter.builder(
+              "isochrone_transactions", transactions, all -> all.coordinator().count(ending))
           .description("Transactions that this node has coordinated, by their end")
           .tag("result", ending.name().toLowerCase(Locale.ROOT))
           .register(registry);

@@ -3,7 +3,7 @@
  * is connected to, its <b>coordinator</b>, and sends {@code Call}s to the {@code Participant} on
  * the leader of each partition. {@code Recovery} ends what a coordinator has left.
  *
- * <p>Threads, timers and the network are in {@code Transactions.Environment}, so the simulator runs
+ * <p>Threads, timers and the network are in {@code TransactionEnvironment}, so the simulator runs
  * this code.
  */
 @NullMarked

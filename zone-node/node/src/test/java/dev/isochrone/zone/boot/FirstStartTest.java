@@ -114,7 +114,8 @@ class FirstStartTest {
   @Test
   void diskOfOlderRelease_starts_andAcceptsNoEmptyDisk() throws Exception {
     ZoneNodeConfig config = config(A, "a");
-    running.put(A, ZoneNode.start(config, directory, clocks(), failures::add));
+    running.put(
+        A, ZoneNode.start(config, directory, clocks(), parts -> new NoSql(), failures::add));
     stop(A);
     Path identity = dir.resolve("a/identity.properties");
     Files.write(
@@ -154,7 +155,8 @@ class FirstStartTest {
     ZoneNodeConfig config = config(A, "a");
     NodeContext context = NodeContext.fixed(config, directory);
 
-    assertThatThrownBy(() -> ZoneNode.start(config, context, clocks(), failures::add))
+    assertThatThrownBy(
+            () -> ZoneNode.start(config, context, clocks(), parts -> new NoSql(), failures::add))
         .isInstanceOf(IllegalStateException.class);
     assertThat(dir.resolve("a/raft")).doesNotExist();
   }
@@ -170,7 +172,8 @@ class FirstStartTest {
         new NodeContext(
             listed.data(), listed.self().named(laterDisk), () -> directory, ControllerLink.NONE);
 
-    running.put(laterDisk, ZoneNode.start(config, context, clocks(), failures::add));
+    running.put(
+        laterDisk, ZoneNode.start(config, context, clocks(), parts -> new NoSql(), failures::add));
 
     assertThat(failures).isEmpty();
   }
@@ -190,7 +193,9 @@ class FirstStartTest {
                 ZoneNodeConfig config = config(id, disk);
                 NodeContext context = NodeContext.fixed(config, directory);
                 FirstStart.await(config, context, Ticker.system(), checks::add);
-                running.put(id, ZoneNode.start(config, context, clocks(), failures::add));
+                running.put(
+                    id,
+                    ZoneNode.start(config, context, clocks(), parts -> new NoSql(), failures::add));
                 started.complete(id);
               } catch (IOException | InterruptedException | RefusedException e) {
                 started.completeExceptionally(e);

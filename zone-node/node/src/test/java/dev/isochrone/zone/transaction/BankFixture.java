@@ -12,6 +12,7 @@ import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.zone.partition.TwoRegions;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,6 +16,8 @@ import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.zone.gateway.GatewayFixture;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.transaction.TwoBanks.Fate;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.Call;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -26,6 +26,11 @@ import dev.isochrone.zone.partition.homes.OwnershipCommand;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.transaction.TwoBanks.Fate;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.CallCodec;
+import dev.isochrone.zone.transaction.protocol.OpenTransaction;
+import dev.isochrone.zone.transaction.protocol.TransactionLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -575,7 +580,7 @@ class TransactionsTest extends BankFixture {
   void transaction_tooOld_endsAndFreesItsLocks() {
     Transaction forgotten = transfer(banks.eu, ann, chen);
 
-    banks.pass(Transaction.AGE_MAX.plusSeconds(1));
+    banks.pass(TransactionLimits.AGE_MAX.plusSeconds(1));
 
     assertThat(codeOf(commit(forgotten))).isEqualTo(RefusalCode.TRANSACTION_ENDED);
     done(commit(transfer(banks.eu, ann, chen)));
@@ -601,12 +606,13 @@ class TransactionsTest extends BankFixture {
 
   @Test
   void begin_tooManyAreOpen_isRefused() {
-    List<Transaction> open = Stream.generate(banks.eu::begin).limit(Transactions.OPEN_MAX).toList();
+    List<Transaction> open =
+        Stream.generate(banks.eu::begin).limit(TransactionLimits.OPEN_MAX).toList();
     Transaction.Options options = new Transaction.Options(Optional.empty(), false);
 
-    assertThat(banks.eu.transactions.begin(options).toOptional()).isEmpty();
+    assertThat(banks.eu.transactions.coordinator().begin(options).toOptional()).isEmpty();
     open.forEach(Transaction::rollBack);
-    assertThat(banks.eu.transactions.begin(options).toOptional()).isPresent();
+    assertThat(banks.eu.transactions.coordinator().begin(options).toOptional()).isPresent();
   }
 
   @Test

@@ -74,6 +74,11 @@ import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.history.HistoryConfig;
 import dev.isochrone.zone.store.history.MemoryHistoryFiles;
 import dev.isochrone.zone.store.kv.MemoryEngine;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.CallCodec;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -130,7 +135,7 @@ final class TwoBanks implements AutoCloseable {
   final Node asia = new Node(TwoRegions.ASIA);
 
   /** A node, which leads both partitions of its region. */
-  final class Node implements Transactions.Environment {
+  final class Node implements TransactionEnvironment {
     final RegionEntry region;
     final List<PartitionReplica> replicas = new ArrayList<>();
     final HybridClock clock;
@@ -180,6 +185,7 @@ final class TwoBanks implements AutoCloseable {
 
     Transaction begin(boolean waivesStandbys) {
       return transactions
+          .coordinator()
           .begin(
               new Transaction.Options(
                   Optional.empty(),
@@ -244,6 +250,7 @@ final class TwoBanks implements AutoCloseable {
 
     Transaction beginReadCommitted() {
       return transactions
+          .coordinator()
           .begin(
               new Transaction.Options(
                   Optional.empty(),

@@ -38,14 +38,13 @@ import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.grpc.Relay;
 import dev.isochrone.zone.grpc.RowDemands;
 import dev.isochrone.zone.security.grpc.AccessInterceptor;
-import dev.isochrone.zone.sql.Undrops;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** {@code isochrone.v1.Tables}: passes changes of tables and domains on to the controllers. */
-public record TablesFeature(NodeParts node, Undrops undrops) implements NodeFeature {
+public record TablesFeature(NodeParts node, DefinedUndrops undrops) implements NodeFeature {
   private static final String WITHOUT_CONTROLLERS =
       "this cluster has no controllers; its tables and domains are defined in the cluster file of its nodes";
 

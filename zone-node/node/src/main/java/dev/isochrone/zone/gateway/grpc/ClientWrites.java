@@ -7,7 +7,6 @@ import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.zone.gateway.Gateway;
-import dev.isochrone.zone.sql.DefinedTables;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param defined empty on a node without SQL, whose leaders refuse such writes
  */
-public record ClientWrites(Gateway gateway, Optional<DefinedTables> defined) {
+public record ClientWrites(Gateway gateway, Optional<DefinedWrites> defined) {
   /** Puts or deletes rows. The caller is null for another gateway, which has seen no definition. */
   CompletableFuture<Outcome<WriteAnswer>> write(
       @Nullable Caller caller, WriteRequest request, boolean isByColumn, TimeLimit deadline) {

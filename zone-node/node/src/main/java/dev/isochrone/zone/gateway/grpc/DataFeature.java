@@ -13,7 +13,6 @@ import dev.isochrone.zone.grpc.RowDemands;
 import dev.isochrone.zone.health.stats.SlowRequestLog;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.scan.grpc.ScanForwarder;
-import dev.isochrone.zone.sql.DefinedTables;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -28,7 +27,7 @@ public final class DataFeature implements NodeFeature {
       NodeParts node,
       Gateway gateway,
       ScanManager scans,
-      DefinedTables defined,
+      DefinedWrites defined,
       Supplier<String> requestIds) {
     String name = node.self().id().name();
     this.context =

@@ -16,17 +16,16 @@ import dev.isochrone.wire.grpc.GrpcRefusals;
 import dev.isochrone.wire.grpc.UnaryCall;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.grpc.PartitionLeaders;
-import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.RequestForwarder;
-import dev.isochrone.zone.transaction.Call;
-import dev.isochrone.zone.transaction.CallCodec;
-import dev.isochrone.zone.transaction.Reply;
-import dev.isochrone.zone.transaction.Transactions;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.CallCodec;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
+import dev.isochrone.zone.transaction.protocol.TransactionLimits;
 import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -34,34 +33,23 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** The network, timer and threads of a node's transactions. */
-final class GrpcEnvironment implements Transactions.Environment, AutoCloseable {
+final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
   private static final Refusal STOPPING =
       Refusal.later(RefusalCode.NOT_READY, "this server is stopping", Duration.ZERO);
 
-  /** A node counts as writing for this long after a change of a row. */
-  private static final Duration WRITING_FOR = Duration.ofMillis(100);
-
-  private static final int FRAGMENT_THREADS = Runtime.getRuntime().availableProcessors();
-
   private final NodeParts node;
-  private final Supplier<Collection<PartitionReplica>> replicas;
   private final PartitionLeaders leaders;
   private final ScheduledExecutorService timer;
   private final ExecutorService disk;
-  private final ExecutorService fragments;
 
-  GrpcEnvironment(NodeParts node, Supplier<Collection<PartitionReplica>> replicas) {
-    this.replicas = replicas;
+  GrpcEnvironment(NodeParts node) {
     this.node = node;
     this.leaders = new PartitionLeaders(node.directory(), node.self().id());
     this.timer = Threads.scheduler("pauses-" + node.self().id());
-    this.disk = Threads.worker("snapshots-" + node.self().id(), Transactions.OPEN_MAX);
-    this.fragments =
-        Threads.workers("fragments-" + node.self().id(), FRAGMENT_THREADS, Transactions.OPEN_MAX);
+    this.disk = Threads.worker("snapshots-" + node.self().id(), TransactionLimits.OPEN_MAX);
   }
 
   @Override
@@ -157,28 +145,11 @@ final class GrpcEnvironment implements Transactions.Environment, AutoCloseable {
     return disk;
   }
 
-  @Override
-  public Executor fragments() {
-    return new YieldingExecutor(fragments, node.ticker(), this::isWriting);
-  }
-
-  private boolean isWriting() {
-    long since = node.physicalClock().millis() - WRITING_FOR.toMillis();
-    return replicas.get().stream().anyMatch(replica -> replica.lastChange().millis() > since);
-  }
-
-  @Override
-  public int fragmentThreads() {
-    return FRAGMENT_THREADS;
-  }
-
   /** Waits for the reads, because a store can't close before them. */
   @Override
   public void close() {
     timer.shutdownNow();
     disk.shutdown();
-    fragments.shutdown();
     Threads.awaitEnd(disk, CLOSE_WAIT, () -> {});
-    Threads.awaitEnd(fragments, CLOSE_WAIT, () -> {});
   }
 }

@@ -39,10 +39,9 @@ import dev.isochrone.zone.grpc.RowDemands;
 import dev.isochrone.zone.routing.RowViews;
 import dev.isochrone.zone.routing.ShownRows;
 import dev.isochrone.zone.routing.TableLookup;
-import dev.isochrone.zone.sql.DefinedTables;
-import dev.isochrone.zone.transaction.Transaction;
-import dev.isochrone.zone.transaction.Transaction.RowName;
-import dev.isochrone.zone.transaction.Transactions;
+import dev.isochrone.zone.transaction.coordinator.Coordinator;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.coordinator.Transaction.RowName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -69,8 +68,8 @@ final class StatementRunner {
 
   private final NodeParts node;
   private final Gateway gateway;
-  private final Transactions transactions;
-  private final DefinedTables defined;
+  private final Coordinator coordinator;
+  private final DefinedStatements defined;
   private final RowViews views;
   private final Caller caller;
 
@@ -82,13 +81,13 @@ final class StatementRunner {
   StatementRunner(
       NodeParts node,
       Gateway gateway,
-      Transactions transactions,
-      DefinedTables defined,
+      Coordinator coordinator,
+      DefinedStatements defined,
       RowViews views,
       Caller caller) {
     this.node = node;
     this.gateway = gateway;
-    this.transactions = transactions;
+    this.coordinator = coordinator;
     this.defined = defined;
     this.views = views;
     this.caller = caller;
@@ -246,7 +245,7 @@ final class StatementRunner {
       Optional<Region> callerRegion =
           FieldPath.of("caller_region").optional(begin.getCallerRegion(), Region::new);
       Transaction next =
-          transactions
+          coordinator
               .begin(
                   new Transaction.Options(
                       callerRegion,
@@ -333,7 +332,7 @@ final class StatementRunner {
       TableName table = RequestWire.table(lookup.getTable());
       ShownRows shown = shownRows(table);
       var wanted =
-          new DefinedTables.Lookup(find(table), lookup.getIndex(), values, lookup.getLimit());
+          new DefinedStatements.Lookup(find(table), lookup.getIndex(), values, lookup.getLimit());
       return defined
           .lookUp(caller, begun(), wanted, deadline)
           .thenApply(outcome -> shown.show(outcome, StatementRunner::show))

@@ -21,16 +21,13 @@ import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.CallDeadlines;
-import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
-import dev.isochrone.zone.transaction.Call;
-import dev.isochrone.zone.transaction.CallCodec;
-import dev.isochrone.zone.transaction.Reply;
 import dev.isochrone.zone.transaction.Transactions;
-import java.util.Collection;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.CallCodec;
+import dev.isochrone.zone.transaction.protocol.Reply;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * Runs the transactions of a node, and serves {@code isochrone.internal.v1.Participants} and cuts.
@@ -41,13 +38,9 @@ public final class TransactionsFeature implements NodeFeature {
   private final Transactions transactions;
 
   public TransactionsFeature(
-      NodeParts node,
-      LocalNode localNode,
-      Gateway gateway,
-      LocalReplicas replicas,
-      Supplier<Collection<PartitionReplica>> all) {
+      NodeParts node, LocalNode localNode, Gateway gateway, LocalReplicas replicas) {
     this.node = node;
-    this.environment = new GrpcEnvironment(node, all);
+    this.environment = new GrpcEnvironment(node);
     this.transactions =
         new Transactions(
             localNode,

@@ -19,9 +19,8 @@ import dev.isochrone.zone.grpc.Permission;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.routing.RowViews;
 import dev.isochrone.zone.security.grpc.AccessInterceptor;
-import dev.isochrone.zone.sql.DefinedTables;
-import dev.isochrone.zone.transaction.OpenTransaction;
 import dev.isochrone.zone.transaction.Transactions;
+import dev.isochrone.zone.transaction.protocol.OpenTransaction;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Locale;
@@ -35,13 +34,13 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
   private final NodeParts node;
   private final Gateway gateway;
   private final Transactions transactions;
-  private final DefinedTables defined;
+  private final DefinedStatements defined;
   private final RowViews views;
   private final LoopTurns turns;
   private final Set<StatementStream> streams = ConcurrentHashMap.newKeySet();
 
   public TransactionsService(
-      NodeParts node, Gateway gateway, Transactions transactions, DefinedTables defined) {
+      NodeParts node, Gateway gateway, Transactions transactions, DefinedStatements defined) {
     this.defined = defined;
     this.views = node.newRowViews();
     this.node = node;
@@ -66,7 +65,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
     Caller caller = Objects.requireNonNull(AccessInterceptor.CALLER.get());
     StatementStream stream =
         new StatementStream(
-            new StatementRunner(node, gateway, transactions, defined, views, caller),
+            new StatementRunner(node, gateway, transactions.coordinator(), defined, views, caller),
             turns,
             (ServerCallStreamObserver<TransactionAnswer>) answers,
             streams::remove);

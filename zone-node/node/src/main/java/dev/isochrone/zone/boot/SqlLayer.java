@@ -1,0 +1,61 @@
+package dev.isochrone.zone.boot;
+
+import dev.isochrone.server.CannotListenException;
+import dev.isochrone.server.access.AccessControl;
+import dev.isochrone.zone.admin.LoadSamples;
+import dev.isochrone.zone.admin.grpc.DefinedUndrops;
+import dev.isochrone.zone.feature.NodeFeature;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.feed.Feeds;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.gateway.grpc.DefinedWrites;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.scan.ScanManager;
+import dev.isochrone.zone.transaction.Transactions;
+import dev.isochrone.zone.transaction.grpc.DefinedStatements;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Collection;
+import java.util.function.Supplier;
+
+/**
+ * What a node needs of SQL. The module {@code zone-node/sql} implements it, and the program that
+ * starts the node passes it in.
+ */
+public interface SqlLayer {
+  /** What SQL needs of its node. */
+  record Parts(
+      NodeParts node,
+      Gateway gateway,
+      Supplier<Collection<PartitionReplica>> replicas,
+      Transactions transactions,
+      ScanManager scans,
+      Feeds feeds,
+      AccessControl access) {}
+
+  /** Creates the layer while its node starts, before the ports open. */
+  @FunctionalInterface
+  interface Factory {
+    SqlLayer create(Parts parts);
+  }
+
+  /** The engine and its threads. They close before the node's transactions. */
+  NodeFeature engine();
+
+  /** The connections of PostgreSQL's clients. They close before all other features. */
+  NodeFeature connections();
+
+  DefinedWrites writes();
+
+  DefinedStatements statements();
+
+  DefinedUndrops undrops();
+
+  /** The statements that the node has run since its start. */
+  LoadSamples.Requests requests();
+
+  /** Opens the port for PostgreSQL's clients, if the configuration has one. */
+  void listen(MeterRegistry registry) throws CannotListenException;
+
+  /** Ends the connections as a crash would. */
+  void cancelAll();
+}

@@ -1,0 +1,29 @@
+package dev.isochrone.zone.gateway.grpc;
+
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.server.access.Caller;
+import dev.isochrone.zone.routing.RowViews;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Takes plain writes through the constraints and indexes of a table that SQL defines. Never blocks.
+ */
+public interface DefinedWrites {
+  /**
+   * Runs a plain write as a transaction. The caller must have been admitted to it.
+   *
+   * @param isMerge whether its fields are added to those of the row
+   * @param isByColumn see {@link RowViews#isByColumn}
+   */
+  CompletableFuture<Outcome<WriteAnswer>> write(
+      Caller caller,
+      TableSpec table,
+      WriteRequest request,
+      boolean isMerge,
+      boolean isByColumn,
+      TimeLimit deadline);
+}

@@ -1,0 +1,336 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import com.google.common.collect.Streams;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.SessionSequence;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.write.ReplicatedWrites;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The commit of one transaction that has written or locked. Never blocks.
+ *
+ * <p>What fits into one partition's WRITE takes one entry. Everything else takes two phases:
+ *
+ * <pre>
+ *   step                      if it fails
+ *   wait for the standbys (1) nothing is prepared: a conflict
+ *   PREPARE at the primary    nothing is prepared: route it again
+ *   other PREPAREs; INTENTs   abort
+ *   COMMIT at the primary     repeat; then the outcome is unknown
+ *   COMMIT at the deputy (1)  repeat; then the outcome is unknown
+ *   DECIDE at the rest        repeat; then the transaction is committed, but not applied
+ *   FORGET                    recovery repeats it; with a deputy, only that sends it
+ *
+ *   (1) like the intents, only over regions and without a waiver: docs/adr/0077
+ * </pre>
+ *
+ * When COMMIT applies, all reads are current and locked. That moment orders the transaction. The
+ * caller gets its answer when all participants have the writes, so stated stalenesses and session
+ * tokens hold.
+ */
+record Commit(
+    TransactionId id,
+    Calls calls,
+    RoundTrips trips,
+    Locks locks,
+    WriteSessions sessions,
+    boolean waivesStandbys,
+    TimeLimit deadline) {
+  /**
+   * How long a refused prepare is repeated. The other prepares hold locks meanwhile, and may hold
+   * up a split.
+   */
+  private static final Duration PREPARE_WAIT = Duration.ofMillis(300);
+
+  private static final Refusal ABORTED =
+      Refusals.conflict(
+          "a partition aborted the transaction, because it did not reach the coordinator or met a failover");
+
+  /** The commit time, and the time of the command that wrote the rows of each participant. */
+  private record Applied(
+      CommitPlan plan, HlcTimestamp time, Map<OriginPartition, HlcTimestamp> stamps) {}
+
+  Step<Transaction.Committed> run(Reads reads, WriteBuffer writes, WriteConcern concern) {
+    return calls
+        .repeat(Refusals::isTransient, deadline, () -> attempt(reads, writes, concern))
+        .mapRefusal(refusal -> isOutdated(refusal) ? Refusals.CHANGED : refusal)
+        .then(applied -> replicate(applied, concern));
+  }
+
+  /** Ends with a transient refusal only if its first call had no effect. */
+  private Step<Applied> attempt(Reads reads, WriteBuffer writes, WriteConcern concern)
+      throws RefusedException {
+    Routes routes = calls.routes();
+    writes.schemas().check(routes);
+    CommitPlan plan = CommitPlan.of(routes, reads, writes, calls::isLocal, waivesStandbys);
+    checkConcern(routes, plan, concern);
+    plan.shares().keySet().forEach(locks::add);
+    return plan.isOnePhase()
+        ? inOnePhase(plan)
+        : awaitStandbys(routes, plan, reads.latest()).then(any -> inTwoPhases(plan));
+  }
+
+  /**
+   * Waits until no cut can take away what the transaction has read. A prepare holds resolved times
+   * back, so two transactions that waited after preparing could wait for each other.
+   */
+  private Step<?> awaitStandbys(Routes routes, CommitPlan plan, HlcTimestamp read) {
+    if (plan.deciders().deputy().isEmpty() || read.equals(HlcTimestamp.MIN)) {
+      return Step.OK;
+    }
+    TimeLimit limit = calls.attempt(deadline);
+    Call await = new Call.AwaitStandbys(read);
+    return Step.all(
+            plan.shares().keySet().stream()
+                .map(OriginPartition::origin)
+                .distinct()
+                .flatMap(region -> routes.anyPartition(region).stream())
+                .map(
+                    partition ->
+                        calls.repeat(
+                            Refusals::isTransient,
+                            limit,
+                            () -> trips.send(partition, await, limit))))
+        .mapRefusal(refusal -> Refusals.conflict(refusal.message()));
+  }
+
+  private static void checkConcern(Routes routes, CommitPlan plan, WriteConcern concern)
+      throws RefusedException {
+    if (!concern.equals(WriteConcern.HOME)) {
+      for (CommitPlan.Share share : plan.shares().values()) {
+        for (Mutation sample : share.samples()) {
+          LocatedRow row = routes.locate(sample.key());
+          Step.require(
+              ReplicatedWrites.checkConcern(
+                  routes.directory(), row.table(), row.home().region(), concern));
+        }
+      }
+    }
+  }
+
+  private Step<Applied> inOnePhase(CommitPlan plan) {
+    SessionSequence session = sessions.take();
+    RowCommand.Write write =
+        new RowCommand.Write(Optional.of(session), plan.share(plan.primary()).mutations());
+    return trips
+        .send(
+            plan.primary(),
+            new Call.Write(id, write, /* isRepeated= */ false),
+            calls.attempt(deadline))
+        .orElse(
+            refusal -> {
+              if (refusal.kind() == RefusalKind.UNKNOWN) {
+                return repeatWrite(plan.primary(), write, refusal);
+              }
+              sessions.giveBack(session);
+              return Step.refused(refusal);
+            })
+        .map(
+            reply -> {
+              sessions.giveBack(session);
+              locks.remove(plan.primary());
+              return new Applied(plan, timeOf(reply), Map.of(plan.primary(), timeOf(reply)));
+            });
+  }
+
+  /**
+   * The session remembers only a write and a failed condition. Other refusals say nothing about the
+   * first attempt.
+   */
+  private Step<Reply> repeatWrite(
+      OriginPartition partition, RowCommand.Write write, Refusal unknown) {
+    return insist(partition, new Call.Write(id, write, /* isRepeated= */ true))
+        .mapRefusal(refusal -> isOutdated(refusal) ? refusal : unknown);
+  }
+
+  private Step<Applied> inTwoPhases(CommitPlan plan) {
+    List<Call.Prepare> parts = plan.prepares(id, plan.primary());
+    return trips
+        .send(plan.primary(), parts.get(0), deadline)
+        .orElse(
+            refusal ->
+                Refusals.isTransient(refusal)
+                    ? Step.refused(refusal)
+                    : abort(List.of(plan.primary()), refusal))
+        .then(first -> prepareRest(plan, parts.subList(1, parts.size()), timeOf(first)))
+        .then(prepared -> commit(plan, parts.size(), prepared));
+  }
+
+  /** Returns the latest time of all prepares. */
+  private Step<HlcTimestamp> prepareRest(
+      CommitPlan plan, List<Call.Prepare> ofPrimary, HlcTimestamp first) {
+    Stream<Step<HlcTimestamp>> others =
+        plan.others().stream().map(other -> prepare(other, plan.prepares(id, other)));
+    Stream<Step<HlcTimestamp>> standbys =
+        plan.intents(id).entrySet().stream()
+            .map(intents -> prepare(intents.getKey(), intents.getValue()).map(any -> first));
+    return Step.all(Streams.concat(Stream.of(prepare(plan.primary(), ofPrimary)), others, standbys))
+        .orElse(refusal -> abort(plan.shares().keySet(), refusal))
+        .map(times -> times.stream().reduce(first, HlcTimestamp::max));
+  }
+
+  /** Sends the parts of a participant one after another, and returns the time of the last. */
+  private Step<HlcTimestamp> prepare(OriginPartition partition, List<? extends Call> parts) {
+    Step<HlcTimestamp> previous = Step.done(HlcTimestamp.MIN);
+    for (Call part : parts) {
+      previous =
+          previous.then(any -> send(partition, part, calls.in(PREPARE_WAIT))).map(Commit::timeOf);
+    }
+    return previous;
+  }
+
+  /** Repeats a call only while it certainly had no effect. */
+  private Step<Reply> send(OriginPartition to, Call call, TimeLimit lastAttempt) {
+    return calls.repeat(Refusals::isTransient, lastAttempt, () -> trips.send(to, call, deadline));
+  }
+
+  /** No COMMIT was sent, so the transaction certainly has no effect. */
+  private <T> Step<T> abort(Collection<OriginPartition> participants, Refusal cause) {
+    participants.forEach(
+        partition -> calls.tell(partition, new Call.Conclude(TransactionCommand.Decide.abort(id))));
+    return Step.refused(
+        Refusals.isTransientOrUnknown(cause)
+            ? Refusals.conflict("a partition did not prepare the commit: " + cause.message())
+            : cause);
+  }
+
+  private Step<Applied> commit(CommitPlan plan, int parts, HlcTimestamp prepared) {
+    TransactionCommand.Commit commit = plan.commit(id, parts, prepared);
+    Optional<OriginPartition> deputy = plan.deciders().deputy();
+    return commitAt(plan, plan.primary(), commit)
+        .then(
+            time ->
+                deputy.isEmpty()
+                    ? decide(plan, time, plan.primary(), time)
+                    : commitAt(plan, deputy.get(), commit.forDeputy(time))
+                        .then(stamp -> decide(plan, time, deputy.get(), stamp)));
+  }
+
+  /** Returns the time of the command. */
+  private Step<HlcTimestamp> commitAt(
+      CommitPlan plan, OriginPartition decider, TransactionCommand.Commit commit) {
+    return insist(decider, new Call.Conclude(commit))
+        .mapRefusal(refusal -> unknown(refusal.message()))
+        .then(
+            verdict -> {
+              if (verdict instanceof Reply.Done done) {
+                return Step.done(done.at());
+              }
+              return verdict instanceof Reply.Aborted
+                  ? abort(plan.others(), ABORTED)
+                  : Step.refused(unknown("the transaction has ended there"));
+            });
+  }
+
+  /** Tells all participants besides the one that has written its rows with its COMMIT. */
+  private Step<Applied> decide(
+      CommitPlan plan, HlcTimestamp time, OriginPartition written, HlcTimestamp writtenAt) {
+    Call decide = new Call.Conclude(new TransactionCommand.Decide(id, Optional.of(time)));
+    List<OriginPartition> all = List.copyOf(plan.shares().keySet());
+    Step<Reply> done = Step.done(new Reply.Done(writtenAt));
+    return Step.all(all.stream().map(each -> each.equals(written) ? done : insist(each, decide)))
+        .mapRefusal(refusal -> notApplied(refusal.message()))
+        .then(replies -> finish(plan, time, all, replies));
+  }
+
+  private Step<Applied> finish(
+      CommitPlan plan, HlcTimestamp time, List<OriginPartition> all, List<Reply> decisions) {
+    if (all.size() > 1 && plan.deciders().deputy().isEmpty()) {
+      calls.tell(plan.primary(), new Call.Conclude(new TransactionCommand.Forget(id)));
+    }
+    Map<OriginPartition, HlcTimestamp> stamps = new TreeMap<>();
+    for (int i = 0; i < all.size(); i++) {
+      if (!(decisions.get(i) instanceof Reply.Done done)) {
+        String other = calls.routes().describe(all.get(i));
+        return Step.refused(notApplied(other + " has restarted, or met a failover"));
+      }
+      stamps.put(all.get(i), done.at());
+    }
+    stamps.keySet().forEach(locks::remove);
+    return Step.done(new Applied(plan, time, stamps));
+  }
+
+  /** Repeats a call that takes effect once, however often it arrives. */
+  private Step<Reply> insist(OriginPartition to, Call call) {
+    return calls.repeat(
+        Refusals::isTransientOrUnknown,
+        deadline,
+        () -> trips.send(to, call, calls.attempt(deadline)));
+  }
+
+  private Step<Transaction.Committed> replicate(Applied applied, WriteConcern concern) {
+    List<Version> versions = new ArrayList<>();
+    List<Step<Reply>> waits = new ArrayList<>();
+    for (Map.Entry<OriginPartition, HlcTimestamp> written : applied.stamps().entrySet()) {
+      CommitPlan.Share share = applied.plan().share(written.getKey());
+      Version version =
+          new Version(share.homeEpoch(), new Stamp(written.getValue(), written.getKey().origin()));
+      versions.add(version);
+      if (!concern.equals(WriteConcern.HOME)) {
+        for (Mutation sample : share.samples()) {
+          waits.add(
+              send(written.getKey(), new Call.Replicate(sample.key(), version, concern), deadline));
+        }
+      }
+    }
+    return Step.all(waits.stream())
+        .mapRefusal(Commit::unconfirmed)
+        .map(any -> new Transaction.Committed(applied.time(), versions));
+  }
+
+  private static boolean isOutdated(Refusal refusal) {
+    return refusal.code() == RefusalCode.CONDITION_FAILED;
+  }
+
+  private static HlcTimestamp timeOf(Reply done) {
+    return ((Reply.Done) done).at();
+  }
+
+  private static Refusal unknown(String cause) {
+    return Refusal.of(
+        RefusalCode.OUTCOME_UNKNOWN,
+        "the partition that decides did not confirm the commit: " + cause);
+  }
+
+  private static Refusal unconfirmed(Refusal cause) {
+    return cause.kind() == RefusalKind.UNKNOWN
+        ? cause
+        : Refusal.of(
+            RefusalCode.TOO_FEW_REGIONS,
+            "the transaction is committed, but its write concern is not confirmed: "
+                + cause.message());
+  }
+
+  private static Refusal notApplied(String cause) {
+    return Refusal.of(
+        RefusalCode.COMMITTED_NOT_APPLIED,
+        "the transaction is committed, but not all its writes are confirmed: " + cause);
+  }
+}

@@ -1,0 +1,228 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.Sets;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.partition.replica.WriteLimits;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.partition.transaction.Deciders;
+import dev.isochrone.zone.partition.transaction.LockedRange;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+
+/**
+ * What each partition must validate and write for a commit, by one directory. Pure.
+ *
+ * @param deciders the primary is of the coordinator's region if any participant is
+ * @param standbys the writes that each partition of a standby keeps; none without a deputy
+ */
+record CommitPlan(
+    SortedMap<OriginPartition, Share> shares,
+    Deciders deciders,
+    SortedMap<OriginPartition, List<Mutation>> standbys) {
+  /** The rows and ranges of one participant. */
+  record Share(List<Mutation> mutations, List<Call.RangeRead> ranges) {
+    int homeEpoch() {
+      return mutations.stream().mapToInt(each -> each.routedBy().homeEpoch()).max().orElse(0);
+    }
+
+    List<Mutation> writes() {
+      return mutations.stream().filter(each -> !each.isCheck()).toList();
+    }
+
+    private void checkOnlyPresence(Set<StoredKey> keys) {
+      mutations.replaceAll(
+          each ->
+              each.isCheck() && keys.contains(each.key())
+                  ? Mutation.presenceCheck(each.key(), each.routedBy())
+                  : each);
+    }
+
+    /** One written row of each table. */
+    Collection<Mutation> samples() {
+      Map<Integer, Mutation> byTable = new TreeMap<>();
+      writes().forEach(each -> byTable.putIfAbsent(each.key().tableId(), each));
+      return byTable.values();
+    }
+  }
+
+  static CommitPlan of(
+      Routes routes,
+      Reads reads,
+      WriteBuffer writes,
+      Predicate<Origin> isLocal,
+      boolean waivesStandbys)
+      throws RefusedException {
+    SortedMap<OriginPartition, Share> shares = new TreeMap<>();
+    Function<OriginPartition, Share> shareOf =
+        partition ->
+            shares.computeIfAbsent(
+                partition, any -> new Share(new ArrayList<>(), new ArrayList<>()));
+    for (StoredKey key :
+        Sets.union(
+            writes.all().keySet(), Sets.union(reads.rows().keySet(), reads.needed().keySet()))) {
+      LocatedRow row = routes.locate(key);
+      WriteBuffer.Write write = writes.all().get(key);
+      shareOf
+          .apply(routes.partition(row))
+          .mutations()
+          .add(
+              write == null
+                  ? Mutation.check(key, reads.condition(key), Routes.routedBy(row))
+                  : new Mutation(
+                      key,
+                      write.payload(),
+                      reads.condition(key),
+                      Routes.routedBy(row),
+                      write.writtenBy(),
+                      Optional.empty()));
+    }
+    for (ScannedRange range : reads.ranges()) {
+      shareOf.apply(range.partition(routes)).ranges().add(range.restated(routes));
+    }
+    OriginPartition primary =
+        shares.keySet().stream()
+            .filter(each -> isLocal.test(each.origin()))
+            .findFirst()
+            .orElse(shares.firstKey());
+    Optional<OriginPartition> deputy =
+        shares.keySet().stream()
+            .filter(each -> !waivesStandbys && !each.origin().equals(primary.origin()))
+            .findFirst();
+    // A cut could revert the return of a deleted row, so over regions the version must hold.
+    if (deputy.isEmpty()) {
+      shares.values().forEach(share -> share.checkOnlyPresence(reads.needed().keySet()));
+    }
+    return new CommitPlan(
+        shares,
+        new Deciders(primary, deputy, routes.homeVersion()),
+        deputy.isPresent() ? standbys(routes, shares) : Collections.emptySortedMap());
+  }
+
+  private static SortedMap<OriginPartition, List<Mutation>> standbys(
+      Routes routes, SortedMap<OriginPartition, Share> shares) throws RefusedException {
+    SortedMap<OriginPartition, List<Mutation>> standbys = new TreeMap<>();
+    for (Share share : shares.values()) {
+      for (Mutation write : share.writes()) {
+        routes
+            .standby(routes.locate(write.key()))
+            .ifPresent(
+                partition ->
+                    standbys.computeIfAbsent(partition, any -> new ArrayList<>()).add(write));
+      }
+    }
+    return standbys;
+  }
+
+  OriginPartition primary() {
+    return deciders.primary();
+  }
+
+  Share share(OriginPartition partition) {
+    return Objects.requireNonNull(shares.get(partition));
+  }
+
+  /** Whether one WRITE can validate and write everything. */
+  boolean isOnePhase() {
+    Share only = share(primary());
+    return shares.size() == 1
+        && only.ranges().isEmpty()
+        && only.mutations().size() <= RowCommand.Write.MUTATIONS_MAX
+        && only.mutations().stream().mapToLong(Mutation::bytesMax).sum()
+            < WriteLimits.DEFAULT.writeBytesMax() - 1_024;
+  }
+
+  /** The participants besides the primary. */
+  List<OriginPartition> others() {
+    return shares.keySet().stream().filter(partition -> !partition.equals(primary())).toList();
+  }
+
+  /** The command that commits at the primary, once it has prepared so many parts. */
+  TransactionCommand.Commit commit(TransactionId id, int parts, HlcTimestamp prepared) {
+    boolean hasAllIntents =
+        standbys.values().stream().mapToInt(List::size).sum()
+            == shares.values().stream().mapToInt(share -> share.writes().size()).sum();
+    return new TransactionCommand.Commit(id, deciders, parts, prepared, others(), hasAllIntents);
+  }
+
+  /**
+   * The intents for each partition of a standby. They are numbered together, because a merge joins
+   * them.
+   */
+  Map<OriginPartition, List<Call>> intents(TransactionId id) {
+    ListMultimap<OriginPartition, Call> parts = LinkedListMultimap.create();
+    standbys.forEach(
+        (partition, writes) -> {
+          for (List<Mutation> some : divide(writes, Mutation::bytesMax)) {
+            parts.put(
+                partition,
+                new Call.Intend(new TransactionCommand.Intent(id, parts.size(), deciders, some)));
+          }
+        });
+    return Multimaps.asMap(parts);
+  }
+
+  /** The prepares of a participant; at least one. */
+  List<Call.Prepare> prepares(TransactionId id, OriginPartition partition) {
+    Share share = share(partition);
+    List<List<Mutation>> rows = divide(share.mutations(), Mutation::bytesMax);
+    List<List<Call.RangeRead>> ranges =
+        divide(
+            share.ranges(),
+            read -> 64 + read.range().keys().from().length() + read.range().keys().to().length());
+    List<Call.Prepare> parts = new ArrayList<>();
+    for (List<Mutation> some : rows) {
+      parts.add(
+          new Call.Prepare(
+              new TransactionCommand.Prepare(id, parts.size(), deciders, some, List.of()),
+              List.of()));
+    }
+    for (List<Call.RangeRead> some : ranges) {
+      List<LockedRange> locked =
+          some.stream()
+              .map(read -> new LockedRange(read.range().keys(), read.range().homes().homeVersion()))
+              .toList();
+      parts.add(
+          new Call.Prepare(
+              new TransactionCommand.Prepare(id, parts.size(), deciders, List.of(), locked), some));
+    }
+    return parts;
+  }
+
+  private static <T> List<List<T>> divide(List<T> all, ToIntFunction<T> size) {
+    List<List<T>> parts = new ArrayList<>();
+    long bytes = 0;
+    for (T next : all) {
+      bytes += size.applyAsInt(next);
+      if (parts.isEmpty() || bytes > TransactionCommand.Part.BYTES_MAX) {
+        parts.add(new ArrayList<>());
+        bytes = size.applyAsInt(next);
+      }
+      parts.get(parts.size() - 1).add(next);
+    }
+    return parts;
+  }
+}

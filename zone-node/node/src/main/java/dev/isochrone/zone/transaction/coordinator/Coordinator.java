@@ -1,0 +1,219 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import static dev.isochrone.zone.transaction.protocol.TransactionLimits.OPEN_MAX;
+
+import com.google.common.util.concurrent.AtomicLongMap;
+import dev.isochrone.hlc.ClockReading;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.ObserveResult;
+import dev.isochrone.hlc.TickResult;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.replica.ClockRefusal;
+import dev.isochrone.zone.routing.LocalNode;
+import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.OpenTransaction;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Begins the transactions that this node coordinates, and keeps what they share. Thread-safe; never
+ * blocks.
+ */
+public final class Coordinator {
+  /** Small transactions always have room. A large one of SQL needs them, as for its sequences. */
+  private static final long SMALL_BYTES_MAX = 8 << 10;
+
+  private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+  private final LocalNode self;
+  private final Gateway gateway;
+  private final Calls calls;
+  private final HybridClock clock;
+  private final long bytesMax;
+  private final WriteSessions sessions;
+  private final Map<TransactionId, Transaction> open = new ConcurrentHashMap<>();
+  private final AtomicLongMap<Ending> endings = AtomicLongMap.create();
+  private final AtomicLong bytes = new AtomicLong();
+  private final AtomicLong latestSeen = new AtomicLong();
+
+  /**
+   * Starts no threads.
+   *
+   * @param random supplies the ids of write sessions
+   * @param bytesMax a large transaction grows only while all others together use less memory
+   */
+  public Coordinator(
+      LocalNode self,
+      Gateway gateway,
+      Calls calls,
+      HybridClock clock,
+      LongSupplier random,
+      long bytesMax) {
+    this.self = self;
+    this.gateway = gateway;
+    this.calls = calls;
+    this.clock = clock;
+    this.bytesMax = bytesMax;
+    this.sessions = new WriteSessions(clock, random);
+  }
+
+  /** Begins a transaction. The caller must commit it or roll it back. */
+  public Outcome<Transaction> begin(Transaction.Options options) {
+    TickResult tick = clock.tick();
+    if (tick instanceof TickResult.Stalled stalled) {
+      return Outcome.refused(ClockRefusal.of(stalled));
+    } else if (open.size() >= OPEN_MAX) {
+      return Outcome.refused(
+          Refusal.later(
+              RefusalCode.OVERLOADED,
+              "this node has " + OPEN_MAX + " open transactions",
+              RETRY_AFTER));
+    }
+    TransactionId id =
+        new TransactionId(
+            ((TickResult.Issued) tick).reading().at(), self.region().origin(), self.node());
+    Transaction transaction = new Transaction(this, id, options);
+    open.put(id, transaction);
+    return Outcome.done(transaction);
+  }
+
+  /**
+   * Adds rows to the hidden table of a load, with one transaction for each batch of a partition.
+   * After a refusal, any of the batches may be written.
+   *
+   * @return the keys of the batches that were not written, because the table has one of them
+   */
+  public CompletableFuture<Outcome<List<StoredKey>>> load(
+      Map<StoredKey, Document> rows, TimeLimit deadline) {
+    return Step.run(
+            () ->
+                Step.all(
+                    calls.routes().batches(new TreeSet<>(rows.keySet())).stream()
+                        .map(batch -> Step.run(() -> load(batch.keys(), rows, deadline)))))
+        .map(batches -> batches.stream().flatMap(List::stream).toList())
+        .future();
+  }
+
+  private Step<List<StoredKey>> load(
+      List<StoredKey> keys, Map<StoredKey, Document> rows, TimeLimit deadline)
+      throws RefusedException {
+    Transaction transaction =
+        begin(new Transaction.Options(Optional.empty(), /* locksAll= */ false)).orThrow();
+    return Step.run(
+            () -> {
+              transaction.insertAll(keys, rows);
+              return new Step<>(transaction.commit(WriteConcern.HOME, deadline));
+            })
+        .always(transaction::rollBack)
+        .handle(
+            committed -> Step.done(List.of()),
+            refusal -> refusal.equals(Refusals.CHANGED) ? Step.done(keys) : Step.refused(refusal));
+  }
+
+  /** Answers a {@link Call.Status}. */
+  public Reply status(TransactionId id) {
+    Transaction transaction = open.get(id);
+    return transaction == null ? new Reply.Unknown() : new Reply.Waiting(transaction.awaited());
+  }
+
+  public void rollBackExpired() {
+    open.values().forEach(Transaction::rollBackIfExpired);
+  }
+
+  public Stream<OpenTransaction> list() {
+    return open.values().stream().map(Coordinator::describe);
+  }
+
+  private static OpenTransaction describe(Transaction transaction) {
+    Optional<TransactionId> holder = transaction.awaited();
+    OpenTransaction.State state =
+        !transaction.isOpen()
+            ? OpenTransaction.State.COMMITTING
+            : holder.isPresent() ? OpenTransaction.State.WAITING : OpenTransaction.State.OPEN;
+    return new OpenTransaction(
+        transaction.id(),
+        transaction.age(),
+        state,
+        OptionalInt.empty(),
+        holder.map(id -> "it waits for a lock of " + id).orElse(""));
+  }
+
+  /** The number of this node's transactions that have ended so. */
+  public long count(Ending ending) {
+    return endings.get(ending);
+  }
+
+  Gateway gateway() {
+    return gateway;
+  }
+
+  RowSealer sealer() {
+    return self.sealer();
+  }
+
+  Calls calls() {
+    return calls;
+  }
+
+  WriteSessions sessions() {
+    return sessions;
+  }
+
+  /**
+   * No snapshot of this node is below a version that it has read or committed, so a connection
+   * never goes back.
+   */
+  HlcTimestamp latestSeen() {
+    return new HlcTimestamp(latestSeen.get());
+  }
+
+  /** Ignores the time of a clock that is far ahead, which no leader of this region could close. */
+  void onSeen(HlcTimestamp time) {
+    if (time.isAfter(latestSeen())
+        && clock.observe(new ClockReading(time)) instanceof ObserveResult.Accepted) {
+      latestSeen.accumulateAndGet(time.packed(), Math::max);
+    }
+  }
+
+  Optional<Refusal> checkMemory(long own) {
+    return own < SMALL_BYTES_MAX || bytes.get() - own < bytesMax
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.later(
+                RefusalCode.OVERLOADED,
+                "other transactions use this node's memory for transactions",
+                RETRY_AFTER));
+  }
+
+  void onMemory(long more) {
+    bytes.addAndGet(more);
+  }
+
+  void onEnd(TransactionId id, Ending ending) {
+    open.remove(id);
+    endings.incrementAndGet(ending);
+  }
+}

@@ -1,0 +1,106 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.HomesVersion;
+import dev.isochrone.zone.transaction.protocol.Piece;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.transaction.protocol.TransactionLimits;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Sends the calls of one fragment at the snapshot of a view, and notes what they have read, so that
+ * the commit can validate it. Fragments and their outputs are only bytes here. Not thread-safe.
+ */
+public final class FragmentCalls {
+  private final Transaction transaction;
+  private final Transaction.View view;
+  private final Reads reads;
+  private final RoundTrips trips;
+  private final Call.FragmentId id;
+
+  FragmentCalls(
+      Transaction transaction, Transaction.View view, RoundTrips trips, Call.FragmentId id) {
+    this.transaction = transaction;
+    this.view = view;
+    this.reads = view.statements.reads();
+    this.trips = trips;
+    this.id = id;
+  }
+
+  public Call.FragmentId id() {
+    return id;
+  }
+
+  public Calls calls() {
+    return view.statements.calls();
+  }
+
+  /** The present state of a table that a plan reads. Refused if the table is gone. */
+  public TableSpec current(TableSpec planned) throws RefusedException {
+    TableSpec table = view.statements.table(planned.name());
+    if (table.id() != planned.id()) {
+      throw Refusals.TABLE_GONE.asException();
+    }
+    return table;
+  }
+
+  /** Refuses a range whose rows must not pass through this region. */
+  public void requireResident(TableSpec table, ScanRange range, List<RegionEntry> homes)
+      throws RefusedException {
+    view.statements.requireResident(table, range, homes);
+  }
+
+  /** Runs work that uses the methods below as one statement of the transaction. */
+  public <T> CompletableFuture<Outcome<T>> statement(Step.Start<T> work) {
+    return transaction.readRanges(view, work);
+  }
+
+  /** The time at which to read these partitions. */
+  public Step<HlcTimestamp> survey(Set<OriginPartition> partitions, TimeLimit deadline) {
+    return reads.survey(partitions, deadline);
+  }
+
+  /** Sends pieces of one region to the leader of the first piece. */
+  public Step<Reply> send(
+      Origin region,
+      Call.Job job,
+      Optional<Bytes> fragment,
+      List<Piece> pieces,
+      HlcTimestamp at,
+      TimeLimit deadline) {
+    OriginPartition first = new OriginPartition(region, pieces.get(0).partition());
+    Call.Compute.Scope scope =
+        calls().isLocal(region) ? Call.Compute.Scope.ROUND : Call.Compute.Scope.ROUNDS;
+    boolean needsDigests = job.colocated().isEmpty() && reads.count() <= TransactionLimits.ROWS_MAX;
+    Call call =
+        new Call.Compute(job, fragment, pieces, reads.moment(first, at), needsDigests, scope);
+    return trips.send(first, call, deadline);
+  }
+
+  /** Whether another read has moved the snapshot beyond a reply, which is then worthless. */
+  public boolean isOutdated(Reply.Computed reply) {
+    return reads.snapshot().isAfter(reply.at());
+  }
+
+  /** Adds the rows that a reply covers to the reads of the view. */
+  public Step<?> remember(
+      Origin region, HomesVersion homes, Reply.Computed reply, TimeLimit deadline) {
+    return reads.remember(region, homes, reply, deadline);
+  }
+}

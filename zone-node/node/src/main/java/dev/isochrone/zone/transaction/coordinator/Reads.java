@@ -1,0 +1,368 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.store.record.Digest;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.HomesVersion;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.RowDigests;
+import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.transaction.protocol.TransactionLimits;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The reads of one transaction: it makes them, and remembers what they found. Not thread-safe.
+ *
+ * <p>All reads show the rows at one time, the <b>snapshot</b>. On first use, each partition names a
+ * time that covers its acknowledged writes, and is read at that time or later. If a read finds a
+ * version above the snapshot, the snapshot moves forward, unless earlier reads have changed by
+ * then. That trusts no clock. Locked rows are not checked again before the commit, which fails if a
+ * lock was lost.
+ */
+final class Reads {
+
+  private static final Refusal UNCHECKED =
+      Refusals.conflict(
+          "the transaction found a newer row after it had read too many to check them again");
+
+  /** The size of the objects that remember a row. */
+  static final int ROW_BYTES = 256;
+
+  /** A page of a scan, and the part of the range that it covers. */
+  record Scanned(List<KeyedRow> rows, StoredKeyRange covered, Optional<StoredKey> cutAfter) {}
+
+  private final Calls calls;
+  private final RoundTrips trips;
+
+  /** The version of each row that was read; empty if the row was never written. */
+  private final SortedMap<StoredKey, Optional<Version>> rows = new TreeMap<>();
+
+  /** The rows that must still exist at the commit, with the versions that were found. */
+  private final SortedMap<StoredKey, Version> needed = new TreeMap<>();
+
+  private final SortedSet<StoredKey> unlocked = new TreeSet<>();
+  private final List<ScannedRange> ranges = new ArrayList<>();
+  private final Map<OriginPartition, HlcTimestamp> firstTimes = new HashMap<>();
+  private HlcTimestamp snapshot;
+  private HlcTimestamp latest = HlcTimestamp.MIN;
+  private long count;
+  private long bytes;
+
+  /** The snapshot is at least {@code notBefore}. */
+  Reads(Calls calls, RoundTrips trips, HlcTimestamp notBefore) {
+    this.calls = calls;
+    this.trips = trips;
+    this.snapshot = notBefore;
+  }
+
+  SortedMap<StoredKey, Optional<Version>> rows() {
+    return rows;
+  }
+
+  List<ScannedRange> ranges() {
+    return ranges;
+  }
+
+  HlcTimestamp snapshot() {
+    return snapshot;
+  }
+
+  /** The time from which on all rows were as they were read. */
+  HlcTimestamp latest() {
+    return latest;
+  }
+
+  /**
+   * The rows that were read. Above the limit they are not remembered, so the transaction can only
+   * read.
+   */
+  long count() {
+    return count;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /** Lets the next read move the snapshot to this time, such as that of a table's load. */
+  void notBefore(HlcTimestamp time) {
+    latest = latest.max(time);
+    snapshot = isFixed() ? snapshot : snapshot.max(time);
+  }
+
+  /** Lets each partition name its time again, so that the next reads see the present. */
+  void renew() {
+    firstTimes.clear();
+  }
+
+  /** Notes a row that must not exist at the commit, without reading it. */
+  void expectAbsent(StoredKey key) {
+    rows.put(key, Optional.empty());
+  }
+
+  /** Notes a row that must exist at the commit. Another view has found this version of it. */
+  void expectPresent(StoredKey key, Version found) {
+    if (!rows.containsKey(key) && needed.put(key, found) == null) {
+      count++;
+      bytes += ROW_BYTES + key.bytes().length();
+    }
+  }
+
+  /** The rows that must exist, but were not read. */
+  Map<StoredKey, Version> needed() {
+    return needed;
+  }
+
+  /** Reads rows at the snapshot. */
+  Step<Map<StoredKey, StoredRow>> get(SortedSet<StoredKey> keys, TimeLimit deadline) {
+    return calls
+        .repeat(Refusals::isTransient, deadline, () -> ask(calls.routes().batches(keys), deadline))
+        .then(replies -> remember(keys, replies, /* isLocked= */ false, deadline));
+  }
+
+  /** Takes the newest versions of rows that the transaction has locked. */
+  Step<Map<StoredKey, StoredRow>> locked(
+      SortedSet<StoredKey> keys, List<Reply.Rows> replies, TimeLimit deadline)
+      throws RefusedException {
+    return remember(keys, replies, /* isLocked= */ true, deadline);
+  }
+
+  /** Reads the first rows of a range within one partition. */
+  Step<Scanned> scan(
+      OriginPartition partition,
+      Slot first,
+      Call.Range range,
+      int rowsMax,
+      HlcTimestamp at,
+      TimeLimit deadline) {
+    Call scan = new Call.Scan(range, rowsMax, moment(partition, at));
+    return read(List.of(new RoundTrips.Request(partition, scan)), deadline)
+        .then(replies -> remember(partition.origin(), first, range, replies.get(0), deadline));
+  }
+
+  /**
+   * The time at which to read these partitions. If they are several, it first asks one partition of
+   * each log, so that no answer is above the snapshot.
+   */
+  Step<HlcTimestamp> survey(Set<OriginPartition> partitions, TimeLimit deadline) {
+    Routes routes = calls.routes();
+    Map<OriginPartition, RoundTrips.Request> byLog = new TreeMap<>();
+    for (OriginPartition partition : partitions) {
+      if (partitions.size() > 1 && !firstTimes.containsKey(partition)) {
+        Call nothing = new Call.Get(List.of(), moment(partition, HlcTimestamp.MIN));
+        byLog.putIfAbsent(routes.log(partition), new RoundTrips.Request(partition, nothing));
+      }
+    }
+    return read(List.copyOf(byLog.values()), deadline).map(any -> timeFor(partitions));
+  }
+
+  private HlcTimestamp timeFor(Set<OriginPartition> partitions) {
+    return partitions.stream()
+        .map(partition -> firstTimes.getOrDefault(partition, snapshot))
+        .reduce(snapshot, HlcTimestamp::max);
+  }
+
+  private Step<List<Reply.Rows>> ask(List<Routes.Batch> batches, TimeLimit deadline) {
+    Set<OriginPartition> partitions =
+        new TreeSet<>(Lists.transform(batches, Routes.Batch::partition));
+    return survey(partitions, deadline)
+        .then(at -> read(batches.stream().map(batch -> request(batch, at)).toList(), deadline));
+  }
+
+  private RoundTrips.Request request(Routes.Batch batch, HlcTimestamp at) {
+    return new RoundTrips.Request(
+        batch.partition(), new Call.Get(batch.keys(), moment(batch.partition(), at)));
+  }
+
+  Call.Moment moment(OriginPartition partition, HlcTimestamp at) {
+    return new Call.Moment(at, /* isFirst= */ !firstTimes.containsKey(partition));
+  }
+
+  private Step<List<Reply.Rows>> read(List<RoundTrips.Request> requests, TimeLimit deadline) {
+    return trips.sendAll(requests, deadline).map(replies -> noteFirstTimes(requests, replies));
+  }
+
+  private List<Reply.Rows> noteFirstTimes(List<RoundTrips.Request> requests, List<Reply> replies) {
+    List<Reply.Rows> all = replies.stream().map(Reply.Rows.class::cast).toList();
+    for (int i = 0; i < all.size(); i++) {
+      noteFirstTime(requests.get(i).to().origin(), all.get(i).confirmed(), all.get(i).at());
+    }
+    return all;
+  }
+
+  private void noteFirstTime(Origin region, List<Integer> confirmed, HlcTimestamp at) {
+    confirmed.forEach(
+        partition -> firstTimes.putIfAbsent(new OriginPartition(region, partition), at));
+  }
+
+  /** Raises a snapshot that is not fixed yet above the writes of partitions that it will read. */
+  Step<HlcTimestamp> prepare(Set<OriginPartition> partitions, TimeLimit deadline) {
+    return survey(partitions, deadline)
+        .map(
+            at -> {
+              adopt(at);
+              return snapshot;
+            });
+  }
+
+  /**
+   * Notes the rows that a fragment has read. Without their digests, they can't be checked again.
+   */
+  Step<?> remember(Origin region, HomesVersion homes, Reply.Computed reply, TimeLimit deadline) {
+    noteFirstTime(region, reply.confirmed(), reply.at());
+    adopt(reply.at());
+    if (hasRoomFor(
+        reply.covered().isEmpty()
+            ? TransactionLimits.ROWS_MAX + 1
+            : Math.max(reply.covered().size(), reply.rowsRead()))) {
+      reply
+          .covered()
+          .forEach(
+              each ->
+                  addRange(
+                      region, each.first(), new Call.Range(each.keys(), homes), each.digest()));
+    }
+    return cover(reply.since(), deadline);
+  }
+
+  private void addRange(Origin region, Slot first, Call.Range range, Digest digest) {
+    ranges.add(new ScannedRange(region, first, new Call.RangeRead(range, digest)));
+    bytes += ROW_BYTES + range.keys().from().length() + range.keys().to().length();
+  }
+
+  /** The first read without a lock fixes the snapshot. */
+  private void adopt(HlcTimestamp readAt) {
+    snapshot = isFixed() ? snapshot : readAt;
+  }
+
+  private boolean isFixed() {
+    return !unlocked.isEmpty() || !ranges.isEmpty() || count > TransactionLimits.ROWS_MAX;
+  }
+
+  private boolean hasRoomFor(long more) {
+    count += more;
+    return count <= TransactionLimits.ROWS_MAX;
+  }
+
+  private Step<Map<StoredKey, StoredRow>> remember(
+      SortedSet<StoredKey> keys, List<Reply.Rows> replies, boolean isLocked, TimeLimit deadline)
+      throws RefusedException {
+    if (!isLocked) {
+      adopt(replies.stream().map(Reply.Rows::at).reduce(HlcTimestamp.MAX, HlcTimestamp::min));
+    }
+    Map<StoredKey, StoredRow> found = new HashMap<>();
+    replies.forEach(reply -> reply.rows().forEach(row -> found.put(row.key(), row.row())));
+    for (StoredKey key : keys) {
+      Optional<Version> version = Optional.ofNullable(found.get(key)).map(StoredRow::version);
+      if (rows.containsKey(key) ? !rows.get(key).equals(version) : isGone(key, found)) {
+        throw Refusals.CHANGED.asException();
+      } else if (!rows.containsKey(key) && hasRoomFor(1)) {
+        rows.put(key, version);
+        needed.remove(key);
+        bytes += ROW_BYTES + key.bytes().length();
+        if (!isLocked) {
+          unlocked.add(key);
+        }
+      }
+    }
+    return cover(
+            replies.stream().map(Reply.Rows::since).reduce(latest, HlcTimestamp::max), deadline)
+        .map(any -> found);
+  }
+
+  private boolean isGone(StoredKey key, Map<StoredKey, StoredRow> found) {
+    StoredRow row = found.get(key);
+    return needed.containsKey(key) && (row == null || RecordCodec.isTombstone(row.record()));
+  }
+
+  private Step<Scanned> remember(
+      Origin region, Slot first, Call.Range range, Reply.Rows page, TimeLimit deadline) {
+    adopt(page.at());
+    StoredKeyRange all = range.keys();
+    StoredKeyRange covered =
+        page.cutAfter().map(last -> all.below(all.after(last).from())).orElse(all);
+    if (hasRoomFor(Math.max(1, page.rows().size()))) {
+      addRange(region, first, new Call.Range(covered, range.homes()), RowDigests.of(page.rows()));
+    }
+    return cover(page.since(), deadline)
+        .map(any -> new Scanned(page.rows(), covered, page.cutAfter()));
+  }
+
+  /**
+   * Moves the snapshot to a time from which on a reply holds, too. Otherwise the transaction ends.
+   */
+  private Step<?> cover(HlcTimestamp since, TimeLimit deadline) {
+    latest = latest.max(since);
+    boolean isCovered = !latest.isAfter(snapshot) || !isFixed();
+    snapshot = snapshot.max(latest);
+    if (isCovered) {
+      return Step.OK;
+    } else if (count > TransactionLimits.ROWS_MAX) {
+      return Step.refused(UNCHECKED);
+    }
+    return calls
+        .repeat(Refusals::isTransient, deadline, () -> trips.sendAll(rechecks(), deadline))
+        .mapRefusal(refusal -> Refusals.conflict(refusal.message()));
+  }
+
+  private List<RoundTrips.Request> rechecks() throws RefusedException {
+    Routes routes = calls.routes();
+    List<RoundTrips.Request> rechecks = new ArrayList<>();
+    for (Routes.Batch batch : routes.batches(unlocked)) {
+      List<Mutation> checks = new ArrayList<>();
+      for (StoredKey key : batch.keys()) {
+        checks.add(Mutation.check(key, condition(key), Routes.routedBy(routes.locate(key))));
+      }
+      rechecks.add(
+          new RoundTrips.Request(batch.partition(), new Call.Recheck(checks, List.of(), snapshot)));
+    }
+    SortedMap<OriginPartition, List<Call.RangeRead>> byPartition = new TreeMap<>();
+    for (ScannedRange range : ranges) {
+      byPartition
+          .computeIfAbsent(range.partition(routes), any -> new ArrayList<>())
+          .add(range.restated(routes));
+    }
+    for (Map.Entry<OriginPartition, List<Call.RangeRead>> all : byPartition.entrySet()) {
+      for (List<Call.RangeRead> some : Lists.partition(all.getValue(), Routes.KEYS_PER_CALL / 2)) {
+        rechecks.add(
+            new RoundTrips.Request(all.getKey(), new Call.Recheck(List.of(), some, snapshot)));
+      }
+    }
+    return rechecks;
+  }
+
+  /** The condition that a row is as it was read; none if it was not read. */
+  Condition condition(StoredKey key) {
+    if (needed.containsKey(key)) {
+      return new Condition.IsVersion(needed.get(key));
+    }
+    return rows.containsKey(key) ? Condition.on(rows.get(key)) : Condition.None.NONE;
+  }
+}

@@ -1,0 +1,78 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the calls of one transaction, and counts the round trips between regions that follow one
+ * another. Calls that are sent together count once. Thread-safe.
+ */
+final class RoundTrips {
+  record Request(OriginPartition to, Call call) {}
+
+  private final Calls calls;
+  private final AtomicInteger count = new AtomicInteger();
+
+  private volatile @Nullable ReplyListener listener;
+
+  RoundTrips(Calls calls) {
+    this.calls = calls;
+  }
+
+  int count() {
+    return count.get();
+  }
+
+  Step<Reply> send(OriginPartition to, Call call, TimeLimit deadline) {
+    return send(to, call, deadline, count.get() + 1);
+  }
+
+  /** Sends calls that may be repeated together, and returns their replies in this order. */
+  Step<List<Reply>> sendAll(List<Request> requests, TimeLimit deadline) {
+    int trip = count.get() + 1;
+    return Step.all(
+        requests.stream()
+            .map(request -> send(request.to(), request.call(), calls.attempt(deadline), trip)));
+  }
+
+  private Step<Reply> send(OriginPartition to, Call call, TimeLimit deadline, int trip) {
+    ReplyListener measured = listener;
+    Step<Reply> reply =
+        measured == null
+            ? calls.toLeader(to, call, deadline)
+            : measure(to, call, deadline, measured);
+    return calls.isLocal(to.origin())
+        ? reply
+        : reply.always(() -> count.accumulateAndGet(trip, Math::max));
+  }
+
+  void measure(Optional<ReplyListener> next) {
+    listener = next.orElse(null);
+  }
+
+  private Step<Reply> measure(
+      OriginPartition to, Call call, TimeLimit deadline, ReplyListener measured) {
+    Duration before = deadline.remaining();
+    return calls
+        .toLeader(to, call, deadline)
+        .map(
+            reply -> {
+              Duration waited = before.minus(deadline.remaining());
+              calls
+                  .routes()
+                  .directory()
+                  .regionName(to.origin())
+                  .ifPresent(region -> measured.onReply(region, call, reply, waited));
+              return reply;
+            });
+  }
+}

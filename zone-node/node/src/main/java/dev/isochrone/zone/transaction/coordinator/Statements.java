@@ -1,0 +1,247 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.RowPlace;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.routing.RowRouter;
+import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.routing.TableLookup;
+import dev.isochrone.zone.scan.Scan;
+import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.transaction.protocol.TransactionLimits;
+import dev.isochrone.zone.write.WriteCommandBuilder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Turns the names and documents of a transaction's statements into stored keys and records, and
+ * back. Its own writes hide what it reads. Not thread-safe.
+ */
+record Statements(
+    Gateway gateway,
+    RowSealer sealer,
+    Region caller,
+    Calls calls,
+    Reads reads,
+    WriteBuffer writes) {
+  Statements with(Reads other) {
+    return new Statements(gateway, sealer, caller, calls, other, writes);
+  }
+
+  /** A table that transactions of this node may use. */
+  TableSpec table(TableName name) throws RefusedException {
+    Directory directory = gateway.directory();
+    TableSpec table =
+        TableLookup.find(directory, gateway.localRegion(), name, Optional.empty()).orThrow();
+    if (table.isHidden()) {
+      throw Refusal.of(
+              RefusalCode.NOT_SUPPORTED, "the hidden table of a load takes only plain writes")
+          .asException();
+    } else if (!table.attributes().isTransactional()) {
+      String why =
+          table.placement().locality().isHomed()
+              ? "; allow them with 'isochrone table alter " + name + " --transactional'"
+              : ", because every region writes its rows; use a table with homes";
+      throw Refusal.of(RefusalCode.NOT_SUPPORTED, "transactions can't use " + name + why)
+          .asException();
+    }
+    if (!table.placement().isResidentByHome()) { // Otherwise only a key says where to go.
+      requireResident(table, directory.servingRegion(table, gateway.localRegion()));
+    }
+
+    reads.notBefore(table.load().loadedAt());
+    return table;
+  }
+
+  StoredKey key(Transaction.RowName name) throws RefusedException {
+    TableSpec table = table(name.table());
+    Key key = name.key().in(table).orThrow();
+    RowPlace place =
+        Placement.place(
+                gateway.directory(), table, Placement.fillRegion(table, key, caller).orElse(key))
+            .orThrow();
+    requireResident(table, place.home().region());
+    return place.key();
+  }
+
+  /** Sends the caller to a home whose rows must not pass through this region. */
+  private void requireResident(TableSpec table, Region home) throws RefusedException {
+    Optional<Refusal> outside =
+        RowRouter.checkResidency(
+            gateway.directory(), table, Optional.of(home), gateway.localRegion());
+    if (outside.isPresent()) {
+      Endpoint node = calls.routes().region(home).nodes().values().iterator().next().client();
+      throw Refusal.notHome(home, 0, outside.get().message(), node).asException();
+    }
+  }
+
+  void requireResident(TableSpec table, ScanRange range, List<RegionEntry> homes)
+      throws RefusedException {
+    if (table.placement().isResidentByHome()
+        && (range.prefix().isEmpty()
+            || homes.stream()
+                    .map(home -> gateway.directory().domain(table, home.region()))
+                    .distinct()
+                    .count()
+                > 1)) {
+      throw Refusal.of(
+              RefusalCode.NOT_RESIDENT,
+              "a transaction runs in one domain of "
+                  + table.name()
+                  + ", so a scan must name the home of its rows")
+          .asException();
+    }
+    for (RegionEntry home : homes) {
+      requireResident(table, home.region());
+    }
+  }
+
+  WriteBuffer.Write write(StoredKey key, Optional<Document> document) throws RefusedException {
+    TableSpec table = calls.routes().table(key.tableId());
+    writes.schemas().add(table);
+    return new WriteBuffer.Write(
+        document.isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                WriteCommandBuilder.payload(table, key, document.get(), sealer).orThrow()),
+        new RowVersion.WrittenBy(table.versions().schema(), table.versions().policy()));
+  }
+
+  /** The rows of a get, in the order of its keys. */
+  List<Transaction.Row> rows(List<StoredKey> keys, Map<StoredKey, StoredRow> found)
+      throws RefusedException {
+    List<Transaction.Row> rows = new ArrayList<>(keys.size());
+    long bytes = 0;
+    for (StoredKey key : keys) {
+      if (bytes > TransactionLimits.ANSWER_BYTES_MAX) {
+        throw Refusals.TOO_MUCH.asException();
+      }
+      bytes += sizeOf(key, found);
+      rows.add(row(key, found));
+    }
+    return rows;
+  }
+
+  Step<HlcTimestamp> prepare(Map<TableSpec, List<ScanRange>> ranges, TimeLimit deadline)
+      throws RefusedException {
+    Set<OriginPartition> partitions = new TreeSet<>();
+    for (Map.Entry<TableSpec, List<ScanRange>> each : ranges.entrySet()) {
+      TableSpec table = table(each.getKey().name());
+      for (ScanRange range : each.getValue()) {
+        partitions.addAll(ScanCursor.of(calls.routes(), table, range, Bytes.EMPTY).allPartitions());
+      }
+    }
+    return reads.prepare(partitions, deadline);
+  }
+
+  /** Reads a page of a scan, from one partition. It can be empty although others follow. */
+  Step<Transaction.Page> scan(
+      TableName name, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline)
+      throws RefusedException {
+    TableSpec table = table(name);
+    ScanCursor cursor = ScanCursor.of(calls.routes(), table, range, resume);
+    requireResident(table, range, cursor.homes());
+    if (cursor.range().keys().isEmpty()) {
+      return Step.done(new Transaction.Page(List.of(), cursor.afterSegment()));
+    }
+    // Bounds that span slots filter the rows only here, so a small page would take many calls.
+    boolean isFiltered = cursor.location().partitionKey().isEmpty() && !range.equals(ScanRange.ALL);
+    int readMax = isFiltered ? TransactionLimits.ROWS_PER_STATEMENT_MAX : rowsMax;
+    return reads
+        .survey(cursor.allPartitions(), deadline)
+        .then(
+            at ->
+                reads.scan(
+                    cursor.partition(), cursor.slot(), cursor.range(), readMax, at, deadline))
+        .then(scanned -> Step.done(page(cursor, scanned, rowsMax)));
+  }
+
+  private Transaction.Page page(ScanCursor cursor, Reads.Scanned scanned, int rowsMax)
+      throws RefusedException {
+    Map<StoredKey, StoredRow> found = new HashMap<>();
+    scanned.rows().forEach(row -> found.put(row.key(), row.row()));
+    NavigableSet<StoredKey> keys = new TreeSet<>(found.keySet());
+    Optional<StoredKey> cutAfter = scanned.cutAfter();
+    int ownCount = 0;
+    for (StoredKey own : writes.within(scanned.covered()).keySet()) {
+      if (calls.routes().locate(own).home().region().equals(cursor.home().region())) {
+        keys.add(own);
+      }
+      if (++ownCount
+          > TransactionLimits.ROWS_PER_STATEMENT_MAX) { // Or each page would pass them all.
+        keys.tailSet(own, /* inclusive= */ false).clear();
+        cutAfter = Optional.of(own);
+        break;
+      }
+    }
+    keys.removeIf(key -> !cursor.location().contains(key));
+    List<Transaction.Row> rows = new ArrayList<>();
+    long bytes = 0;
+    for (StoredKey key : keys) {
+      Optional.of(row(key, found)).filter(row -> row.document().isPresent()).ifPresent(rows::add);
+      bytes += sizeOf(key, found);
+      if ((rows.size() == rowsMax || bytes > TransactionLimits.ANSWER_BYTES_MAX)
+          && !key.equals(keys.last())) {
+        return new Transaction.Page(rows, cursor.afterRow(key));
+      }
+    }
+    return new Transaction.Page(
+        rows, cutAfter.map(cursor::afterRow).orElseGet(cursor::afterSegment));
+  }
+
+  private Transaction.Row row(StoredKey key, Map<StoredKey, StoredRow> found)
+      throws RefusedException {
+    WriteBuffer.Write own = writes.all().get(key);
+    StoredRow stored = own == null ? found.get(key) : null;
+    try {
+      Optional<Document> document = Optional.empty();
+      if (own != null && own.payload().isPresent()) {
+        document = sealer.document(key, own.payload().get());
+      } else if (stored != null) {
+        document = sealer.document(key, RecordCodec.decode(key, stored.record()));
+      }
+      return new Transaction.Row(
+          Routes.keyOf(key), document, Optional.ofNullable(stored).map(StoredRow::version));
+    } catch (FormatException e) {
+      throw Scan.corrupt().asException();
+    }
+  }
+
+  private long sizeOf(StoredKey key, Map<StoredKey, StoredRow> found) {
+    WriteBuffer.Write own = writes.all().get(key);
+    StoredRow stored = found.get(key);
+    return own != null
+        ? WriteBuffer.sizeOf(key, own)
+        : key.bytes().length() + (stored == null ? 0 : stored.record().length());
+  }
+}

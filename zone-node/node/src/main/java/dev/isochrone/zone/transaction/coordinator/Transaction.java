@@ -1,0 +1,519 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import static dev.isochrone.zone.transaction.protocol.TransactionLimits.AGE_MAX;
+import static dev.isochrone.zone.transaction.protocol.TransactionLimits.BYTES_MAX;
+import static dev.isochrone.zone.transaction.protocol.TransactionLimits.ROWS_MAX;
+import static dev.isochrone.zone.transaction.protocol.TransactionLimits.ROWS_PER_STATEMENT_MAX;
+
+import com.google.common.primitives.Longs;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An interactive transaction, on its coordinator. It keeps its writes until the commit, which
+ * validates its reads.
+ *
+ * <pre>
+ *   state       entered by  left by
+ *   open        begin       commit; a rollback, a conflict, a deadlock, five minutes
+ *   committing  commit      its outcome
+ *   ended
+ * </pre>
+ *
+ * <p>Start a statement when the one before has ended. Only {@link #rollBack} and the getters may be
+ * called at any time. Nothing blocks; futures complete on any thread. A statement that is refused
+ * for another reason than a conflict or deadlock has no effect, and the transaction stays open.
+ */
+public final class Transaction {
+
+  public static final Refusal TOO_OLD =
+      Refusal.of(
+          RefusalCode.TRANSACTION_ENDED,
+          "the transaction was rolled back after " + AGE_MAX.toMinutes() + " minutes");
+
+  /**
+   * How a transaction behaves.
+   *
+   * @param callerRegion fills empty region columns; by default the coordinator's
+   * @param locksAll whether every get and write locks its row
+   * @param waivesStandbys whether a failover may tear a commit over regions, which is then faster
+   * @param isReadCommitted whether each get or scan without locks has a snapshot of its own, which
+   *     the commit does not validate
+   */
+  public record Options(
+      Optional<Region> callerRegion,
+      boolean locksAll,
+      boolean waivesStandbys,
+      boolean isReadCommitted) {
+    public Options(Optional<Region> callerRegion, boolean locksAll) {
+      this(callerRegion, locksAll, /* waivesStandbys= */ false, /* isReadCommitted= */ false);
+    }
+  }
+
+  public record RowName(TableName table, KeyForm key) {}
+
+  /**
+   * A row that was read.
+   *
+   * @param version empty if the row was never written, or is the transaction's own write
+   */
+  public record Row(Key key, Optional<Document> document, Optional<Version> version) {}
+
+  /**
+   * A page of a scan.
+   *
+   * @param resume continues the scan; empty at its end
+   */
+  public record Page(List<Row> rows, Bytes resume) {}
+
+  /**
+   * A commit.
+   *
+   * @param time reads as of this time see all its writes; the snapshot, if it only read
+   * @param versions one for each participant, for a session token
+   */
+  public record Committed(HlcTimestamp time, List<Version> versions) {}
+
+  /** A snapshot that several reads of a transaction share. */
+  public static final class View {
+    final Statements statements;
+
+    private View(Statements statements) {
+      this.statements = statements;
+    }
+
+    /** The time of its reads so far; empty before the first. */
+    public Optional<HlcTimestamp> snapshot() {
+      return Optional.of(statements.reads().snapshot())
+          .filter(any -> statements.reads().count() > 0);
+    }
+  }
+
+  private enum State {
+    OPEN,
+    COMMITTING,
+    ENDED
+  }
+
+  private final Coordinator node;
+  private final TransactionId id;
+  private final boolean locksAll;
+  private final boolean isReadCommitted;
+  private final boolean waivesStandbys;
+  private final RoundTrips trips;
+  private final Locks locks;
+  private final Reads reads;
+  private final WriteBuffer writes = new WriteBuffer();
+  private final Statements statements;
+  private final TimeLimit ageLimit;
+  private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
+
+  /** What the node has counted of this transaction's memory. */
+  private final AtomicLong countedBytes = new AtomicLong();
+
+  /** That of the last scan, or of the last get that was given one. */
+  private View lastView;
+
+  private int fragmentCount;
+  private volatile TimeLimit expiry;
+  private volatile Refusal ended = Refusals.ENDED;
+
+  Transaction(Coordinator node, TransactionId id, Options options) {
+    this.node = node;
+    this.id = id;
+    this.locksAll = options.locksAll();
+    this.isReadCommitted = options.isReadCommitted();
+    this.waivesStandbys = options.waivesStandbys();
+    this.trips = new RoundTrips(node.calls());
+    this.locks = new Locks(id, node.calls(), trips);
+    this.reads = new Reads(node.calls(), trips, node.latestSeen());
+    this.statements =
+        new Statements(
+            node.gateway(),
+            node.sealer(),
+            options.callerRegion().orElse(node.gateway().localRegion()),
+            node.calls(),
+            reads,
+            writes);
+    this.lastView = newView();
+    this.ageLimit = node.calls().in(AGE_MAX);
+    this.expiry = ageLimit;
+  }
+
+  public TransactionId id() {
+    return id;
+  }
+
+  public boolean isOpen() {
+    return state.get() == State.OPEN;
+  }
+
+  /** The round trips between regions that the transaction has waited for. */
+  public int roundTrips() {
+    return trips.count();
+  }
+
+  /**
+   * Reads rows, and returns them in this order.
+   *
+   * @param lock whether to wait for each row's lock, and then read its newest version
+   */
+  public CompletableFuture<Outcome<List<Row>>> get(
+      List<RowName> rows, boolean lock, TimeLimit deadline) {
+    return statement(
+        () ->
+            lock || locksAll
+                ? read(statements, rows, /* lock= */ true, deadline)
+                : read(newView().statements, rows, /* lock= */ false, deadline));
+  }
+
+  /** Reads rows without locks, even if the transaction locks all others. */
+  public CompletableFuture<Outcome<List<Row>>> getUnlocked(List<RowName> rows, TimeLimit deadline) {
+    return statement(() -> read(newView().statements, rows, /* lock= */ false, deadline));
+  }
+
+  /** The same in a view. */
+  public CompletableFuture<Outcome<List<Row>>> get(
+      View view, List<RowName> rows, TimeLimit deadline) {
+    lastView = view;
+    return statement(() -> read(view.statements, rows, /* lock= */ false, deadline));
+  }
+
+  private Step<List<Row>> read(Statements get, List<RowName> rows, boolean lock, TimeLimit deadline)
+      throws RefusedException {
+    if (rows.size() > ROWS_PER_STATEMENT_MAX) {
+      throw Refusals.tooLarge(ROWS_PER_STATEMENT_MAX + " rows in one get").asException();
+    }
+
+    List<StoredKey> keys = new ArrayList<>(rows.size());
+    for (RowName row : rows) {
+      keys.add(get.key(row));
+    }
+    SortedSet<StoredKey> distinct = new TreeSet<>(keys);
+    requireRoom(distinct.size(), 0, /* willWrite= */ lock);
+    distinct.removeIf(key -> !lock && writes.all().containsKey(key));
+    Step<Map<StoredKey, StoredRow>> found = Step.done(Map.of());
+    if (lock) {
+      found =
+          locks.lock(distinct, deadline).then(replies -> reads.locked(distinct, replies, deadline));
+    } else if (!distinct.isEmpty()) {
+      found = get.reads().get(distinct, deadline).map(byKey -> seen(get, byKey));
+    }
+    return found.then(byKey -> Step.done(statements.rows(keys, byKey)));
+  }
+
+  /**
+   * With READ COMMITTED, a new snapshot whose reads the commit does not validate. Otherwise the
+   * transaction's.
+   */
+  public View newView() {
+    return new View(
+        isReadCommitted
+            ? statements.with(new Reads(node.calls(), trips, node.latestSeen()))
+            : statements);
+  }
+
+  /**
+   * The transaction's snapshot, which its next reads move to the present. The commit validates them
+   * at any isolation level.
+   */
+  public View renewedView() {
+    reads.renew();
+    return new View(statements);
+  }
+
+  /** Keeps later snapshots from going back before a read. */
+  private <T> T seen(Statements read, T result) {
+    reads.notBefore(read.reads().latest());
+    return result;
+  }
+
+  /**
+   * Reads a page of a range. The commit fails if any row in the range has changed or appeared.
+   *
+   * @param resume of the page before; empty for the first
+   * @param rowsMax 0: as many as a statement may have
+   */
+  public CompletableFuture<Outcome<Page>> scan(
+      TableName table, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline) {
+    return scan(resume.isEmpty() ? newView() : lastView, table, range, resume, rowsMax, deadline);
+  }
+
+  /** The same in a view, so that scans can take turns. */
+  public CompletableFuture<Outcome<Page>> scan(
+      View view, TableName table, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline) {
+    int limit = rowsMax < 1 ? ROWS_PER_STATEMENT_MAX : Math.min(rowsMax, ROWS_PER_STATEMENT_MAX);
+    return readRanges(
+        view,
+        () ->
+            node.calls()
+                .repeat(
+                    Refusals::isTransient,
+                    deadline,
+                    () -> view.statements.scan(table, range, resume, limit, deadline)));
+  }
+
+  /**
+   * Asks the partitions of all these ranges at once for the time of a view that has yet to read.
+   */
+  public CompletableFuture<Outcome<HlcTimestamp>> prepare(
+      View view, Map<TableSpec, List<ScanRange>> ranges, TimeLimit deadline) {
+    return statement(
+        () ->
+            node.calls()
+                .repeat(
+                    refusal -> Refusals.isTransient(refusal) && !Refusals.isForOtherDomain(refusal),
+                    deadline,
+                    () -> view.statements.prepare(ranges, deadline)));
+  }
+
+  /** Begins the calls of a fragment over rows that the transaction has not written. */
+  public FragmentCalls beginFragment(View view) {
+    return new FragmentCalls(this, view, trips, new Call.FragmentId(id, ++fragmentCount));
+  }
+
+  /** Runs a statement that reads ranges in a view. */
+  <T> CompletableFuture<Outcome<T>> readRanges(View view, Step.Start<T> read) {
+    lastView = view;
+    return statement(
+        () -> {
+          requireRoom(1, 0, /* willWrite= */ false);
+          return read.run().map(result -> seen(view.statements, result));
+        });
+  }
+
+  public boolean hasWritten(TableSpec table) {
+    return !writes.within(StoredKeyRange.ofTable(table.id())).isEmpty();
+  }
+
+  /** Reports the replies from now on to this listener, or to none. */
+  public void measure(Optional<ReplyListener> listener) {
+    trips.measure(listener);
+  }
+
+  /** Puts a row, or deletes it if there is no document. Returns its complete key. */
+  public CompletableFuture<Outcome<Key>> write(
+      RowName row, Optional<Document> document, TimeLimit deadline) {
+    return statement(() -> buffer(statements.key(row), document, deadline));
+  }
+
+  /** Lets the commit fail if the definition of the table is no longer this one. */
+  public void dependOn(TableSpec table) {
+    writes.schemas().add(table);
+  }
+
+  /** Lets the commit fail if a row that a view has found no longer exists. */
+  public Optional<Refusal> dependOn(RowName row, Version found) {
+    try {
+      reads.expectPresent(statements.key(row), found);
+      return Optional.empty();
+    } catch (RefusedException e) {
+      return Optional.of(e.refusal());
+    }
+  }
+
+  /** The rows that its commit must write or validate. */
+  public long rowCount() {
+    return Math.max(writes.all().size(), isReadOnly() ? 0 : reads.count());
+  }
+
+  public Region callerRegion() {
+    return statements.caller();
+  }
+
+  public boolean isReadCommitted() {
+    return isReadCommitted;
+  }
+
+  public boolean waivesStandbys() {
+    return waivesStandbys;
+  }
+
+  /** Writes rows of a load's hidden table. The commit is a conflict if one of them exists. */
+  void insertAll(List<StoredKey> keys, Map<StoredKey, Document> documents) throws RefusedException {
+    for (StoredKey key : keys) {
+      reads.expectAbsent(key);
+      writes.put(key, statements.write(key, Optional.ofNullable(documents.get(key))));
+    }
+  }
+
+  private Step<Key> buffer(StoredKey key, Optional<Document> document, TimeLimit deadline)
+      throws RefusedException {
+    WriteBuffer.Write write = statements.write(key, document);
+    boolean isNew = !reads.rows().containsKey(key) && !writes.all().containsKey(key);
+    requireRoom(isNew ? 1 : 0, WriteBuffer.sizeOf(key, write), /* willWrite= */ true);
+    Step<?> locked = locksAll && isNew ? locks.lock(new TreeSet<>(Set.of(key)), deadline) : Step.OK;
+    return locked.then(
+        any -> {
+          writes.put(key, write);
+          return Step.done(Routes.keyOf(key));
+        });
+  }
+
+  public Optional<Refusal> savepoint(String name) {
+    return isOpen() ? writes.savepoint(name) : Optional.of(ended);
+  }
+
+  /**
+   * Undoes the writes after a savepoint. Its reads and locks stay, because the caller has seen
+   * them.
+   */
+  public Optional<Refusal> rollBackTo(String name) {
+    return isOpen() ? writes.rollBackTo(name) : Optional.of(ended);
+  }
+
+  public Optional<Refusal> release(String name) {
+    return isOpen() ? writes.release(name) : Optional.of(ended);
+  }
+
+  /** Commits and ends the transaction. Unless a refusal has the kind UNKNOWN, it had no effect. */
+  public CompletableFuture<Outcome<Committed>> commit(WriteConcern concern, TimeLimit deadline) {
+    if (!state.compareAndSet(State.OPEN, State.COMMITTING)) {
+      return CompletableFuture.completedFuture(Outcome.refused(ended));
+    }
+    return Step.run(() -> startCommit(concern, deadline))
+        .future()
+        .whenComplete((outcome, failure) -> afterCommit(outcome));
+  }
+
+  private Step<Committed> startCommit(WriteConcern concern, TimeLimit deadline)
+      throws RefusedException {
+    if (isReadOnly() || (writes.all().isEmpty() && reads.count() == 0)) {
+      return Step.done(new Committed(reads.snapshot(), List.of()));
+    }
+    requireLimits(0, 0);
+    return new Commit(id, node.calls(), trips, locks, node.sessions(), waivesStandbys, deadline)
+        .run(reads, writes, concern);
+  }
+
+  /** The outcome is null after an exception. */
+  private void afterCommit(@Nullable Outcome<Committed> outcome) {
+    Ending ending = Ending.UNKNOWN;
+    if (outcome instanceof Outcome.Refused<Committed> refused) {
+      ending = Ending.of(refused.refusal());
+    } else if (outcome instanceof Outcome.Done<Committed> done) {
+      ending = Ending.COMMITTED;
+      node.onSeen(done.value().versions().isEmpty() ? reads.latest() : done.value().time());
+    }
+    end(State.COMMITTING, ending);
+  }
+
+  /** Ends the transaction without effect, unless it is committing or has ended. */
+  public void rollBack() {
+    end(State.OPEN, Ending.ROLLED_BACK);
+  }
+
+  void rollBackIfExpired() {
+    if (isOpen() && expiry.isExpired()) {
+      ended = TOO_OLD;
+      end(State.OPEN, Ending.EXPIRED);
+    }
+  }
+
+  Optional<TransactionId> awaited() {
+    return locks.awaited();
+  }
+
+  Duration age() {
+    return AGE_MAX.minus(ageLimit.remaining());
+  }
+
+  private boolean isReadOnly() {
+    return writes.all().isEmpty() && locks.isEmpty();
+  }
+
+  private <T> CompletableFuture<Outcome<T>> statement(Step.Start<T> statement) {
+    if (!isOpen()) {
+      return CompletableFuture.completedFuture(Outcome.refused(ended));
+    }
+    return Step.run(statement).future().whenComplete((outcome, failure) -> afterStatement(outcome));
+  }
+
+  /** The outcome is null after an exception. */
+  private void afterStatement(@Nullable Outcome<?> outcome) {
+    expiry = isReadOnly() ? node.calls().in(AGE_MAX) : ageLimit;
+    node.onSeen(reads.latest());
+    long scanBytes = lastView.statements.reads() == reads ? 0 : lastView.statements.reads().bytes();
+    count(
+        scanBytes
+            + reads.bytes()
+            + writes.bytes()
+            + Reads.ROW_BYTES * (writes.count() + locks.count()));
+    if (outcome == null) {
+      rollBack();
+    } else if (outcome instanceof Outcome.Refused<?> refused
+        && refused.refusal().kind() == RefusalKind.READ_AGAIN) {
+      end(State.OPEN, Ending.of(refused.refusal()));
+    }
+    if (!isOpen()) { // Another thread may have ended it during the statement.
+      letGo();
+    }
+  }
+
+  private void requireRoom(int rows, long bytes, boolean willWrite) throws RefusedException {
+    if (willWrite || !isReadOnly()) {
+      requireLimits(rows, bytes);
+    }
+    Step.require(node.checkMemory(countedBytes.get()));
+  }
+
+  private void requireLimits(int moreRows, long moreBytes) throws RefusedException {
+    if (Longs.max(reads.count(), writes.count(), locks.count()) + moreRows > ROWS_MAX) {
+      throw Refusals.tooLarge(ROWS_MAX + " rows that it reads, and as many that it writes")
+          .asException();
+    } else if (writes.bytes() + moreBytes > BYTES_MAX) {
+      throw Refusals.tooLarge((BYTES_MAX >> 20) + " MiB of writes").asException();
+    }
+  }
+
+  private void end(State from, Ending ending) {
+    if (state.compareAndSet(from, State.ENDED)) {
+      node.onEnd(id, ending);
+      letGo();
+    }
+  }
+
+  private void letGo() {
+    count(0);
+    locks.release();
+  }
+
+  private void count(long bytes) {
+    node.onMemory(bytes - countedBytes.getAndSet(bytes));
+  }
+}

@@ -1,0 +1,133 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import static dev.isochrone.zone.transaction.protocol.TransactionLimits.SAVEPOINTS_MAX;
+
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntConsumer;
+
+/** The writes of one transaction until its commit, with its savepoints. Not thread-safe. */
+final class WriteBuffer {
+  private static final int NAME_CHARACTERS_MAX = 63;
+
+  /**
+   * The last write of a row.
+   *
+   * @param payload the encoded and sealed document; empty deletes the row
+   */
+  record Write(Optional<Bytes> payload, RowVersion.WrittenBy writtenBy) {}
+
+  /** What a row had in the buffer before a write. */
+  private record Undo(StoredKey key, Optional<Write> before) {}
+
+  private record Savepoint(String name, int undos, long bytes) {}
+
+  private final NavigableMap<StoredKey, Write> writes = new TreeMap<>();
+  private final List<Undo> undos = new ArrayList<>();
+  private final List<Savepoint> savepoints = new ArrayList<>();
+  private final SchemaVersions schemas = new SchemaVersions();
+  private long bytes;
+
+  SortedMap<StoredKey, Write> all() {
+    return writes;
+  }
+
+  SchemaVersions schemas() {
+    return schemas;
+  }
+
+  SortedMap<StoredKey, Write> within(StoredKeyRange range) {
+    return writes.subMap(new StoredKey(range.from()), new StoredKey(range.to()));
+  }
+
+  /** The size of keys and documents, with those that a savepoint may bring back. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** The number of writes in memory. */
+  int count() {
+    return writes.size() + undos.size();
+  }
+
+  static long sizeOf(StoredKey key, Write write) {
+    return (long) key.bytes().length() + write.payload().map(Bytes::length).orElse(0);
+  }
+
+  void put(StoredKey key, Write write) {
+    Optional<Write> before = Optional.ofNullable(writes.put(key, write));
+    bytes += sizeOf(key, write);
+    if (savepoints.isEmpty()) {
+      bytes -= before.map(replaced -> sizeOf(key, replaced)).orElse(0L);
+    } else {
+      undos.add(new Undo(key, before));
+    }
+  }
+
+  /** Adds a savepoint. It hides an earlier one of the same name, as in PostgreSQL. */
+  Optional<Refusal> savepoint(String name) {
+    if (name.isEmpty() || name.length() > NAME_CHARACTERS_MAX) {
+      return Optional.of(
+          Refusal.of(
+              RefusalCode.INVALID_REQUEST,
+              "the name of a savepoint has 1 to " + NAME_CHARACTERS_MAX + " characters"));
+    } else if (savepoints.size() == SAVEPOINTS_MAX) {
+      return Optional.of(Refusals.tooLarge(SAVEPOINTS_MAX + " savepoints"));
+    }
+    savepoints.add(new Savepoint(name, undos.size(), bytes));
+    return Optional.empty();
+  }
+
+  /** Undoes the writes after a savepoint, which stays. Later savepoints go. */
+  Optional<Refusal> rollBackTo(String name) {
+    return withSavepoint(
+        name,
+        index -> {
+          Savepoint savepoint = savepoints.get(index);
+          savepoints.subList(index + 1, savepoints.size()).clear();
+          while (undos.size() > savepoint.undos()) {
+            Undo undo = undos.remove(undos.size() - 1);
+            undo.before()
+                .ifPresentOrElse(
+                    write -> writes.put(undo.key(), write), () -> writes.remove(undo.key()));
+          }
+          bytes = savepoint.bytes();
+        });
+  }
+
+  /** Removes a savepoint and the later ones, and keeps their writes. */
+  Optional<Refusal> release(String name) {
+    return withSavepoint(
+        name,
+        index -> {
+          savepoints.subList(index, savepoints.size()).clear();
+          if (savepoints.isEmpty()) {
+            undos.forEach(
+                undo -> bytes -= undo.before().map(write -> sizeOf(undo.key(), write)).orElse(0L));
+            undos.clear();
+          }
+        });
+  }
+
+  private Optional<Refusal> withSavepoint(String name, IntConsumer action) {
+    for (int index = savepoints.size() - 1; index >= 0; index--) {
+      if (savepoints.get(index).name().equals(name)) {
+        action.accept(index);
+        return Optional.empty();
+      }
+    }
+    return Optional.of(
+        Refusal.of(RefusalCode.INVALID_REQUEST, "the transaction has no savepoint " + name));
+  }
+}

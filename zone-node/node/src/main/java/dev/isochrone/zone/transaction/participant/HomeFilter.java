@@ -1,0 +1,76 @@
+package dev.isochrone.zone.transaction.participant;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.HomeOverrides;
+import dev.isochrone.placement.TableHomes;
+import dev.isochrone.zone.scan.Scan;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** Tells the rows that are at home in a region from its copies of other rows. */
+@FunctionalInterface
+public interface HomeFilter {
+  boolean test(StoredKey key) throws RefusedException;
+
+  static HomeFilter of(Routes routes, int tableId, Region region) throws RefusedException {
+    TableSpec table = routes.table(tableId);
+    if (TableHomes.of(routes.directory(), table).size() == 1) {
+      return key -> true;
+    }
+    HomeFilter exact = key -> routes.locate(key).home().region().equals(region);
+    if (!dependsOnlyOnFirstName(routes.directory(), table)) {
+      return exact;
+    }
+    // Locating a row takes several keyed hashes, so the first row with each name stands for all.
+    Map<Bytes, Boolean> byName = new HashMap<>();
+    return key -> {
+      Bytes tuple = key.tuple();
+      for (Map.Entry<Bytes, Boolean> known : byName.entrySet()) {
+        if (tuple.startsWith(known.getKey())) {
+          return known.getValue();
+        }
+      }
+      boolean isAtHome = exact.test(key);
+      byName.put(firstComponent(tuple), isAtHome);
+      return isAtHome;
+    };
+  }
+
+  /** Whether keys begin with the name of a region, and no single partition key has moved. */
+  private static boolean dependsOnlyOnFirstName(Directory directory, TableSpec table) {
+    if (!(table.placement().rule() instanceof HomeRule.ByRegionColumn rule)
+        || !rule.column().equals(table.key().get(0).name())) {
+      return false;
+    }
+    HomeOverrides overrides = directory.overrides();
+    Set<Bytes> moved =
+        new HashSet<>(
+            overrides.byTable().getOrDefault(table.id(), Collections.emptySortedMap()).keySet());
+    for (Region region : moved.isEmpty() ? Set.<Region>of() : directory.regions().keySet()) {
+      moved.remove(overrides.tokenOfValue(table, new KeyPart.Text(region.name())));
+      moved.remove(overrides.tokenOfRuleHome(table, region));
+    }
+    return moved.isEmpty();
+  }
+
+  private static Bytes firstComponent(Bytes tuple) throws RefusedException {
+    try {
+      return KeyTuple.encode(KeyTuple.decode(tuple).prefix(1));
+    } catch (FormatException e) {
+      throw Scan.corrupt().asException();
+    }
+  }
+}

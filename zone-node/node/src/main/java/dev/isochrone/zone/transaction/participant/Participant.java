@@ -1,0 +1,305 @@
+package dev.isochrone.zone.transaction.participant;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Lists;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.Standbys;
+import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.PeerQuorum;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.transaction.OpenTransactions;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import dev.isochrone.zone.routing.Answers;
+import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
+import dev.isochrone.zone.write.LockQueue;
+import dev.isochrone.zone.write.ReplicatedWrites;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves the calls of transactions on the leaders of this node. Thread-safe; never blocks. */
+public final class Participant {
+  /** After this wait for a lock, the coordinator looks for a deadlock. */
+  private static final Duration LOCK_WAIT = Duration.ofMillis(250);
+
+  private static final Reply DONE = new Reply.Done(HlcTimestamp.MIN);
+  private static final Refusal HELD =
+      Refusals.conflict("another transaction has locked a row that this one writes");
+  private static final Refusal OUTDATED =
+      Refusal.of(RefusalCode.CONDITION_FAILED, "a read is outdated");
+  private static final Refusal FAILED_OVER =
+      Refusal.later(
+          RefusalCode.HOME_MOVING,
+          "a region that is failed over takes no part in a commit over several partitions",
+          Duration.ofMillis(100));
+  private static final Refusal FENCED =
+      Refusal.of(
+          RefusalCode.OUTCOME_UNKNOWN,
+          "the commit was logged, but its region may have been failed over meanwhile");
+
+  private final Homes homes;
+  private final LocalReplicas replicas;
+  private final TransactionEnvironment environment;
+  private final SnapshotReads reads;
+  private final LockQueue locks;
+
+  public Participant(Homes homes, LocalReplicas replicas, TransactionEnvironment environment) {
+    this.homes = homes;
+    this.replicas = replicas;
+    this.environment = environment;
+    this.reads = new SnapshotReads(homes, replicas, environment);
+    this.locks = homes.gateway().writes().locks();
+  }
+
+  public Step<Reply> serve(int partition, Call call, TimeLimit deadline) {
+    Optional<PartitionReplica> leader = replicas.findLeader(partition);
+    return leader.isEmpty()
+        ? Step.refused(homes.gateway().notLeader(partition))
+        : Step.run(() -> serve(leader.get(), call, deadline));
+  }
+
+  private Step<Reply> serve(PartitionReplica leader, Call call, TimeLimit deadline)
+      throws RefusedException {
+    if (call instanceof Call.Get get) {
+      return reads.get(leader, get);
+    } else if (call instanceof Call.Scan scan) {
+      return reads.scan(leader, scan);
+    } else if (call instanceof Call.Recheck recheck) {
+      return reads.recheck(leader, recheck);
+    } else if (call instanceof Call.Lock lock) {
+      return lock(leader, lock, deadline);
+    } else if (call instanceof Call.Unlock unlock) {
+      locks.release(unlock.id());
+      return Step.done(DONE);
+    } else if (call instanceof Call.Write write) {
+      return write(leader, write, deadline);
+    } else if (call instanceof Call.Prepare prepare) {
+      return prepare(leader, prepare, deadline);
+    } else if (call instanceof Call.Intend intend) {
+      return logged(leader.prepare(intend.command(), deadline)).map(any -> DONE);
+    } else if (call instanceof Call.AwaitStandbys await) {
+      return awaitStandbys(leader, await.upTo(), Answers.timeToAnswer(deadline));
+    } else if (call instanceof Call.Conclude conclude) {
+      return conclude(leader, conclude.command());
+    } else if (call instanceof Call.Replicate replicate) {
+      return replicate(leader, replicate, Answers.timeToAnswer(deadline));
+    }
+    return inquire(leader, (Call.Inquire) call);
+  }
+
+  private Step<Reply> lock(PartitionReplica leader, Call.Lock lock, TimeLimit deadline)
+      throws RefusedException {
+    for (StoredKey key : lock.keys()) {
+      LocatedRow unused = homes.admit(key, leader);
+    }
+    Optional<LockQueue.Turn> turn = locks.acquire(lock.id(), lock.keys());
+    if (turn.isPresent()) {
+      Duration wait = Comparators.min(LOCK_WAIT, deadline.remaining().dividedBy(2));
+      CompletableFuture<Outcome<Boolean>> isGranted =
+          turn.get()
+              .isGranted()
+              .applyToEither(environment.after(wait).thenApply(any -> false), Outcome::done);
+      Step.Start<Reply> waiting =
+          () -> Step.done(new Reply.Waiting(locks.holder(turn.get().key())));
+      return new Step<>(isGranted).then(yes -> yes ? lock(leader, lock, deadline) : waiting.run());
+    }
+    List<OpenTransactions.Prepared> prepares =
+        lock.keys().stream().flatMap(key -> leader.transactions().locking(key).stream()).toList();
+    Step<Step.Ok> decided =
+        prepares.isEmpty() ? Step.OK : Step.unless(leader.awaitDecided(prepares));
+    return decided.then(any -> reads.newest(leader, lock.keys()));
+  }
+
+  private Step<Reply> write(PartitionReplica leader, Call.Write write, TimeLimit deadline)
+      throws RefusedException {
+    Routes routes = homes.routes();
+    homes.admit(write.command().mutations(), leader);
+    if (!write.isRepeated()) {
+      lockWrites(write.id(), write.command().mutations());
+    }
+    // A failed condition would carry the row to the coordinator.
+    return new Step<>(leader.write(write.command(), deadline))
+        .mapRefusal(refusal -> refusal.code() == RefusalCode.CONDITION_FAILED ? OUTDATED : refusal)
+        .then(version -> written(write.id(), version, routes));
+  }
+
+  private Step<Reply> written(TransactionId id, Version version, Routes routes) {
+    locks.release(id);
+    return homes.checkFence(routes).isPresent()
+        ? Step.refused(FENCED)
+        : Step.done(new Reply.Done(version.stamp().at()));
+  }
+
+  private Step<Reply> prepare(PartitionReplica leader, Call.Prepare prepare, TimeLimit deadline)
+      throws RefusedException {
+    TransactionCommand.Prepare command = prepare.command();
+    homes.admit(command.mutations(), leader);
+    for (Call.RangeRead read : prepare.ranges()) {
+      Routes unused = homes.admit(read.range(), leader);
+    }
+    Routes routes = homes.routes();
+    if (routes.isFailedOver(command.deciders().primary().origin())
+        || routes.isFailedOver(homes.self().region().origin())) {
+      return Step.refused(FAILED_OVER); // Recovery would not wait for that region.
+    }
+    lockWrites(command.id(), command.mutations());
+    return logged(leader.prepare(command, deadline))
+        .then(at -> validate(leader, prepare.ranges(), at.orElseThrow()));
+  }
+
+  /** The part is prepared, so no refusal may invite the caller to send it again. */
+  private Step<Reply> validate(
+      PartitionReplica leader, List<Call.RangeRead> ranges, HlcTimestamp preparedAt) {
+    return reads
+        .validate(leader, ranges)
+        .mapRefusal(refusal -> Refusals.conflict(refusal.message()))
+        .map(any -> new Reply.Done(preparedAt));
+  }
+
+  private Step<Reply> replicate(PartitionReplica leader, Call.Replicate call, TimeLimit answerBy)
+      throws RefusedException {
+    LocatedRow row = homes.routes().locate(call.key());
+    ReplicatedWrites writes = homes.gateway().writes().replicated();
+    return new Step<>(writes.await(leader, row, call.concern(), call.version(), answerBy))
+        .map(any -> DONE);
+  }
+
+  private Step<Reply> awaitStandbys(
+      PartitionReplica leader, HlcTimestamp upTo, TimeLimit answerBy) {
+    Routes routes = homes.routes();
+    if (routes.isFailedOver(homes.self().region().origin())) {
+      return Step.refused(FAILED_OVER); // Without rows it has no standbys, but its cut may be open.
+    }
+    List<RegionEntry> standbys = new Standbys(routes.directory()).of(homes.gateway().localRegion());
+    PeerQuorum all = PeerQuorum.resolvedBy(Lists.transform(standbys, RegionEntry::origin), upTo);
+    return new Step<>(leader.awaitPeers(all, answerBy).thenApply(Outcome::done))
+        .then(
+            reached ->
+                standbys.stream()
+                    .filter(standby -> !reached.contains(standby.origin()))
+                    .findFirst()
+                    .map(late -> Step.<Reply>refused(lags(late.region())))
+                    .orElse(Step.done(DONE)));
+  }
+
+  private Refusal lags(Region standby) {
+    return Refusal.of(
+        RefusalCode.NOT_READY,
+        "%s lacks writes of %s, whose standby it is, so a failover could tear a commit over regions; see 'isochrone status', or waive the standbys"
+            .formatted(standby, homes.gateway().localRegion()));
+  }
+
+  /** A commit does not wait for a lock: its reads would be outdated by then. */
+  private void lockWrites(TransactionId id, List<Mutation> mutations) throws RefusedException {
+    if (!locks.tryAcquire(
+        id, mutations.stream().filter(each -> !each.isCheck()).map(Mutation::key).toList())) {
+      throw HELD.asException();
+    }
+  }
+
+  private Step<Reply> conclude(PartitionReplica leader, TransactionCommand command) {
+    if (command instanceof TransactionCommand.Commit commit) {
+      return logged(leader.log(commit, commit.after()))
+          .map(at -> committed(leader, commit.id(), at))
+          .then(reply -> isTooLate(reply) ? Step.refused(FENCED) : Step.done(reply));
+    } else if (command instanceof TransactionCommand.Decide decide) {
+      return logged(leader.log(decide, decide.committedAt().orElse(HlcTimestamp.MIN)))
+          .map(at -> concluded(leader, decide.id(), at))
+          .map(reply -> isTooLate(reply) ? new Reply.Unknown() : reply);
+    }
+    return logged(leader.log(command, HlcTimestamp.MIN)).map(any -> DONE);
+  }
+
+  /**
+   * A primary that waits for its deputy keeps its locks, and writes its rows after the commit time.
+   */
+  private Reply committed(PartitionReplica leader, TransactionId id, Optional<HlcTimestamp> at) {
+    if (leader.transactions().prepares(id).isEmpty()) {
+      locks.release(id);
+    }
+    return at.isPresent() ? new Reply.Done(at.get()) : concluded(leader, id, at);
+  }
+
+  /** If the command found nothing to do, an earlier one may have ended the transaction. */
+  private Reply concluded(PartitionReplica leader, TransactionId id, Optional<HlcTimestamp> at) {
+    locks.release(id);
+    Optional<OpenTransactions.Decision> decision = leader.transactions().decision(id);
+    if (decision.isPresent()) {
+      return decision.get().isCommitted()
+          ? new Reply.Done(decision.get().at())
+          : new Reply.Aborted();
+    }
+    return at.<Reply>map(Reply.Done::new).orElseGet(Reply.Unknown::new);
+  }
+
+  /** Routing does not refuse a decision, so its rows can reach an heir too late. */
+  private boolean isTooLate(Reply reply) {
+    Routes routes = homes.routes();
+    return reply instanceof Reply.Done
+        && (routes.isFailedOver(homes.self().region().origin())
+            || homes.checkFence(routes).isPresent());
+  }
+
+  private static Step<Reply> inquire(PartitionReplica decider, Call.Inquire inquire) {
+    if (decider.metadata().parts().freeze().homeVersion() < inquire.frozen()
+        && !decider.metadata().isDeparting()) {
+      return Step.refused(Refusals.OTHER_DIRECTORY);
+    }
+    // A departing partition confirms no reads, but it has no transactions left.
+    Step<Step.Ok> confirmed =
+        decider.metadata().isDeparting()
+            ? Step.OK
+            : Step.unless(decider.confirmLeadership(Consistency.STRONG));
+    return confirmed.map(any -> verdict(decider, inquire.id()));
+  }
+
+  /**
+   * A partition also answers for a decider that has merged into it, whatever it has prepared
+   * itself.
+   */
+  private static Reply verdict(PartitionReplica decider, TransactionId id) {
+    OpenTransactions open = decider.transactions();
+    OriginPartition self = decider.metadata().identity().orElseThrow().self();
+    if (open.prepares(id).stream()
+        .anyMatch(prepared -> prepared.command().deciders().includes(self))) {
+      return new Reply.Waiting(Optional.empty());
+    }
+    return open.verdict(id)
+        .<Reply>map(verdict -> new Reply.Done(verdict.committedAt()))
+        .orElseGet(Reply.Aborted::new);
+  }
+
+  /** The time at which a command of a transaction took effect; empty if it found nothing to do. */
+  public static Step<Optional<HlcTimestamp>> logged(CompletableFuture<ApplyResult> applied) {
+    return new Step<>(applied.thenApply(Participant::timeOf));
+  }
+
+  private static Outcome<Optional<HlcTimestamp>> timeOf(ApplyResult result) {
+    if (result instanceof ApplyResult.Refused refused) {
+      return Outcome.refused(refused.refusal());
+    }
+    return Outcome.done(
+        result instanceof ApplyResult.At at ? Optional.of(at.time()) : Optional.empty());
+  }
+}

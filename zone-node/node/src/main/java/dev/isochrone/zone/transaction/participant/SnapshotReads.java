@@ -1,0 +1,317 @@
+package dev.isochrone.zone.transaction.participant;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.zone.partition.OwnSlots;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.transaction.OpenTransactions;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.store.record.Digest;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.RowDigests;
+import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
+import dev.isochrone.zone.transaction.protocol.TransactionLimits;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads the rows of a partition as of a time, on its leader. Thread-safe; never blocks.
+ *
+ * <p>The leader first closes that time in its log, then confirms that the rows are still its own,
+ * and then waits for the prepares up to that time that write them. After these steps no version can
+ * appear at or below the time, here or at a later home. So only a transaction's first read needs a
+ * confirmed leader.
+ */
+public record SnapshotReads(
+    Homes homes, LocalReplicas replicas, TransactionEnvironment environment) {
+
+  /** More rows are read on the disk thread, because the apply thread may be the caller. */
+  private static final int KEYS_AT_ONCE_MAX = 16;
+
+  /** A scan passes rows of other homes, so this bounds its time. */
+  private static final int EXAMINED_MAX = 10_000;
+
+  /**
+   * A time to read at.
+   *
+   * @param floor the least time for which history can answer
+   * @param confirmed the partitions that have no later acknowledged write
+   */
+  public record View(HlcTimestamp at, HlcTimestamp floor, List<Integer> confirmed) {
+    static final View NEWEST = new View(HlcTimestamp.MAX, HlcTimestamp.MIN, List.of());
+
+    Reply reply(List<KeyedRow> rows, Optional<StoredKey> cutAfter) {
+      HlcTimestamp since =
+          rows.stream().map(each -> each.row().time()).reduce(floor, HlcTimestamp::max);
+      return new Reply.Rows(at, since, confirmed, rows, cutAfter);
+    }
+  }
+
+  public Step<Reply> get(PartitionReplica leader, Call.Get get) {
+    return open(leader, get.moment(), get.keys(), List.of())
+        .then(view -> get(leader, get.keys(), view));
+  }
+
+  /** The newest versions of rows that no prepare has locked. */
+  Step<Reply> newest(PartitionReplica leader, List<StoredKey> keys) throws RefusedException {
+    return get(leader, keys, View.NEWEST);
+  }
+
+  public Step<Reply> scan(PartitionReplica leader, Call.Scan scan) {
+    return open(leader, scan.moment(), List.of(), List.of(scan.range()))
+        .then(view -> onDiskThread(() -> page(leader, scan, view)));
+  }
+
+  Step<Reply> recheck(PartitionReplica leader, Call.Recheck recheck) {
+    List<StoredKey> keys = recheck.rows().stream().map(Mutation::key).toList();
+    List<Call.Range> ranges = recheck.ranges().stream().map(Call.RangeRead::range).toList();
+    return open(leader, new Call.Moment(recheck.at(), /* isFirst= */ false), keys, ranges)
+        .then(view -> onDiskThread(() -> compare(leader, recheck, view.at())));
+  }
+
+  /** Confirms that locked ranges still have the rows that were read. */
+  Step<?> validate(PartitionReplica leader, List<Call.RangeRead> locked) {
+    Call.Recheck newest = new Call.Recheck(List.of(), locked, HlcTimestamp.MAX);
+    return locked.isEmpty() ? Step.OK : onDiskThread(() -> compare(leader, newest, newest.at()));
+  }
+
+  /** Makes rows and ranges readable at a moment. */
+  public Step<View> open(
+      PartitionReplica leader, Call.Moment moment, List<StoredKey> keys, List<Call.Range> ranges) {
+    Step<View> first =
+        moment.isFirst()
+            ? Step.unless(leader.confirmLeadership(Consistency.STRONG))
+                .map(any -> lastWriteOfLog(leader, moment.at()))
+            : Step.done(new View(moment.at(), HlcTimestamp.MIN, List.of()));
+    return first.then(
+        view -> close(leader, view.at()).then(any -> awaitReadable(leader, view, keys, ranges)));
+  }
+
+  /** One confirmation holds for all partitions that share the log. */
+  private View lastWriteOfLog(PartitionReplica leader, HlcTimestamp atLeast) {
+    HlcTimestamp at = atLeast.max(leader.lastChange());
+    List<Integer> confirmed = new ArrayList<>();
+    for (PartitionEntry partition : homes.self().region().layout().partitions()) {
+      Optional<PartitionReplica> member =
+          replicas
+              .findLeader(partition.id())
+              .filter(
+                  other ->
+                      other.groupId().equals(leader.groupId()) && other.checkServing().isEmpty());
+      if (member.isPresent()) {
+        at = at.max(member.get().lastChange()).max(member.get().lastArrival());
+        confirmed.add(partition.id());
+      }
+    }
+    return new View(at, HlcTimestamp.MIN, confirmed);
+  }
+
+  /** A promise in the leader's memory would not bind the next leader. */
+  private static Step<Step.Ok> close(PartitionReplica leader, HlcTimestamp at) {
+    return !at.isAfter(leader.metadata().time().closed())
+        ? Step.OK
+        : Participant.logged(leader.log(new TransactionCommand.Mark(), at))
+            .handle(
+                any -> Step.OK,
+                refusal ->
+                    Step.refused(
+                        refusal.kind() == RefusalKind.UNKNOWN
+                            ? Refusals.OTHER_DIRECTORY
+                            : refusal));
+  }
+
+  /**
+   * Makes rows readable at a closed time, or at the later time from which the leader knows them.
+   */
+  private Step<View> awaitReadable(
+      PartitionReplica leader, View closed, List<StoredKey> keys, List<Call.Range> ranges)
+      throws RefusedException {
+    Set<Integer> tables = new HashSet<>();
+    for (StoredKey key : keys) {
+      tables.add(homes.admit(key, leader).table().id());
+    }
+    for (Call.Range range : ranges) {
+      Routes unused = homes.admit(range, leader);
+      tables.add(range.keys().tableId());
+    }
+    HlcTimestamp floor =
+        tables.stream()
+            .map(leader.store().history()::floor)
+            .reduce(afterCuts(closed.at()), HlcTimestamp::max)
+            .min(leader.metadata().time().closed());
+    View view =
+        new View(closed.at().max(floor).max(leader.lastArrival()), floor, closed.confirmed());
+    OpenTransactions open = leader.transactions();
+    List<OpenTransactions.Prepared> writers = new ArrayList<>();
+    keys.forEach(key -> writers.addAll(open.writing(key)));
+    ranges.forEach(range -> writers.addAll(open.writing(range.keys())));
+    writers.removeIf(writer -> writer.at().isAfter(view.at()));
+    return Step.unless(leader.awaitDecided(writers)).map(any -> view);
+  }
+
+  /**
+   * The end of the last cut, if a snapshot at this time could mix what the failed region had with
+   * what its heirs have.
+   */
+  private HlcTimestamp afterCuts(HlcTimestamp at) {
+    return homes.routes().versions().cuts().stream()
+        .filter(cut -> cut.hides(at))
+        .flatMap(cut -> cut.endedAt().stream())
+        .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+  }
+
+  /**
+   * Most rows have not changed since the snapshot, so their newest versions need no other thread.
+   */
+  private Step<Reply> get(PartitionReplica leader, List<StoredKey> keys, View view)
+      throws RefusedException {
+    if (keys.size() <= KEYS_AT_ONCE_MAX) {
+      List<KeyedRow> newest = rows(leader, keys, HlcTimestamp.MAX);
+      if (newest.stream().noneMatch(each -> each.row().time().isAfter(view.at()))) {
+        return Step.done(view.reply(newest, Optional.empty()));
+      }
+    }
+    return onDiskThread(
+        () -> Step.done(view.reply(rows(leader, keys, view.at()), Optional.empty())));
+  }
+
+  private List<KeyedRow> rows(PartitionReplica leader, List<StoredKey> keys, HlcTimestamp at)
+      throws RefusedException {
+    Routes routes = homes.routes();
+    List<KeyedRow> rows = new ArrayList<>(keys.size());
+    long bytes = 0;
+    for (StoredKey key : keys) {
+      if (bytes > TransactionLimits.ANSWER_BYTES_MAX) {
+        throw Refusals.TOO_MUCH.asException();
+      }
+      Optional<StoredRow> row = asOf(leader, key, at);
+      row.ifPresent(found -> rows.add(new KeyedRow(key, found)));
+      bytes += row.map(found -> sizeOf(key, found)).orElse(0);
+    }
+    Step.require(homes.checkFence(routes));
+    return rows;
+  }
+
+  private Step<Reply> page(PartitionReplica leader, Call.Scan scan, View view)
+      throws RefusedException {
+    List<KeyedRow> rows = new ArrayList<>();
+    Optional<StoredKey> cutAfter = read(leader, scan.range(), view.at(), scan.rowsMax(), rows);
+    return Step.done(view.reply(rows, cutAfter));
+  }
+
+  private Step<Reply> compare(PartitionReplica leader, Call.Recheck recheck, HlcTimestamp at)
+      throws RefusedException {
+    for (Mutation check : recheck.rows()) {
+      if (!Condition.on(asOf(leader, check.key(), at).map(StoredRow::version))
+          .equals(check.condition())) {
+        throw Refusals.CHANGED.asException();
+      }
+    }
+    for (Call.RangeRead read : recheck.ranges()) {
+      if (!digest(leader, read.range(), at).equals(read.digest())) {
+        throw Refusals.CHANGED.asException();
+      }
+    }
+    return Step.done(new Reply.Done(at));
+  }
+
+  private static Optional<StoredRow> asOf(PartitionReplica leader, StoredKey key, HlcTimestamp at)
+      throws RefusedException {
+    Optional<StoredRow> row = asOf(leader, key, leader.store().newest(key), at);
+    Step.require(OwnSlots.check(leader.metadata(), key));
+    return row;
+  }
+
+  /** A new transaction has a later snapshot, so missing history is only a conflict. */
+  public static Optional<StoredRow> asOf(
+      PartitionReplica leader, StoredKey key, Optional<StoredRow> newest, HlcTimestamp at)
+      throws RefusedException {
+    Outcome<Optional<StoredRow>> row = leader.store().history().asOf(key, newest, at);
+    if (row instanceof Outcome.Refused<?> refused
+        && refused.refusal().code() == RefusalCode.HISTORY_GONE) {
+      throw Refusals.conflict("the history of a row does not reach back to the snapshot")
+          .asException();
+    }
+    return row.orThrow();
+  }
+
+  /**
+   * Adds the first rows of a range to a list. Returns the last key that it read, if others follow.
+   */
+  private Optional<StoredKey> read(
+      PartitionReplica leader, Call.Range range, HlcTimestamp at, int rowsMax, List<KeyedRow> rows)
+      throws RefusedException {
+    Routes routes = homes.admit(range, leader);
+    HomeFilter atHome =
+        HomeFilter.of(routes, range.keys().tableId(), homes.gateway().localRegion());
+    try (StoreSnapshot snapshot = leader.store().snapshot()) {
+      Step.require(OwnSlots.check(snapshot.metadata(), range.keys()));
+      Iterator<KeyedRow> stored = snapshot.rows(range.keys());
+      Optional<StoredKey> last = Optional.empty();
+      long bytes = 0;
+      for (int examined = 0, live = 0;
+          stored.hasNext()
+              && examined < EXAMINED_MAX
+              && live < rowsMax
+              && bytes < TransactionLimits.ANSWER_BYTES_MAX;
+          examined++) {
+        KeyedRow newest = stored.next();
+        StoredKey key = newest.key();
+        last = Optional.of(key);
+        Optional<StoredRow> row =
+            atHome.test(key) ? asOf(leader, key, Optional.of(newest.row()), at) : Optional.empty();
+        if (row.isPresent()) {
+          rows.add(new KeyedRow(key, row.get()));
+          live += RecordCodec.isTombstone(row.get().record()) ? 0 : 1;
+          bytes += sizeOf(key, row.get());
+        }
+      }
+      Step.require(homes.checkFence(routes));
+      return stored.hasNext() ? last : Optional.empty();
+    }
+  }
+
+  private Digest digest(PartitionReplica leader, Call.Range whole, HlcTimestamp at)
+      throws RefusedException {
+    Digest digest = Digest.ZERO;
+    Optional<StoredKeyRange> rest = Optional.of(whole.keys());
+    while (rest.isPresent()) {
+      List<KeyedRow> rows = new ArrayList<>();
+      rest =
+          read(leader, new Call.Range(rest.get(), whole.homes()), at, Integer.MAX_VALUE, rows)
+              .map(whole.keys()::after);
+      digest = digest.plus(RowDigests.of(rows));
+    }
+    return digest;
+  }
+
+  private static int sizeOf(StoredKey key, StoredRow row) {
+    return key.bytes().length() + row.record().length();
+  }
+
+  private <T> Step<T> onDiskThread(Step.Start<T> read) {
+    return Step.on(environment.disk(), read);
+  }
+}

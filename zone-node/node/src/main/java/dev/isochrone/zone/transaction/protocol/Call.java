@@ -1,0 +1,155 @@
+package dev.isochrone.zone.transaction.protocol;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import dev.isochrone.zone.store.record.Digest;
+import java.util.List;
+import java.util.Optional;
+
+/** A request to the leader of a partition, or to the coordinator of a transaction. */
+public sealed interface Call {
+  /** Whether the call can change a log, so that a lost answer leaves its outcome unknown. */
+  default boolean isLogged() {
+    return this instanceof Write
+        || this instanceof Prepare
+        || this instanceof Intend
+        || this instanceof Conclude;
+  }
+
+  /**
+   * The moment to read at. The leader may read at a later one, and says so.
+   *
+   * @param isFirst whether the leader must confirm that it leads, and raise the moment to its log's
+   *     last write
+   */
+  record Moment(HlcTimestamp at, boolean isFirst) {}
+
+  /**
+   * The rows of a range that have their home in the leader's region.
+   *
+   * @param homes the leader's directory must have the same
+   */
+  record Range(StoredKeyRange keys, HomesVersion homes) {}
+
+  /** A range, with the digest of the keys and versions that a scan found there. */
+  record RangeRead(Range range, Digest digest) {}
+
+  /** Names a fragment, which nodes keep for its next pages. */
+  record FragmentId(TransactionId transaction, int number) {}
+
+  /**
+   * What all calls of one fragment share.
+   *
+   * @param colocated the ids of the tables in which it looks up rows
+   * @param rowsMax an output may end after so many rows
+   */
+  record Job(FragmentId id, HomesVersion homes, List<Integer> colocated, long rowsMax) {}
+
+  /**
+   * Runs a fragment over the first rows of some pieces. Answers with {@link Reply.Computed}, or
+   * with {@link Reply.Unknown} if the call lacks a fragment that the node does not have.
+   */
+  record Compute(
+      Job job,
+      Optional<Bytes> fragment,
+      List<Piece> pieces,
+      Moment moment,
+      boolean needsDigests,
+      Scope scope)
+      implements Call {
+    /** How much the node does. */
+    public enum Scope {
+      /** One page of its own partition. */
+      PAGE,
+      /** One page of several pieces of its region at once. */
+      ROUND,
+      /** Rounds until their merged output is large, or seconds have passed. */
+      ROUNDS
+    }
+
+    public Compute withFragment(Optional<Bytes> other) {
+      return new Compute(job, other, pieces, moment, needsDigests, scope);
+    }
+  }
+
+  /** Stops the pages of a fragment on the leader's node, and lets it forget the fragment. */
+  record Cancel(FragmentId id) implements Call {}
+
+  /** Reads rows without locks. Answers with {@link Reply.Rows}. */
+  record Get(List<StoredKey> keys, Moment moment) implements Call {}
+
+  /** Reads the first rows of a range. Answers with {@link Reply.Rows}. */
+  record Scan(Range range, int rowsMax, Moment moment) implements Call {}
+
+  /**
+   * Confirms that earlier reads would find the same at a later time. Answers with {@link
+   * Reply.Done}.
+   *
+   * @param rows checks of the versions that were read
+   */
+  record Recheck(List<Mutation> rows, List<RangeRead> ranges, HlcTimestamp at) implements Call {}
+
+  /**
+   * Locks rows in this order, and reads their newest versions. Answers with {@link Reply.Rows}, or
+   * soon with {@link Reply.Waiting} and the holder; the next call keeps the place in the queue.
+   */
+  record Lock(TransactionId id, List<StoredKey> keys) implements Call {}
+
+  /** Gives up the locks of a transaction on the leader's node. */
+  record Unlock(TransactionId id) implements Call {}
+
+  /**
+   * Commits in one phase. Answers with {@link Reply.Done}.
+   *
+   * @param isRepeated whether an earlier attempt may have been applied
+   */
+  record Write(TransactionId id, RowCommand.Write command, boolean isRepeated) implements Call {}
+
+  /**
+   * Prepares a part, and then confirms that its ranges have not changed. Answers with {@link
+   * Reply.Done}.
+   */
+  record Prepare(TransactionCommand.Prepare command, List<RangeRead> ranges) implements Call {}
+
+  /** Logs an intent at a standby. Answers with {@link Reply.Done}. */
+  record Intend(TransactionCommand.Intent command) implements Call {}
+
+  /**
+   * Waits until no failover to the standbys of the leader's region would revert its versions up to
+   * a time.
+   */
+  record AwaitStandbys(HlcTimestamp upTo) implements Call {}
+
+  /**
+   * Logs a COMMIT, DECIDE or FORGET. Answers with {@link Reply.Done} if the partition has the
+   * transaction's writes, {@link Reply.Aborted} if it has dropped them, and else with {@link
+   * Reply.Unknown}.
+   */
+  record Conclude(TransactionCommand command) implements Call {}
+
+  /** Waits until a version that the partition has written meets a write concern. */
+  record Replicate(StoredKey key, Version version, WriteConcern concern) implements Call {}
+
+  /**
+   * Asks the primary or the deputy for the verdict. Answers with {@link Reply.Done}, {@link
+   * Reply.Aborted}, or {@link Reply.Waiting} while the transaction is prepared.
+   *
+   * @param frozen the log must have frozen this home version, so that no PREPARE can follow the
+   *     answer
+   */
+  record Inquire(TransactionId id, int frozen) implements Call {}
+
+  /**
+   * Asks the coordinator. Answers with {@link Reply.Waiting} while the transaction is open, and
+   * else with {@link Reply.Unknown}.
+   */
+  record Status(TransactionId id) implements Call {}
+}

@@ -1,0 +1,209 @@
+package dev.isochrone.zone.transaction.protocol;
+
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.partition.Command;
+import dev.isochrone.zone.partition.rows.MutationCodec;
+import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.partition.state.PartitionState;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import dev.isochrone.zone.store.record.Digest;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.util.List;
+import java.util.Optional;
+
+/** Encodes calls and replies between nodes: docs/formats.md, section 25. */
+public final class CallCodec {
+  private CallCodec() {}
+
+  public static Bytes encode(Call call) {
+    ByteWriter out = new ByteWriter(256);
+    if (call instanceof Call.Get get) {
+      write(keys(out.u8(1), get.keys()), get.moment());
+    } else if (call instanceof Call.Scan scan) {
+      write(write(out.u8(2), scan.range()).u32(scan.rowsMax()), scan.moment());
+    } else if (call instanceof Call.Recheck recheck) {
+      rangeReads(MutationCodec.write(out.u8(3), recheck.rows()), recheck.ranges())
+          .hlc(recheck.at());
+    } else if (call instanceof Call.Lock lock) {
+      keys(lock.id().write(out.u8(4)), lock.keys());
+    } else if (call instanceof Call.Unlock unlock) {
+      unlock.id().write(out.u8(5));
+    } else if (call instanceof Call.Write write) {
+      write.id().write(out.u8(6)).raw(write.command().encode()).u8(write.isRepeated() ? 1 : 0);
+    } else if (call instanceof Call.Prepare prepare) {
+      rangeReads(out.u8(7).raw(prepare.command().encode()), prepare.ranges());
+    } else if (call instanceof Call.Conclude conclude) {
+      out.u8(8).raw(conclude.command().encode());
+    } else if (call instanceof Call.Replicate replicate) {
+      write(out.u8(9).bytes(replicate.key().bytes()), replicate.version())
+          .u32(replicate.concern().count());
+    } else if (call instanceof Call.Inquire inquire) {
+      inquire.id().write(out.u8(10)).u32(inquire.frozen());
+    } else if (call instanceof Call.Intend intend) {
+      out.u8(12).raw(intend.command().encode());
+    } else if (call instanceof Call.AwaitStandbys await) {
+      out.u8(13).hlc(await.upTo());
+    } else if (call instanceof Call.Compute compute) {
+      ComputeCodec.write(out.u8(14), compute);
+    } else if (call instanceof Call.Cancel cancel) {
+      ComputeCodec.write(out.u8(15), cancel.id());
+    } else {
+      ((Call.Status) call).id().write(out.u8(11));
+    }
+    return out.toBytes();
+  }
+
+  public static Call decodeCall(Bytes bytes) throws FormatException {
+    ByteReader in = new ByteReader(bytes);
+    int kind = in.u8();
+    Call call =
+        switch (kind) {
+          case 1 -> new Call.Get(in.list(1, CallCodec::key), moment(in));
+          case 2 -> new Call.Scan(range(in), in.nonNegativeInt("rows"), moment(in));
+          case 3 ->
+              new Call.Recheck(MutationCodec.read(in), in.list(1, CallCodec::rangeRead), in.hlc());
+          case 4 -> new Call.Lock(TransactionId.read(in), in.list(1, CallCodec::key));
+          case 5 -> new Call.Unlock(TransactionId.read(in));
+          case 6 ->
+              new Call.Write(
+                  TransactionId.read(in), command(in, RowCommand.Write.class), in.u8() != 0);
+          case 7 ->
+              new Call.Prepare(
+                  command(in, TransactionCommand.Prepare.class), in.list(1, CallCodec::rangeRead));
+          case 8 -> new Call.Conclude(command(in, TransactionCommand.class));
+          case 9 ->
+              new Call.Replicate(key(in), version(in), new WriteConcern(Math.max(1, in.u32())));
+          case 10 -> new Call.Inquire(TransactionId.read(in), in.nonNegativeInt("home version"));
+          case 11 -> new Call.Status(TransactionId.read(in));
+          case 12 -> new Call.Intend(command(in, TransactionCommand.Intent.class));
+          case 13 -> new Call.AwaitStandbys(in.hlc());
+          case 14 -> ComputeCodec.readCall(in);
+          case 15 -> new Call.Cancel(ComputeCodec.readId(in));
+          default ->
+              throw new FormatException(
+                  FormatException.Problem.NEWER_FORMAT, "call of kind " + kind);
+        };
+    in.checkEnd("call");
+    return call;
+  }
+
+  public static Bytes encode(Reply reply) {
+    ByteWriter out = new ByteWriter(256);
+    if (reply instanceof Reply.Rows rows) {
+      out.u8(1).hlc(rows.at()).hlc(rows.since()).varint(rows.confirmed().size());
+      rows.confirmed().forEach(out::u16);
+      out.varint(rows.rows().size());
+      rows.rows()
+          .forEach(
+              row ->
+                  write(out.bytes(row.key().bytes()), row.row().version())
+                      .bytes(row.row().record()));
+      rows.cutAfter().ifPresent(key -> out.bytes(key.bytes()));
+    } else if (reply instanceof Reply.Computed computed) {
+      ComputeCodec.write(out.u8(6), computed);
+    } else if (reply instanceof Reply.Done done) {
+      out.u8(2).hlc(done.at());
+    } else if (reply instanceof Reply.Waiting waiting) {
+      out.u8(3);
+      waiting.holder().ifPresent(holder -> holder.write(out));
+    } else {
+      out.u8(reply instanceof Reply.Aborted ? 4 : 5);
+    }
+    return out.toBytes();
+  }
+
+  public static Reply decodeReply(Bytes bytes) throws FormatException {
+    ByteReader in = new ByteReader(bytes);
+    int kind = in.u8();
+    Reply reply =
+        switch (kind) {
+          case 1 ->
+              new Reply.Rows(
+                  in.hlc(),
+                  in.hlc(),
+                  in.list(2, ByteReader::u16),
+                  in.list(
+                      1, row -> new KeyedRow(key(row), new StoredRow(version(row), row.bytes()))),
+                  last(in, CallCodec::key));
+          case 2 -> new Reply.Done(in.hlc());
+          case 3 -> new Reply.Waiting(last(in, TransactionId::read));
+          case 4 -> new Reply.Aborted();
+          case 5 -> new Reply.Unknown();
+          case 6 -> ComputeCodec.readReply(in);
+          default ->
+              throw new FormatException(
+                  FormatException.Problem.NEWER_FORMAT, "reply of kind " + kind);
+        };
+    in.checkEnd("reply");
+    return reply;
+  }
+
+  /** A last field that may be absent. */
+  private static <T> Optional<T> last(ByteReader in, ByteReader.Decoder<T> field)
+      throws FormatException {
+    return in.remaining() == 0 ? Optional.empty() : Optional.of(field.read(in));
+  }
+
+  private static <T extends Command> T command(ByteReader in, Class<T> type)
+      throws FormatException {
+    Command command = PartitionState.COMMANDS.decode(in);
+    if (!type.isInstance(command)) {
+      throw FormatException.malformed("the call has a command of another kind");
+    }
+    return type.cast(command);
+  }
+
+  private static ByteWriter keys(ByteWriter out, List<StoredKey> keys) {
+    out.varint(keys.size());
+    keys.forEach(key -> out.bytes(key.bytes()));
+    return out;
+  }
+
+  private static StoredKey key(ByteReader in) throws FormatException {
+    return StoredKey.decode(in.bytes());
+  }
+
+  private static void write(ByteWriter out, Call.Moment moment) {
+    out.hlc(moment.at()).u8(moment.isFirst() ? 1 : 0);
+  }
+
+  private static ByteWriter write(ByteWriter out, Call.Range range) {
+    return range.homes().write(out.bytes(range.keys().from()).bytes(range.keys().to()));
+  }
+
+  private static ByteWriter write(ByteWriter out, Version version) {
+    return out.u32(version.homeEpoch()).stamp(version.stamp());
+  }
+
+  private static Call.Moment moment(ByteReader in) throws FormatException {
+    return new Call.Moment(in.hlc(), in.u8() != 0);
+  }
+
+  private static Call.Range range(ByteReader in) throws FormatException {
+    return new Call.Range(new StoredKeyRange(in.bytes(), in.bytes()), HomesVersion.read(in));
+  }
+
+  private static Version version(ByteReader in) throws FormatException {
+    return new Version(in.nonNegativeInt("home epoch"), in.stamp());
+  }
+
+  private static ByteWriter rangeReads(ByteWriter out, List<Call.RangeRead> reads) {
+    out.varint(reads.size());
+    reads.forEach(
+        read -> write(out, read.range()).u64(read.digest().high()).u64(read.digest().low()));
+    return out;
+  }
+
+  private static Call.RangeRead rangeRead(ByteReader in) throws FormatException {
+    return new Call.RangeRead(range(in), new Digest(in.u64(), in.u64()));
+  }
+}

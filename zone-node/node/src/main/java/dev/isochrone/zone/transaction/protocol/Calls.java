@@ -1,0 +1,121 @@
+package dev.isochrone.zone.transaction.protocol;
+
+import com.google.common.collect.Comparators;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.routing.LocalNode;
+import dev.isochrone.zone.routing.LocalReplicas;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Sends calls to this node or to others, and repeats them. Thread-safe; never blocks. */
+public final class Calls {
+  /** A server that has not answered by then is asked again, or another one. */
+  private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
+
+  private static final Duration PAUSE_MIN = Duration.ofMillis(5);
+  private static final Duration PAUSE_MAX = Duration.ofMillis(100);
+
+  /** Serves a call on this node. */
+  @FunctionalInterface
+  public interface Local {
+    Step<Reply> serve(int partition, Call call, TimeLimit deadline);
+  }
+
+  private final LocalNode self;
+  private final Origin origin;
+  private final Gateway gateway;
+  private final LocalReplicas replicas;
+  private final TransactionEnvironment environment;
+  private final Local local;
+
+  public Calls(
+      LocalNode self,
+      Gateway gateway,
+      LocalReplicas replicas,
+      TransactionEnvironment environment,
+      Local local) {
+    this.self = self;
+    this.origin = self.region().origin();
+    this.gateway = gateway;
+    this.replicas = replicas;
+    this.environment = environment;
+    this.local = local;
+  }
+
+  public Routes routes() {
+    return new Routes(gateway.directory());
+  }
+
+  public Origin origin() {
+    return origin;
+  }
+
+  public boolean isLocal(Origin region) {
+    return origin.equals(region);
+  }
+
+  public TimeLimit in(Duration time) {
+    return TimeLimit.in(time, gateway.ticker());
+  }
+
+  /** The end of one attempt that can be repeated. */
+  public TimeLimit attempt(TimeLimit deadline) {
+    return deadline.remainingNanos() < ATTEMPT_MAX.toNanos() ? deadline : in(ATTEMPT_MAX);
+  }
+
+  public Step<Reply> toLeader(OriginPartition to, Call call, TimeLimit deadline) {
+    if (isLocal(to.origin()) && replicas.findLeader(to.partition()).isPresent()) {
+      return local.serve(to.partition(), call, deadline);
+    }
+    return gateway
+        .directory()
+        .origin(to.origin())
+        .filter(region -> region.layout().contains(to.partition()))
+        .map(region -> new Step<>(environment.toLeader(region, to.partition(), call, deadline)))
+        .orElseGet(() -> Step.refused(Refusals.OTHER_DIRECTORY));
+  }
+
+  /** Sends a call that recovery makes up for if it gets lost. */
+  public void tell(OriginPartition to, Call call) {
+    Step<Reply> unused = toLeader(to, call, in(ATTEMPT_MAX));
+  }
+
+  /** Asks the coordinator of a transaction whether it is open. */
+  public Step<Reply> status(TransactionId id, TimeLimit deadline) {
+    Call status = new Call.Status(id);
+    if (isLocal(id.origin()) && id.node().equals(self.node())) {
+      return local.serve(0, status, deadline);
+    }
+    return gateway
+        .directory()
+        .origin(id.origin())
+        .flatMap(
+            region ->
+                Optional.ofNullable(region.nodes().get(id.node()))
+                    .map(node -> new Step<>(environment.toNode(region, node, status, deadline))))
+        .orElseGet(() -> Step.refused(Refusals.OTHER_DIRECTORY));
+  }
+
+  /** Runs an attempt again while its refusal is worth it, and there is time. */
+  public <T> Step<T> repeat(
+      Predicate<Refusal> isWorthIt, TimeLimit deadline, Step.Start<T> attempt) {
+    return Step.run(attempt)
+        .orElse(
+            refusal -> {
+              Duration pause =
+                  Comparators.min(PAUSE_MAX, Comparators.max(PAUSE_MIN, refusal.retryAfter()));
+              return isWorthIt.test(refusal) && deadline.remainingNanos() > 2 * pause.toNanos()
+                  ? new Step<>(
+                      environment
+                          .after(pause)
+                          .thenCompose(any -> repeat(isWorthIt, deadline, attempt).future()))
+                  : Step.refused(refusal);
+            });
+  }
+}

@@ -1,0 +1,85 @@
+package dev.isochrone.zone.transaction.protocol;
+
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.RangeLocation;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.zone.scan.ScanSegment;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Rows that a fragment has yet to read.
+ *
+ * @param slots contain the keys
+ * @param skip how many of the rows that the first row's joins give were in earlier pages
+ */
+public record Piece(int partition, SlotRange slots, StoredKeyRange keys, long skip) {
+  /** The rows of a range, before they are routed. */
+  public static Piece of(RangeLocation location) {
+    SlotRange slots =
+        location
+            .partitionKey()
+            .map(key -> new SlotRange(key.slot().number(), key.slot().number()))
+            .orElse(SlotRange.ALL);
+    return new Piece(0, slots, location.keys(), 0);
+  }
+
+  /** The same rows, divided among the partitions of a layout. */
+  public List<Piece> route(Layout layout) {
+    List<Piece> parts = new ArrayList<>(1);
+    for (int first = slots.first(); first <= slots.last(); ) {
+      ScanSegment segment = ScanSegment.at(layout, keys, new Slot(first));
+      int last = Math.min(slots.last(), segment.next().map(Slot::number).orElse(Slot.COUNT) - 1);
+      parts.add(part(segment.partition(), first, last));
+      first = last + 1;
+    }
+    parts.removeIf(part -> part.keys().isEmpty());
+    return parts;
+  }
+
+  public List<Piece> halves() {
+    int middle = (slots.first() + slots.last()) / 2;
+    return slots.size() == 1
+        ? List.of(this)
+        : List.of(
+            part(partition, slots.first(), middle), part(partition, middle + 1, slots.last()));
+  }
+
+  private Piece part(int owner, int first, int last) {
+    SlotRange some = new SlotRange(first, last);
+    return new Piece(
+        owner,
+        some,
+        keys.intersect(keysOf(keys.tableId(), some)),
+        first == slots.first() ? skip : 0);
+  }
+
+  /** All rows of a table in some slots. */
+  public static StoredKeyRange keysOf(int tableId, SlotRange slots) {
+    return StoredKeyRange.ofSlots(tableId, new Slot(slots.first()), new Slot(slots.last()));
+  }
+
+  /** What remains after a page whose last row had this key. */
+  public Piece after(StoredKey key, long unfinished) {
+    return new Piece(
+        partition,
+        new SlotRange(key.slot().orElseThrow().number(), slots.last()),
+        unfinished > 0 ? keys.atOrAbove(key.bytes()) : keys.after(key),
+        unfinished);
+  }
+
+  /** Groups pieces into pages. Those within one slot each share the page of their partition. */
+  public static List<List<Piece>> pages(List<Piece> pieces) {
+    Map<Object, List<Piece>> pages = new LinkedHashMap<>();
+    for (Piece piece : pieces) {
+      Object page = piece.slots.size() == 1 && piece.skip == 0 ? piece.partition : piece;
+      pages.computeIfAbsent(page, any -> new ArrayList<>()).add(piece);
+    }
+    return List.copyOf(pages.values());
+  }
+}

@@ -1,0 +1,52 @@
+package dev.isochrone.zone.transaction.protocol;
+
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import java.time.Duration;
+
+/** The refusals that several parts of a transaction give. */
+public final class Refusals {
+  public static final Refusal CHANGED =
+      conflict("another writer has changed rows that the transaction read");
+  public static final Refusal TABLE_GONE =
+      conflict("a table of the transaction was dropped, or replaced by a load");
+  public static final Refusal RANGE_MOVED =
+      conflict("rows that the transaction scanned have moved");
+  public static final Refusal TOO_MUCH =
+      Refusal.of(RefusalCode.TOO_LARGE, "the rows have more than 2 MiB; get fewer at once");
+  public static final Refusal ENDED =
+      Refusal.of(RefusalCode.TRANSACTION_ENDED, "the transaction has ended");
+
+  public static final Refusal OTHER_DIRECTORY =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "two servers don't agree yet on a table, a home or a partition",
+          Duration.ofMillis(20));
+
+  private Refusals() {}
+
+  public static Refusal conflict(String cause) {
+    return Refusal.of(RefusalCode.TRANSACTION_CONFLICT, cause);
+  }
+
+  public static Refusal tooLarge(String limit) {
+    return Refusal.of(
+        RefusalCode.TOO_LARGE, "a transaction may have at most " + limit + "; divide the work");
+  }
+
+  /** Whether a call had no effect, and may succeed when it is routed and sent again. */
+  public static boolean isTransient(Refusal refusal) {
+    return refusal.kind() == RefusalKind.LATER || refusal.kind() == RefusalKind.ELSEWHERE;
+  }
+
+  /** Whether only a node in the rows' residency domain can serve the caller. */
+  public static boolean isForOtherDomain(Refusal refusal) {
+    return refusal.code() == RefusalCode.NOT_HOME && refusal.endpoint().isPresent();
+  }
+
+  /** As {@link #isTransient}, for a call that may take effect twice. */
+  public static boolean isTransientOrUnknown(Refusal refusal) {
+    return isTransient(refusal) || refusal.kind() == RefusalKind.UNKNOWN;
+  }
+}

@@ -1,0 +1,61 @@
+package dev.isochrone.zone.transaction.protocol;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.store.record.Digest;
+import dev.isochrone.zone.store.record.KeyedRow;
+import java.util.List;
+import java.util.Optional;
+
+/** The answer to a {@link Call}. */
+public sealed interface Reply {
+  /**
+   * The versions that rows had at a time, with deletions.
+   *
+   * @param since the rows were the same from this time on
+   * @param confirmed the partitions whose acknowledged writes are all up to that time
+   * @param cutAfter the last key that was read, if the answer had no room for all
+   */
+  record Rows(
+      HlcTimestamp at,
+      HlcTimestamp since,
+      List<Integer> confirmed,
+      List<KeyedRow> rows,
+      Optional<StoredKey> cutAfter)
+      implements Reply {}
+
+  /**
+   * The outputs of a fragment for a part of its pieces. The times are as in {@link Rows}.
+   *
+   * @param covered that part, if the call needs digests
+   * @param rest the other part
+   */
+  record Computed(
+      HlcTimestamp at,
+      HlcTimestamp since,
+      List<Integer> confirmed,
+      long rowsRead,
+      List<Covered> covered,
+      List<Piece> rest,
+      List<Bytes> outputs)
+      implements Reply {}
+
+  /** A range that begins at a slot, with the digest of its keys and versions. */
+  record Covered(Slot first, StoredKeyRange keys, Digest digest) {}
+
+  /** The call took effect at this time. */
+  record Done(HlcTimestamp at) implements Reply {}
+
+  /** The transaction goes on, and may be waiting for the lock of another one. */
+  record Waiting(Optional<TransactionId> holder) implements Reply {}
+
+  /** The transaction has no effect. */
+  record Aborted() implements Reply {}
+
+  /** The transaction has ended, and the server can't say how. */
+  record Unknown() implements Reply {}
+}

@@ -1,0 +1,223 @@
+package dev.isochrone.zone.transaction.protocol;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.HomeOverrides;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RangeLocation;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.RowPlace;
+import dev.isochrone.placement.Standbys;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.scan.Scan;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/** Finds the partitions of a transaction's rows and ranges in one directory. Pure. */
+public record Routes(Directory directory) {
+  /** So many of the longest keys fit into a message. */
+  public static final int KEYS_PER_CALL = 512;
+
+  public record Batch(OriginPartition partition, List<StoredKey> keys) {}
+
+  /** The row, with its partition in its home region. */
+  public LocatedRow locate(StoredKey key) throws RefusedException {
+    TableSpec table = table(key.tableId());
+    RowPlace place = Placement.place(directory, table, keyOf(key)).orThrow();
+    return new LocatedRow(
+        directory, table, place, region(place.home().region()).layout().owner(place.slot()));
+  }
+
+  public TableSpec table(int id) throws RefusedException {
+    Optional<TableSpec> table = directory.table(id);
+    if (table.isEmpty()) {
+      throw (directory.wasDropped(id) ? Refusals.TABLE_GONE : Refusals.OTHER_DIRECTORY)
+          .asException();
+    }
+    return table.get();
+  }
+
+  public static Key keyOf(StoredKey key) throws RefusedException {
+    try {
+      return KeyTuple.decode(key.tuple());
+    } catch (FormatException e) {
+      throw Scan.corrupt().asException();
+    }
+  }
+
+  public RegionEntry region(Region home) {
+    return directory.region(home).orElseThrow(); // It contains every home region.
+  }
+
+  public OriginPartition partition(LocatedRow row) {
+    return new OriginPartition(region(row.home().region()).origin(), row.partition().id());
+  }
+
+  /** The partition that would inherit the row; empty if a failover leaves it in its region. */
+  public Optional<OriginPartition> standby(LocatedRow row) {
+    return new Standbys(directory)
+        .of(row.table(), row.home().region())
+        .map(
+            heir ->
+                new OriginPartition(heir.origin(), heir.layout().owner(row.place().slot()).id()));
+  }
+
+  /** A partition to ask about a whole region; empty if that is leaving or has left. */
+  public Optional<OriginPartition> anyPartition(Origin origin) {
+    return directory
+        .origin(origin)
+        .filter(any -> directory.departure(origin).isEmpty())
+        .map(region -> new OriginPartition(origin, region.layout().owner(Slot.FIRST).id()));
+  }
+
+  public static Mutation.RoutedBy routedBy(LocatedRow row) {
+    return new Mutation.RoutedBy(row.home().ruleVersion(), row.home().epoch(), row.homeVersion());
+  }
+
+  /**
+   * Groups rows by partition, in batches that fit into a call. All transactions lock in this order.
+   */
+  public List<Batch> batches(SortedSet<StoredKey> keys) throws RefusedException {
+    SortedMap<OriginPartition, List<StoredKey>> groups = new TreeMap<>();
+    for (StoredKey key : keys) {
+      groups.computeIfAbsent(partition(locate(key)), any -> new ArrayList<>()).add(key);
+    }
+    List<Batch> batches = new ArrayList<>();
+    groups.forEach(
+        (partition, all) ->
+            Lists.partition(all, KEYS_PER_CALL)
+                .forEach(some -> batches.add(new Batch(partition, some))));
+    return batches;
+  }
+
+  /**
+   * Whether rows of a table may have moved since then. Loads and DDL raise the version, but move
+   * none.
+   */
+  public boolean hasMoved(TableSpec table, HomesVersion since) {
+    int version = since.homeVersion();
+    Map<Bytes, HomeOverrides.MovedHome> moved = directory.overrides().byTable().get(table.id());
+    return !since.equals(homes())
+        && (since.removals() != homes().removals()
+            || version > homeVersion()
+            || homeVersion() - version > HomeVersions.SKIPPED_BY_RESTORE / 2
+            || !versions().failovers().isEmpty()
+            || (table.isRelocated() && table.versions().rule() > version)
+            || (moved != null && moved.values().stream().anyMatch(home -> home.epoch() > version)));
+  }
+
+  /** The first partition that has the same log. */
+  public OriginPartition log(OriginPartition partition) {
+    return directory
+        .origin(partition.origin())
+        .map(
+            region ->
+                new OriginPartition(
+                    region.origin(), region.layout().partition(partition.partition()).log()))
+        .orElse(partition);
+  }
+
+  public int homeVersion() {
+    return versions().current();
+  }
+
+  public HomesVersion homes() {
+    long removals = directory.departures().stream().filter(each -> !each.isPending()).count();
+    return new HomesVersion(homeVersion(), (int) removals);
+  }
+
+  /** The partition that has this one's verdicts: itself, unless it has merged. */
+  public OriginPartition successor(OriginPartition partition) {
+    return directory
+        .origin(partition.origin())
+        .map(RegionEntry::layout)
+        .filter(
+            layout ->
+                partition.partition() < layout.entries().size()
+                    && !layout.contains(partition.partition()))
+        .map(
+            layout ->
+                new OriginPartition(
+                    partition.origin(),
+                    layout.mergeTarget(layout.entries().get(partition.partition())).id()))
+        .orElse(partition);
+  }
+
+  /** Whether a partition will never answer again. One that has merged or left had no prepares. */
+  public boolean isGone(OriginPartition partition) {
+    Origin origin = partition.origin();
+    Optional<Layout> layout = directory.origin(origin).map(RegionEntry::layout);
+    if (layout.isEmpty()) { // Origins only grow, so this directory is not just too old.
+      return directory.departure(origin).isPresent()
+          || directory.regions().values().stream()
+              .anyMatch(other -> other.origin().compareTo(origin) > 0);
+    }
+    return directory.departure(origin).filter(Departure::isSealed).isPresent()
+        || (partition.partition() < layout.get().entries().size()
+            && !layout.get().contains(partition.partition()));
+  }
+
+  public boolean isFailedOver(Origin origin) {
+    return isFailedOverAfter(origin, 0);
+  }
+
+  /** Whether the region has an open failover that is later than a home version. */
+  public boolean isFailedOverAfter(Origin origin, int homeVersion) {
+    return directory
+        .regionName(origin)
+        .filter(name -> versions().isForced(name, homeVersion + 1))
+        .isPresent();
+  }
+
+  public boolean hasOpenCut(Origin origin) {
+    return directory.regionName(origin).flatMap(versions()::openCut).isPresent();
+  }
+
+  public HomeVersions versions() {
+    return directory.overrides().versions();
+  }
+
+  /** A partition as people name it. */
+  public String describe(OriginPartition partition) {
+    return "partition %s of %s"
+        .formatted(
+            partition.partition(),
+            directory.regionName(partition.origin()).map(Region::name).orElse("a new region"));
+  }
+
+  /** The homes of a range, by their origins. */
+  public List<RegionEntry> homes(TableSpec table, ScanRange range, RangeLocation location)
+      throws RefusedException {
+    Set<Region> homes =
+        location.partitionKey().isPresent()
+            ? Set.of(location.partitionKey().get().home().region())
+            : ScannedHomes.ofRange(directory, table, range).orThrow();
+    return homes.stream()
+        .map(this::region)
+        .sorted(Comparator.comparing(RegionEntry::origin))
+        .toList();
+  }
+}

@@ -1,0 +1,27 @@
+package dev.isochrone.zone.transaction.protocol;
+
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.RowKey;
+import dev.isochrone.zone.store.record.Digest;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.util.List;
+
+/** Digests by which a leader confirms that a range still has the rows that a transaction read. */
+public final class RowDigests {
+  private RowDigests() {}
+
+  /** A digest of the keys and versions of rows, in any order. */
+  public static Digest of(List<KeyedRow> rows) {
+    Digest digest = Digest.ZERO;
+    for (KeyedRow row : rows) {
+      digest = digest.plus(of(row.key(), row.row()));
+    }
+    return digest;
+  }
+
+  public static Digest of(StoredKey key, StoredRow row) {
+    return Digest.of(new RowKey(key, row.version()).encode(), Bytes.EMPTY);
+  }
+}

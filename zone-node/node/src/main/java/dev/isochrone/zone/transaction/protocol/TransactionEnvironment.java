@@ -1,0 +1,29 @@
+package dev.isochrone.zone.transaction.protocol;
+
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.RegionEntry;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** The network, timers and threads. No future completes exceptionally. */
+public interface TransactionEnvironment {
+  /**
+   * Sends a call to the leader of a partition, which is not this node. If a {@linkplain
+   * Call#isLogged logged} call was sent and not answered, the refusal has the kind UNKNOWN, and the
+   * call is not sent again.
+   */
+  CompletableFuture<Outcome<Reply>> toLeader(
+      RegionEntry region, int partition, Call call, TimeLimit deadline);
+
+  CompletableFuture<Outcome<Reply>> toNode(
+      RegionEntry region, NodeEntry node, Call call, TimeLimit deadline);
+
+  /** Completes after the pause. */
+  CompletableFuture<?> after(Duration pause);
+
+  /** Runs reads that may block on the disk. It may reject them. */
+  Executor disk();
+}

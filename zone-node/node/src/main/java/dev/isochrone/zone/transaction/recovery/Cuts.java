@@ -1,0 +1,102 @@
+package dev.isochrone.zone.transaction.recovery;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.Cut;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.wire.failover.CutAnswer;
+import dev.isochrone.zone.partition.OriginFrontier;
+import dev.isochrone.zone.partition.OwnSlots;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.transaction.participant.Homes;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Answers the controllers about the open cuts of which this region is an heir: docs/adr/0077.
+ * Thread-safe; never blocks.
+ */
+public final class Cuts {
+  /** Below the controller's timeout. */
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+
+  private static final Refusal RUNNING =
+      Refusal.of(RefusalCode.NOT_READY, "a partition still reverts rows");
+
+  /** A revert, which may outlast many questions. Its answer stays true. */
+  private record Run(Cut cut, int homeVersion, List<SlotRange> slots, Step<CutAnswer> answer) {}
+
+  private final Homes homes;
+  private final LocalReplicas replicas;
+  private final Verdicts verdicts;
+  private final TransactionEnvironment environment;
+
+  @GuardedBy("this") private final Map<Integer, Run> runs = new HashMap<>();
+
+  public Cuts(
+      Homes homes, LocalReplicas replicas, Verdicts verdicts, TransactionEnvironment environment) {
+    this.homes = homes;
+    this.replicas = replicas;
+    this.verdicts = verdicts;
+    this.environment = environment;
+  }
+
+  public Step<CutAnswer> answer(int partition, Cut cut, int homeVersion) throws RefusedException {
+    PartitionReplica leader =
+        replicas
+            .findLeader(partition)
+            .orElseThrow(() -> homes.gateway().notLeader(partition).asException());
+    Routes routes = homes.routes();
+    Step.require(OwnSlots.checkBegun(leader).or(leader::checkServing));
+    PartitionMetadata metadata = leader.metadata();
+    if (routes.homeVersion() != homeVersion
+        || metadata.parts().freeze().homeVersion() != homeVersion
+        || !routes.versions().openCuts().contains(cut)) {
+      return Step.refused(Refusals.OTHER_DIRECTORY);
+    }
+    List<SlotRange> slots = metadata.identity().orElseThrow().slots();
+    if (cut.at().isEmpty()) {
+      Origin failed = routes.region(cut.region()).origin();
+      return Step.done(new CutAnswer(slots, OriginFrontier.resolved(metadata, failed)));
+    }
+    Step<CutAnswer> answer =
+        revertOnce(
+            partition, new CutRevert(leader, homes, routes, cut, verdicts, environment), slots);
+    return new Step<>(
+        answer
+            .future()
+            .applyToEither(
+                environment.after(ANSWER_MAX).thenApply(any -> Outcome.refused(RUNNING)),
+                outcome -> outcome));
+  }
+
+  /** Joins the partition's present revert, or starts one. A refused one is reported once. */
+  private synchronized Step<CutAnswer> revertOnce(
+      int partition, CutRevert revert, List<SlotRange> slots) {
+    Run run = runs.get(partition);
+    int homeVersion = revert.routes().homeVersion();
+    if (run == null || !run.equals(new Run(revert.cut(), homeVersion, slots, run.answer()))) {
+      run = new Run(revert.cut(), homeVersion, slots, revert.run(slots));
+      runs.put(partition, run);
+    }
+    CompletableFuture<Outcome<CutAnswer>> answer = run.answer().future();
+    if (answer.isDone()
+        && (answer.isCompletedExceptionally() || answer.join().toOptional().isEmpty())) {
+      runs.remove(partition);
+    }
+    return run.answer();
+  }
+}

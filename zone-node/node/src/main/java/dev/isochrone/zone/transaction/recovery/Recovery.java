@@ -1,0 +1,271 @@
+package dev.isochrone.zone.transaction.recovery;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.server.Stalls;
+import dev.isochrone.wire.cluster.Stall;
+import dev.isochrone.zone.partition.transaction.OpenTransactions;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import dev.isochrone.zone.routing.LocalNode;
+import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.OpenTransaction;
+import dev.isochrone.zone.transaction.protocol.OpenTransaction.State;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.write.LockQueue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends the transactions that their coordinators have left on this node. Every half second, it
+ * checks each record that has lasted so long:
+ *
+ * <pre>
+ *   what                       asks             then
+ *   a lock                     the coordinator  releases it if that is silent, or has ended it
+ *   a prepare at the primary   the coordinator  aborts it in the same cases, and after a minute
+ *   the same with a verdict    the deputy       follows its answer
+ *   any other prepare          the primary      follows the verdict
+ *   a verdict                  the others       forgets it once none can need it
+ *   an intent                  the primary      forgets it once that knows no verdict
+ * </pre>
+ *
+ * A wrong suspicion costs only the transaction, because the primary's log orders the abort and the
+ * commit. Call {@link #tick} from one thread; it never blocks.
+ */
+public final class Recovery {
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
+  private static final Duration PREPARED_MAX = Duration.ofMinutes(1);
+  private static final Duration CALL_MAX = Duration.ofSeconds(2);
+
+  /** The locks of a transaction on this node, or its records in a partition. */
+  private record Subject(TransactionId id, OptionalInt partition, State state) {}
+
+  /** What is known of a subject since this node first saw it. */
+  private final class Watch {
+    final TimeLimit preparedLimit = calls.in(PREPARED_MAX);
+    final long begunNanos = preparedLimit.ticker().nanos();
+    volatile TimeLimit next = calls.in(PAUSE);
+    volatile TimeLimit silenceLimit = calls.in(SILENCE_MAX);
+    volatile boolean isAsking;
+
+    /** Why the last attempt failed; empty if it did not. */
+    volatile String obstacle = "";
+
+    void runIfDue(Function<Watch, Step<?>> step) {
+      if (!isAsking && next.isExpired()) {
+        isAsking = true;
+        var unused = step.apply(this).future().whenComplete(this::onEnd);
+      }
+    }
+
+    private void onEnd(@Nullable Outcome<?> outcome, @Nullable Throwable failure) {
+      if (outcome instanceof Outcome.Refused<?> refused) {
+        obstacle = refused.refusal().message();
+      } else {
+        obstacle = failure == null ? "" : Stalls.Cause.of(failure).text();
+      }
+      next = calls.in(PAUSE);
+      isAsking = false;
+    }
+
+    Duration age() {
+      return Duration.ofNanos(preparedLimit.ticker().nanos() - begunNanos);
+    }
+
+    OpenTransaction describe(Subject subject) {
+      String reason = obstacle;
+      return new OpenTransaction(
+          subject.id(),
+          age(),
+          reason.isEmpty() ? subject.state() : State.IN_DOUBT,
+          subject.partition(),
+          reason);
+    }
+  }
+
+  private final Calls calls;
+  private final Verdicts verdicts;
+  private final LocalNode self;
+  private final LocalReplicas replicas;
+  private final LockQueue locks;
+  private final Map<Subject, Watch> watches = new ConcurrentHashMap<>();
+  private final LongAdder settled = new LongAdder();
+
+  public Recovery(Calls calls, LocalNode self, LocalReplicas replicas, LockQueue locks) {
+    this.calls = calls;
+    this.verdicts = new Verdicts(calls);
+    this.self = self;
+    this.replicas = replicas;
+    this.locks = locks;
+  }
+
+  /** The prepares that recovery has ended. */
+  public long settled() {
+    return settled.sum();
+  }
+
+  /** The prepares and verdicts of this node's leaders, as of the last tick. */
+  public Stream<OpenTransaction> list() {
+    return watches.entrySet().stream()
+        .filter(entry -> entry.getKey().partition().isPresent())
+        .map(entry -> entry.getValue().describe(entry.getKey()));
+  }
+
+  /** The transactions that have had locks here for long, and have kept writers waiting. */
+  public List<Stall> findBlockers(Directory directory) {
+    List<Stall> blockers = new ArrayList<>();
+    watches.forEach(
+        (subject, watch) -> {
+          if (subject.partition().isEmpty() && watch.age().compareTo(Stalls.PATIENCE) >= 0) {
+            locks
+                .findBlockedTable(subject.id())
+                .flatMap(directory::table)
+                .ifPresent(table -> blockers.add(describe(subject.id(), table, watch.age())));
+          }
+        });
+    return blockers;
+  }
+
+  private static Stall describe(TransactionId blocker, TableSpec table, Duration age) {
+    return new Stall(
+        blocker.toString(),
+        "transaction %s holds locks that have kept writers of %s waiting"
+            .formatted(blocker, table.visibleName()),
+        age,
+        "let its client at %s commit or disconnect; five minutes after its begin it is rolled back. 'isochrone transactions' lists who waits"
+            .formatted(blocker.node()),
+        /* isFailure= */ false);
+  }
+
+  public void tick() {
+    Map<Subject, Function<Watch, Step<?>>> present = new LinkedHashMap<>();
+    for (TransactionId id : locks.owners()) {
+      present.put(new Subject(id, OptionalInt.empty(), State.OPEN), watch -> release(id, watch));
+    }
+    for (PartitionEntry partition : self.region().layout().partitions()) {
+      replicas
+          .findLeader(partition.id())
+          .ifPresent(leader -> addRecords(partition.id(), leader.transactions(), present));
+    }
+    watches.keySet().retainAll(present.keySet());
+    present.forEach(
+        (subject, step) -> watches.computeIfAbsent(subject, any -> new Watch()).runIfDue(step));
+  }
+
+  private void addRecords(
+      int partition, OpenTransactions open, Map<Subject, Function<Watch, Step<?>>> present) {
+    OriginPartition own = new OriginPartition(self.region().origin(), partition);
+    for (OpenTransactions.Prepared prepared : open.prepares()) {
+      Subject subject = new Subject(prepared.id(), OptionalInt.of(partition), State.PREPARED);
+      Optional<OpenTransactions.Verdict> verdict = open.unconfirmed(own, prepared.id());
+      present.put(
+          subject,
+          watch ->
+              verdict.isPresent()
+                  ? confirm(own, verdict.get())
+                  : settle(own, prepared.command(), watch));
+    }
+    for (OpenTransactions.Intended intended : open.intents()) {
+      Subject subject =
+          new Subject(intended.command().id(), OptionalInt.of(partition), State.PREPARED);
+      if (open.verdict(subject.id()).isEmpty()) {
+        present.putIfAbsent(subject, watch -> dropIfEnded(own, intended.command()));
+      }
+    }
+    for (OpenTransactions.Verdict verdict : open.verdicts()) {
+      Subject subject =
+          new Subject(verdict.command().id(), OptionalInt.of(partition), State.COMMITTED);
+      if (open.prepares(subject.id()).isEmpty()) {
+        present.put(
+            subject, watch -> verdicts.spread(own, verdict).then(any -> forget(own, subject.id())));
+      }
+    }
+  }
+
+  private Step<?> release(TransactionId id, Watch watch) {
+    return isAbandoned(id, watch)
+        .then(yes -> yes ? Step.OK.always(() -> locks.release(id)) : Step.OK);
+  }
+
+  private Step<Boolean> isAbandoned(TransactionId id, Watch watch) {
+    return calls
+        .status(id, calls.in(CALL_MAX))
+        .handle(
+            reply -> {
+              watch.silenceLimit = calls.in(SILENCE_MAX);
+              return Step.done(reply instanceof Reply.Unknown);
+            },
+            unreachable -> Step.done(watch.silenceLimit.isExpired()));
+  }
+
+  private Step<?> settle(OriginPartition own, TransactionCommand.Prepare prepare, Watch watch) {
+    TransactionId id = prepare.id();
+    if (!prepare.deciders().primary().equals(own)) {
+      return verdicts.ask(own, prepare).then(verdict -> follow(own, id, verdict));
+    }
+    // A cut waits for the verdict, and the coordinator may wait for the failed region.
+    if (calls.routes().versions().openCuts().stream()
+        .anyMatch(cut -> cut.since() > prepare.deciders().homeVersion())) {
+      return follow(own, id, new Reply.Aborted());
+    }
+    Reply open = new Reply.Waiting(Optional.empty());
+    return isAbandoned(id, watch)
+        .map(yes -> yes || watch.preparedLimit.isExpired() ? new Reply.Aborted() : open)
+        .then(verdict -> follow(own, id, verdict));
+  }
+
+  private Step<Reply> follow(OriginPartition own, TransactionId id, Reply verdict) {
+    if (verdict instanceof Reply.Waiting) {
+      return Step.done(verdict);
+    }
+    Optional<HlcTimestamp> committedAt =
+        verdict instanceof Reply.Done done ? Optional.of(done.at()) : Optional.empty();
+    return verdicts
+        .send(own, new Call.Conclude(new TransactionCommand.Decide(id, committedAt)))
+        .then(reply -> Step.done(reply).always(settled::increment));
+  }
+
+  /** A primary ignores an abort while it has a verdict. */
+  private Step<?> confirm(OriginPartition own, OpenTransactions.Verdict ofPrimary) {
+    TransactionId id = ofPrimary.command().id();
+    return verdicts
+        .confirm(ofPrimary)
+        .then(
+            verdict ->
+                verdict instanceof Reply.Aborted
+                    ? forget(own, id).then(any -> follow(own, id, verdict))
+                    : follow(own, id, verdict));
+  }
+
+  private Step<?> dropIfEnded(OriginPartition own, TransactionCommand.Intent intent) {
+    return verdicts
+        .ask(own, intent)
+        .then(
+            verdict ->
+                verdict instanceof Reply.Aborted ? forget(own, intent.id()) : Step.done(verdict));
+  }
+
+  private Step<Reply> forget(OriginPartition own, TransactionId id) {
+    return verdicts.send(own, new Call.Conclude(new TransactionCommand.Forget(id)));
+  }
+}

@@ -1,0 +1,56 @@
+package dev.isochrone.zone.boot;
+
+import com.google.common.reflect.Reflection;
+import dev.isochrone.zone.admin.LoadSamples;
+import dev.isochrone.zone.admin.grpc.DefinedUndrops;
+import dev.isochrone.zone.feature.NodeFeature;
+import dev.isochrone.zone.gateway.grpc.DefinedWrites;
+import dev.isochrone.zone.transaction.grpc.DefinedStatements;
+import io.micrometer.core.instrument.MeterRegistry;
+
+/** Lets a node start without the module of SQL. Its tests must use no table that SQL defines. */
+final class NoSql implements SqlLayer, NodeFeature {
+  @Override
+  public NodeFeature engine() {
+    return this;
+  }
+
+  @Override
+  public NodeFeature connections() {
+    return this;
+  }
+
+  @Override
+  public DefinedWrites writes() {
+    return failing(DefinedWrites.class);
+  }
+
+  @Override
+  public DefinedStatements statements() {
+    return failing(DefinedStatements.class);
+  }
+
+  @Override
+  public DefinedUndrops undrops() {
+    return failing(DefinedUndrops.class);
+  }
+
+  @Override
+  public LoadSamples.Requests requests() {
+    return new LoadSamples.Requests(0, 0);
+  }
+
+  @Override
+  public void listen(MeterRegistry registry) {}
+
+  @Override
+  public void cancelAll() {}
+
+  private static <T> T failing(Class<T> type) {
+    return Reflection.newProxy(
+        type,
+        (proxy, method, arguments) -> {
+          throw new AssertionError(method + " needs SQL");
+        });
+  }
+}

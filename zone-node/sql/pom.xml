@@ -1,0 +1,30 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.isochrone</groupId>
+    <artifactId>isochrone</artifactId>
+    <version>0.4.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>isochrone-zone-sql</artifactId>
+  <name>isochrone-zone-sql</name>
+  <description>Runs SQL on a storage server: connects the engine to the node's transactions, scans and directory.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-zone-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-sql-engine</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-sql-pgwire</artifactId>
+    </dependency>
+  </dependencies>
+</project>

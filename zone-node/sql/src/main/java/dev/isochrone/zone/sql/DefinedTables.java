@@ -1,0 +1,370 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.AnswerHeader;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.Patch;
+import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.request.RowWrite;
+import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.table.ColumnView;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RowPlace;
+import dev.isochrone.server.Threads;
+import dev.isochrone.server.access.Caller;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.zone.gateway.grpc.DefinedWrites;
+import dev.isochrone.zone.routing.TableLookup;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.grpc.DefinedStatements;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Serves requests of gRPC for tables that SQL defines, so that their constraints and indexes hold
+ * whichever interface writes. The engine blocks, so it runs on bounded pools. Thread-safe; never
+ * blocks.
+ */
+public final class DefinedTables implements DefinedWrites, DefinedStatements, AutoCloseable {
+  private static final int THREADS_MAX = 64;
+  private static final int WAITING_MAX = 4_096;
+
+  private static final Refusal BUSY =
+      Refusal.later(
+          RefusalCode.OVERLOADED,
+          "too many requests for tables of SQL wait on this node",
+          Duration.ofMillis(50));
+
+  private static final String IN_SESSION =
+      "SQL defines %s, so a plain write is a transaction, which a session can't repeat safely; send it without a session, or use the client of this release";
+
+  private final NodeStores stores;
+  private final StoreContext context;
+  private final Engine engine;
+
+  /** Plain writes that wait for a lock must leave threads to its holder. */
+  private final ExecutorService plainWrites;
+
+  private final ExecutorService statements;
+
+  public DefinedTables(NodeStores stores, Engine engine) {
+    this.stores = stores;
+    this.context = stores.context();
+    this.engine = engine;
+    this.plainWrites =
+        Threads.workers("sql-writes-" + context.node().self().id(), THREADS_MAX, WAITING_MAX);
+    this.statements =
+        Threads.workers("sql-statements-" + context.node().self().id(), THREADS_MAX, WAITING_MAX);
+  }
+
+  @Override
+  public CompletableFuture<Outcome<WriteAnswer>> write(
+      Caller caller,
+      TableSpec table,
+      WriteRequest request,
+      boolean isMerge,
+      boolean isByColumn,
+      TimeLimit deadline) {
+    var grants = new TableGrants(context, caller.copy(), Optional.of(table.name()), "constraint");
+    return on(
+        plainWrites,
+        () -> {
+          checkWritable(table);
+          checkPlain(table, request);
+          while (true) {
+            Transaction transaction =
+                context
+                    .coordinator()
+                    .begin(
+                        new Transaction.Options(
+                            request.header().callerRegion(),
+                            /* locksAll= */ false,
+                            /* waivesStandbys= */ false,
+                            /* isReadCommitted= */ true))
+                    .orThrow();
+            try {
+              return write(
+                  new DocumentStatement(engine, stores.storeOf(grants), transaction, deadline),
+                  request,
+                  isMerge,
+                  new Naming(grants, isByColumn));
+            } catch (SqlException e) {
+              if (SqlErrors.toRefusal(e).kind() != RefusalKind.READ_AGAIN) {
+                throw e;
+              } else if (deadline.isExpired()) {
+                throw Refusal.of(
+                        RefusalCode.LOCKED, "other transactions kept the write from committing")
+                    .asException();
+              }
+            } finally {
+              transaction.rollBack();
+            }
+          }
+        });
+  }
+
+  /** A client with a directory refreshes it, and then leaves the session out. */
+  private static void checkPlain(TableSpec table, WriteRequest request) throws RefusedException {
+    RequestHeader header = request.header();
+    if (header.session().isPresent()) {
+      throw Refusal.of(
+              header.routedBy().isPresent() ? RefusalCode.RULE_CHANGED : RefusalCode.NOT_SUPPORTED,
+              IN_SESSION.formatted(table.name()))
+          .asException();
+    } else if (request.rows().stream()
+        .anyMatch(
+            row ->
+                row.patch()
+                        .filter(patch -> !patch.equals(Patch.assigning(patch.assigned())))
+                        .isPresent()
+                    || row.context().isPresent())) {
+      throw Refusal.of(
+              RefusalCode.INVALID_REQUEST,
+              "the rows of "
+                  + table.name()
+                  + " have a home, so they take no causal context, and a patch can only set columns")
+          .asException();
+    }
+  }
+
+  private WriteAnswer write(
+      DocumentStatement statement, WriteRequest request, boolean isMerge, Naming naming)
+      throws RefusedException {
+    RequestHeader header = request.header();
+    TableSpec table =
+        TableLookup.find(
+                context.directory(),
+                context.gateway().localRegion(),
+                request.table(),
+                header.routedBy())
+            .orThrow();
+    List<Key> keys = new ArrayList<>();
+    for (RowWrite row : request.rows()) {
+      keys.add(completeKey(table, row.key(), header.callerRegion()));
+    }
+    ColumnView view = statement.columns(table);
+    Map<Key, Optional<Document>> rows = new LinkedHashMap<>();
+    for (Transaction.Row present : statement.lock(table, keys)) {
+      RowWrite row = request.rows().get(rows.size());
+      checkCondition(row.condition(), present, stored -> naming.show(view, stored));
+      Optional<Document> given = row.patch().map(Patch::assigned).or(row::document);
+      Document kept =
+          present
+              .document()
+              .map(stored -> naming.kept(view, stored, row, isMerge))
+              .orElse(Document.EMPTY);
+      Optional<Document> next =
+          naming.resolve(view, present.key(), given, () -> present).map(kept::with);
+      if (rows.put(present.key(), next) != null) {
+        throw Refusal.of(RefusalCode.INVALID_REQUEST, "two rows of the write have the same key")
+            .asException();
+      }
+    }
+    statement.write(table, rows);
+    RowPlace place = context.place(table, keys.get(0)).orThrow();
+    Origin origin = context.directory().region(place.home().region()).orElseThrow().origin();
+    Version version =
+        new Version(
+            place.home().epoch(), new Stamp(statement.commit(request.concern()).time(), origin));
+    WriteAnswer answer = new WriteAnswer(header(request, place.home(), version));
+    return request.rows().get(0).key().in(table).orThrow().equals(keys.get(0))
+        ? answer
+        : answer.withKey(keys.get(0));
+  }
+
+  /**
+   * How a caller names the values in its documents: by their columns, or by their stored fields.
+   */
+  private record Naming(TableGrants grants, boolean isByColumn) {
+    Document show(ColumnView view, Document stored) {
+      return isByColumn ? view.show(stored) : stored;
+    }
+
+    /**
+     * The columns that stay unless the write names them. A client of 0.3.0 merges by writing back
+     * the version that it has read, without the values that the stored document only implies.
+     */
+    Document kept(ColumnView view, Document stored, RowWrite row, boolean isMerge) {
+      if (isMerge || row.patch().isPresent()) {
+        return view.show(stored);
+      }
+      return !isByColumn && row.condition() instanceof Condition.IsVersion
+          ? view.impliedBy(stored)
+          : Document.EMPTY;
+    }
+
+    Optional<Document> resolve(
+        ColumnView view, Key key, Optional<Document> given, Supplier<Transaction.Row> present)
+        throws RefusedException {
+      if (given.isEmpty()) {
+        return given;
+      }
+      // A caller that may only write must not learn from a refusal what the row has.
+      Supplier<Document> readable =
+          () ->
+              present
+                  .get()
+                  .document()
+                  .filter(any -> grants.canGet(view.table(), key))
+                  .orElse(Document.EMPTY);
+      return Optional.of(
+          isByColumn ? view.resolve(given.get()) : view.resolveStored(given.get(), readable));
+    }
+  }
+
+  private AnswerHeader header(WriteRequest request, Home home, Version version) {
+    return new AnswerHeader(
+        context.node().clock().now(),
+        new AnswerHeader.Served(context.gateway().localRegion(), context.node().self().id()),
+        new AnswerHeader.HomeOf(home.region(), home.epoch()),
+        Optional.of(version),
+        Optional.of(Duration.ZERO),
+        /* leader= */ Optional.empty(),
+        request.header().id());
+  }
+
+  private static void checkCondition(
+      Condition condition, Transaction.Row present, UnaryOperator<Document> show)
+      throws RefusedException {
+    boolean holds =
+        condition == Condition.None.NONE
+            || (condition == Condition.Absent.ABSENT
+                ? present.document().isEmpty()
+                : condition.equals(Condition.on(present.version())));
+    if (!holds) {
+      throw Refusal.of(
+              RefusalCode.CONDITION_FAILED,
+              present.document().isEmpty()
+                  ? "the row does not exist"
+                  : "the row exists with another version")
+          .withCurrentRow(new Refusal.CurrentRow(present.version(), present.document().map(show)))
+          .asException();
+    }
+  }
+
+  @Override
+  public CompletableFuture<Outcome<Key>> write(
+      Caller caller,
+      Transaction transaction,
+      TableSpec table,
+      KeyForm form,
+      Optional<Document> document,
+      boolean isByColumn,
+      TimeLimit deadline) {
+    var grants =
+        new TableGrants(
+            context, caller.copy(), Optional.of(table.name()), "transaction " + transaction.id());
+    return on(
+        statements,
+        () -> {
+          checkWritable(table);
+          if (transaction.waivesStandbys() && context.directory().sqlTables().isLinked(table)) {
+            throw Refusal.of(
+                    RefusalCode.NOT_SUPPORTED,
+                    table.name()
+                        + " has indexes or foreign keys, which a failover could tear; don't waive the standbys")
+                .asException();
+          }
+          Key key = completeKey(table, form, Optional.of(transaction.callerRegion()));
+          RowPlace unused = context.place(table, key).orThrow();
+          var statement =
+              new DocumentStatement(engine, stores.storeOf(grants), transaction, deadline);
+          Optional<Document> row =
+              new Naming(grants, isByColumn)
+                  .resolve(
+                      statement.columns(table),
+                      key,
+                      document,
+                      () -> statement.lock(table, List.of(key)).get(0));
+          statement.write(table, Map.of(key, row));
+          return key;
+        });
+  }
+
+  @Override
+  public CompletableFuture<Outcome<List<Transaction.Row>>> lookUp(
+      Caller caller, Transaction transaction, Lookup lookup, TimeLimit deadline) {
+    var grants =
+        new TableGrants(
+            context, caller.copy(), Optional.empty(), "transaction " + transaction.id());
+    return on(
+        statements,
+        () ->
+            new DocumentStatement(engine, stores.storeOf(grants), transaction, deadline)
+                .lookUp(lookup.table(), lookup.index(), lookup.values(), lookup.limit()));
+  }
+
+  private static void checkWritable(TableSpec table) throws RefusedException {
+    if (table.attributes().links().isInternal()
+        || table.isHidden()
+        || table.dropped().isPresent()) {
+      throw Refusal.of(RefusalCode.NOT_SUPPORTED, "only SQL writes " + table.name()).asException();
+    }
+  }
+
+  private Key completeKey(TableSpec table, KeyForm form, Optional<Region> callerRegion)
+      throws RefusedException {
+    Key key = form.in(table).orThrow();
+    return Placement.fillRegion(table, key, callerRegion.orElse(context.gateway().localRegion()))
+        .orElse(key);
+  }
+
+  @FunctionalInterface
+  interface Work<T> {
+    T run() throws RefusedException;
+  }
+
+  static <T> CompletableFuture<Outcome<T>> on(Executor pool, Work<T> work) {
+    try {
+      return CompletableFuture.supplyAsync(() -> outcomeOf(work), pool);
+    } catch (RejectedExecutionException e) {
+      return CompletableFuture.completedFuture(Outcome.refused(BUSY));
+    }
+  }
+
+  private static <T> Outcome<T> outcomeOf(Work<T> work) {
+    try {
+      return Outcome.done(work.run());
+    } catch (RefusedException e) {
+      return Outcome.refused(e.refusal());
+    } catch (SqlException e) {
+      return Outcome.refused(SqlErrors.toRefusal(e));
+    }
+  }
+
+  /**
+   * Takes no more requests. Those under way end by their deadlines; an interrupt could damage the
+   * store.
+   */
+  @Override
+  public void close() {
+    plainWrites.shutdown();
+    statements.shutdown();
+  }
+}

@@ -1,0 +1,128 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.Streams;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.table.ColumnView;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.write.DocumentWriter;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.TransactionLimits;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One request of gRPC that runs through the engine, in a given transaction. Its calls block, and
+ * throw {@code SqlException}.
+ */
+final class DocumentStatement {
+  private static final String SAVEPOINT = "write with constraints";
+
+  private final Transaction transaction;
+  private final Waiter waiter;
+  private final TimeLimit deadline;
+  private final Transaction.View view;
+  private final DocumentWriter writer;
+
+  DocumentStatement(Engine engine, NodeStore store, Transaction transaction, TimeLimit deadline) {
+    Runnable checkDeadline =
+        () -> {
+          if (deadline.isExpired()) {
+            throw SqlState.QUERY_CANCELED.error(
+                "the request has waited too long for locks or servers");
+          }
+        };
+    var options =
+        new StoreTransaction.Options(
+            transaction.isReadCommitted(),
+            ReadLevel.of(Consistency.STRONG),
+            WriteConcern.HOME,
+            /* isSingleStatement= */ false,
+            /* isOneRead= */ false);
+    NodeTransaction joined = store.begin(options, checkDeadline);
+    this.transaction = transaction;
+    this.waiter = new Waiter(deadline.ticker(), () -> {});
+    this.deadline = deadline;
+    this.view = joined.join(transaction);
+    this.writer = new DocumentWriter(engine.library(), engine.context(store, joined));
+  }
+
+  ColumnView columns(TableSpec table) {
+    return writer.view(table);
+  }
+
+  /** Puts rows, and deletes those without a document. If that fails, it has no effect. */
+  void write(TableSpec table, Map<Key, Optional<Document>> rows) {
+    SqlErrors.throwIfRefused(transaction.savepoint(SAVEPOINT));
+    transaction.dependOn(table);
+    boolean isDone = false;
+    try {
+      rows.forEach((key, document) -> write(table, key, document));
+      writer.finish();
+      isDone = true;
+    } finally {
+      // These fail only if the transaction has ended.
+      Optional<Refusal> unused = isDone ? Optional.empty() : transaction.rollBackTo(SAVEPOINT);
+      unused = transaction.release(SAVEPOINT);
+    }
+  }
+
+  /** A delete gives even a row that is absent a new version, as in any other table. */
+  private void write(TableSpec table, Key key, Optional<Document> document) {
+    if (document.isPresent()) {
+      writer.put(table, key, document.get());
+    } else {
+      writer.delete(table, key);
+      Key unused = await(transaction.write(TransactionRows.name(table, key), document, deadline));
+    }
+  }
+
+  /** The newest versions of rows, once the transaction has their locks. */
+  List<Transaction.Row> lock(TableSpec table, List<Key> keys) {
+    return await(transaction.get(names(table, keys), /* lock= */ true, deadline));
+  }
+
+  Transaction.Committed commit(WriteConcern concern) {
+    return await(transaction.commit(concern, deadline));
+  }
+
+  /**
+   * The rows with these values in an index. A limit of 0 asks for all, and fails if they don't fit
+   * a get.
+   */
+  List<Transaction.Row> lookUp(TableSpec table, String index, Key values, int limit) {
+    int rowsMax =
+        limit < 1 || limit > TransactionLimits.ROWS_PER_STATEMENT_MAX
+            ? TransactionLimits.ROWS_PER_STATEMENT_MAX + 1
+            : limit;
+    List<Key> keys =
+        Streams.stream(writer.lookup(table, index, values.parts()))
+            .limit(rowsMax)
+            .map(StoreTransaction.Row::key)
+            .toList();
+    if (keys.size() > TransactionLimits.ROWS_PER_STATEMENT_MAX) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+          "more than 4,096 rows match; set a limit, or use SQL");
+    }
+    return await(transaction.get(view, names(table, keys), deadline));
+  }
+
+  private static List<Transaction.RowName> names(TableSpec table, List<Key> keys) {
+    return keys.stream().map(key -> TransactionRows.name(table, key)).toList();
+  }
+
+  private <T> T await(CompletableFuture<Outcome<T>> statement) {
+    return SqlErrors.valueOf(waiter.await(statement));
+  }
+}

@@ -1,0 +1,48 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.AbstractIterator;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.zone.transaction.protocol.TransactionLimits;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The rows of a scan, read page by page. It holds nothing open, so it needs no close. */
+final class PagedRows extends AbstractIterator<Row> {
+  /** Pages begin small, because a query with a limit may need no more. */
+  private static final int FIRST_PAGE_ROWS = 256;
+
+  /** Reads pages. */
+  @FunctionalInterface
+  interface Source {
+    /** Reads the page after a token, which is empty for the first. */
+    Page read(Bytes resume, int rowsMax);
+  }
+
+  /** Some rows, and the token of the next page; it is empty at the end. */
+  record Page(List<Row> rows, Bytes resume) {}
+
+  private final Source source;
+  private Iterator<Row> rows = Collections.emptyIterator();
+  private Bytes resume = Bytes.EMPTY;
+  private boolean hasNextPage = true;
+  private int count;
+
+  PagedRows(Source source) {
+    this.source = source;
+  }
+
+  @Override
+  protected @Nullable Row computeNext() {
+    while (!rows.hasNext() && hasNextPage) {
+      Page page = source.read(resume, Math.max(FIRST_PAGE_ROWS, 4 * count));
+      count = Math.min(count + page.rows().size(), TransactionLimits.ROWS_PER_STATEMENT_MAX);
+      rows = page.rows().iterator();
+      resume = page.resume();
+      hasNextPage = !resume.isEmpty();
+    }
+    return rows.hasNext() ? rows.next() : endOfData();
+  }
+}

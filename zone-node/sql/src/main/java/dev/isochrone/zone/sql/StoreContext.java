@@ -1,0 +1,101 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedRequest;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.scan.ScanPage;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.scan.ScanRequest;
+import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RangeLocation;
+import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.placement.RowPlace;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.transaction.coordinator.Coordinator;
+import dev.isochrone.zone.transaction.protocol.ScannedHomes;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The parts of a node that its stores share.
+ *
+ * @param scans reads the next rows of a scan, on this node or on others
+ */
+public record StoreContext(
+    NodeParts node,
+    Gateway gateway,
+    Coordinator coordinator,
+    Function<ScanRequest, CompletableFuture<Outcome<ScanPage<ScannedRow>>>> scans,
+    Function<FeedRequest, CompletableFuture<Outcome<FeedPage>>> feeds,
+    Supplier<String> requestIds) {
+  Directory directory() {
+    return gateway.directory();
+  }
+
+  RequestHeader newHeader() {
+    return new RequestHeader(
+        requestIds.get(),
+        Optional.of(gateway.localRegion()),
+        /* noForward= */ false,
+        Optional.empty());
+  }
+
+  /** The place of a row. Refused if no row can have this key. */
+  Outcome<RowPlace> place(TableSpec table, Key key) {
+    Directory directory = directory();
+    return Placement.fillRegion(table, key, gateway.localRegion()).isPresent()
+        ? Outcome.refused(
+            Refusal.of(
+                RefusalCode.NO_HOME, "the region column of " + table.visibleName() + " is empty"))
+        : Placement.place(
+            directory, table, key, directory.servingRegion(table, gateway.localRegion()));
+  }
+
+  /** The homes of a range; none if no row can be in it. */
+  SortedSet<Region> homes(TableSpec table, ScanRange range) {
+    Directory directory = directory();
+    Outcome<RangeLocation> location =
+        RangePlacement.place(
+            directory, table, range, directory.servingRegion(table, gateway.localRegion()));
+    if (location instanceof Outcome.Refused<?> refused
+        && refused.refusal().code() == RefusalCode.NO_HOME) {
+      return new TreeSet<>();
+    }
+    Optional<RangeLocation.PartitionKey> key = SqlErrors.valueOf(location).partitionKey();
+    if (!table.placement().locality().isHomed()) {
+      return directory.homes(table);
+    }
+    return key.isPresent()
+        ? new TreeSet<>(Set.of(key.get().home().region()))
+        : ScannedHomes.ofRange(directory, table, range).toOptional().orElseGet(TreeSet::new);
+  }
+
+  boolean hasCopy(TableSpec table) {
+    return !table.placement().isResidentByHome()
+        && directory().holdsDomain(table, gateway.localRegion());
+  }
+
+  /** Fails with 40001 unless the name still leads to this table, because requests go by name. */
+  void requireCurrent(TableSpec table) {
+    if (directory().table(table.name()).filter(found -> found.id() == table.id()).isEmpty()) {
+      throw SqlErrors.of(
+          Refusal.of(
+              RefusalCode.TRANSACTION_CONFLICT,
+              table.visibleName() + " was dropped, renamed or replaced during the statement"));
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.server.Threads;
+import dev.isochrone.server.access.Caller;
+import dev.isochrone.sql.ddl.Undrop;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.write.SessionTransaction;
+import dev.isochrone.zone.admin.grpc.DefinedUndrops;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the undrops of SQL's objects through the engine. Thread-safe; never blocks. */
+public final class Undrops implements DefinedUndrops, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Undrops.class);
+  private static final int THREADS_MAX = 8;
+  private static final int WAITING_MAX = 64;
+
+  /** The answer waits this long for the validation of foreign keys, which then goes on. */
+  private static final long VALIDATION_WAIT_SECONDS = 3;
+
+  private static final String UNFINISHED =
+      "the foreign keys hold for new rows, and the older rows are still being checked; see convalidated in pg_constraint";
+
+  private final NodeStores stores;
+  private final Engine engine;
+  private final ExecutorService pool;
+
+  public Undrops(NodeStores stores, Engine engine) {
+    this.stores = stores;
+    this.engine = engine;
+    this.pool =
+        Threads.workers(
+            "sql-undrops-" + stores.context().node().self().id(), THREADS_MAX, WAITING_MAX);
+  }
+
+  @Override
+  public Optional<TableSpec> find(int id) {
+    return stores
+        .context()
+        .directory()
+        .table(id)
+        .filter(table -> table.dropped().isPresent() && table.attributes().hasDefinition())
+        .filter(any -> FormatFeature.ALL_DROPS_KEPT.isOn(stores.context().node().formatLevel()));
+  }
+
+  @Override
+  public CompletableFuture<Outcome<List<String>>> run(Caller caller, TableSpec dropped) {
+    Store store = stores.storeOf(caller.copy());
+    return DefinedTables.on(pool, () -> undrop(store, dropped));
+  }
+
+  private List<String> undrop(Store store, TableSpec dropped) {
+    // A context needs a transaction, but DDL begins its own transactions.
+    StoreTransaction ended = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+    ended.rollBack();
+    Undrop undrop;
+    try {
+      undrop = Undrop.run(engine.library(), engine.context(store, ended), dropped);
+    } catch (SqlException e) {
+      // A client repeats a slow call at another node, and either attempt can win.
+      if (e.state() == SqlState.UNDEFINED_TABLE
+          && store.tables().all().stream().anyMatch(table -> table.id() == dropped.id())) {
+        return List.of();
+      }
+      throw e;
+    }
+    List<String> failures =
+        CompletableFuture.supplyAsync(() -> validate(undrop), pool)
+            .copy() // A future that has timed out would skip its task.
+            .completeOnTimeout(List.of(UNFINISHED), VALIDATION_WAIT_SECONDS, TimeUnit.SECONDS)
+            .join();
+    return Stream.concat(undrop.notes().stream(), failures.stream()).toList();
+  }
+
+  /** Logs the failures, because the caller may have its answer already. */
+  private static List<String> validate(Undrop undrop) {
+    List<String> failures = undrop.validate();
+    failures.forEach(failure -> LOG.warn("Undrop: {}", failure));
+    return failures;
+  }
+
+  @Override
+  public void close() {
+    pool.shutdown();
+  }
+}

@@ -1,0 +1,75 @@
+package dev.isochrone.zone.sql.fragment;
+
+import dev.isochrone.server.Threads;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.transaction.protocol.TransactionLimits;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/**
+ * Runs the pages of fragments, which give way to writes. If a thread had to wait for a processor
+ * during a task, and the node is writing, the thread rests afterwards in proportion. Java's
+ * priorities have no effect on Linux.
+ */
+public final class FragmentThreads implements Executor, AutoCloseable {
+  static final int COUNT = Runtime.getRuntime().availableProcessors();
+
+  private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
+  private static final ThreadMXBean CLOCKS = ManagementFactory.getThreadMXBean();
+  private static final int REST_PER_WAIT = 8;
+  private static final Duration REST_MAX = Duration.ofMillis(100);
+
+  /** Even an idle machine causes shorter waits. */
+  private static final Duration WAIT_MIN = Duration.ofMillis(1);
+
+  /** A node counts as writing for this long after a change of a row. */
+  private static final Duration WRITING_FOR = Duration.ofMillis(100);
+
+  private final NodeParts node;
+  private final Supplier<Collection<PartitionReplica>> replicas;
+  private final ExecutorService threads;
+
+  public FragmentThreads(NodeParts node, Supplier<Collection<PartitionReplica>> replicas) {
+    this.node = node;
+    this.replicas = replicas;
+    this.threads =
+        Threads.workers("fragments-" + node.self().id(), COUNT, TransactionLimits.OPEN_MAX);
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    threads.execute(
+        () -> {
+          long before = notRunningNanos();
+          task.run();
+          long waited = notRunningNanos() - before;
+          if (waited > WAIT_MIN.toNanos() && isWriting()) {
+            LockSupport.parkNanos(Math.min(REST_PER_WAIT * waited, REST_MAX.toNanos()));
+          }
+        });
+  }
+
+  /** Grows while this thread does not run. */
+  private long notRunningNanos() {
+    return node.ticker().nanos() - CLOCKS.getCurrentThreadCpuTime();
+  }
+
+  private boolean isWriting() {
+    long since = node.physicalClock().millis() - WRITING_FOR.toMillis();
+    return replicas.get().stream().anyMatch(replica -> replica.lastChange().millis() > since);
+  }
+
+  /** Waits for the pages, because a store can't close before them. */
+  @Override
+  public void close() {
+    threads.shutdown();
+    Threads.awaitEnd(threads, CLOSE_WAIT, () -> {});
+  }
+}

@@ -1,0 +1,203 @@
+package dev.isochrone.zone.sql.fragment;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.sql.fragment.Fragment;
+import dev.isochrone.zone.partition.OwnSlots;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.transaction.participant.FragmentServer;
+import dev.isochrone.zone.transaction.participant.HomeFilter;
+import dev.isochrone.zone.transaction.participant.Homes;
+import dev.isochrone.zone.transaction.participant.SnapshotReads;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.Piece;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs fragments on the leaders of this node, page by page. It keeps a fragment between its pages
+ * only to save the decoding. Thread-safe; never blocks.
+ */
+public final class Fragments implements FragmentServer {
+  /** Other queries wait for at most a few pages. */
+  private static final Duration PAGE_TIME = Duration.ofMillis(25);
+
+  private static final Duration KEPT_FOR = Duration.ofSeconds(10);
+  private static final int ENTRY_BYTES = 4 << 10;
+
+  /** A decoded fragment takes several times its bytes. */
+  private static final int MEMORY_PER_BYTE = 5;
+
+  private static final Refusal CANCELLED =
+      Refusal.of(RefusalCode.TRANSACTION_ENDED, "the statement has ended");
+  private static final Refusal TOO_SLOW =
+      Refusal.later(
+          RefusalCode.OVERLOADED,
+          "a partition could not compute one page in time. " + Fragment.HINT,
+          Duration.ofMillis(100));
+
+  /** A fragment that this node has. */
+  static final class Kept {
+    private final Bytes bytes;
+    private @Nullable Fragment decoded;
+    private volatile boolean isCancelled;
+
+    private Kept(Bytes bytes) {
+      this.bytes = bytes;
+    }
+
+    Bytes bytes() {
+      return bytes;
+    }
+
+    boolean isCancelled() {
+      return isCancelled;
+    }
+
+    /** Call it on a thread for fragments. */
+    synchronized Fragment decoded() throws RefusedException {
+      try {
+        decoded = decoded == null ? Fragment.decode(bytes) : decoded;
+        return decoded;
+      } catch (FormatException e) {
+        throw Refusal.of(
+                RefusalCode.NEWER_FORMAT, "this node can't run a fragment. " + Fragment.HINT)
+            .asException();
+      }
+    }
+  }
+
+  private final Homes homes;
+  private final LocalReplicas replicas;
+  private final Calls calls;
+  private final SnapshotReads reads;
+  private final Executor threads;
+  private final Cache<Call.FragmentId, Kept> kept;
+
+  /** The fragments that it keeps take about {@code bytesMax} of memory at most. */
+  public Fragments(Calls calls, SnapshotReads reads, Executor threads, long bytesMax) {
+    this.homes = reads.homes();
+    this.replicas = reads.replicas();
+    this.calls = calls;
+    this.reads = reads;
+    this.threads = threads;
+    this.kept =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .ticker(() -> homes.gateway().ticker().nanos())
+            .expireAfterAccess(KEPT_FOR)
+            .maximumWeight(bytesMax)
+            .<Call.FragmentId, Kept>weigher(
+                (id, each) -> ENTRY_BYTES + MEMORY_PER_BYTE * each.bytes.length())
+            .build();
+  }
+
+  @Override
+  public Step<Reply> compute(int partition, Call.Compute call, TimeLimit deadline) {
+    Optional<PartitionReplica> leader = replicas.findLeader(partition);
+    if (leader.isEmpty()) {
+      return Step.refused(homes.gateway().notLeader(partition));
+    }
+    Call.FragmentId id = call.job().id();
+    Kept fragment =
+        call.fragment()
+            .map(bytes -> kept.get(id, any -> new Kept(bytes)))
+            .orElseGet(() -> kept.getIfPresent(id));
+    if (fragment == null) {
+      return Step.done(new Reply.Unknown());
+    } else if (fragment.isCancelled) {
+      return Step.refused(CANCELLED);
+    }
+    return call.scope() == Call.Compute.Scope.PAGE
+        ? Step.run(() -> page(leader.get(), fragment, call, deadline))
+        : new RegionMerge(calls, threads, fragment, call, deadline).run();
+  }
+
+  /** A mark takes the fragment's place, and also stops calls that arrive later. */
+  @Override
+  public Step<Reply> cancel(int partition, Call.FragmentId id) {
+    Kept mark = new Kept(Bytes.EMPTY);
+    mark.isCancelled = true;
+    Kept before = kept.asMap().put(id, mark);
+    if (before != null) {
+      before.isCancelled = true;
+    }
+    return replicas.findLeader(partition).isPresent()
+        ? Step.done(new Reply.Aborted())
+        : Step.refused(homes.gateway().notLeader(partition));
+  }
+
+  /** Forgets the fragments that have had no page for a while. */
+  public void tick() {
+    kept.cleanUp();
+  }
+
+  private Step<Reply> page(
+      PartitionReplica leader, Kept fragment, Call.Compute call, TimeLimit deadline) {
+    List<Call.Range> ranges = new ArrayList<>();
+    for (Piece piece : call.pieces()) {
+      ranges.add(new Call.Range(piece.keys(), call.job().homes()));
+      call.job()
+          .colocated()
+          .forEach(
+              table ->
+                  ranges.add(
+                      new Call.Range(Piece.keysOf(table, piece.slots()), call.job().homes())));
+    }
+    Supplier<Optional<Refusal>> checkWanted =
+        () ->
+            fragment.isCancelled
+                ? Optional.of(CANCELLED)
+                : deadline.isExpired() ? Optional.of(TOO_SLOW) : Optional.empty();
+    return reads
+        .open(leader, call.moment(), List.of(), ranges)
+        .then(
+            view ->
+                Step.on(
+                    threads,
+                    () -> Step.done(read(leader, view, fragment.decoded(), call, checkWanted))));
+  }
+
+  private Reply read(
+      PartitionReplica leader,
+      SnapshotReads.View view,
+      Fragment fragment,
+      Call.Compute call,
+      Supplier<Optional<Refusal>> checkWanted)
+      throws RefusedException {
+    Step.require(checkWanted.get());
+    Piece first = call.pieces().get(0);
+    Routes routes = homes.admit(new Call.Range(first.keys(), call.job().homes()), leader);
+    HomeFilter atHome =
+        HomeFilter.of(routes, first.keys().tableId(), homes.gateway().localRegion());
+    try (StoreSnapshot snapshot = leader.store().snapshot()) {
+      for (Piece piece : call.pieces()) {
+        Step.require(OwnSlots.check(snapshot.metadata(), piece.keys()));
+      }
+      var source = new PageRows.Source(leader, snapshot, view, atHome, homes.self().sealer());
+      PageRows rows = new PageRows(source, call, calls.in(PAGE_TIME), checkWanted);
+      Reply reply = rows.reply(fragment.run(rows, first.skip(), call.job().rowsMax()));
+      Step.require(homes.checkFence(routes));
+      return reply;
+    } catch (PageRows.Stopped e) {
+      throw e.refusal().asException();
+    }
+  }
+}

@@ -1,0 +1,244 @@
+package dev.isochrone.zone.sql.fragment;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.RangeLocation;
+import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.sql.store.Computation;
+import dev.isochrone.zone.transaction.coordinator.FragmentCalls;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.HomesVersion;
+import dev.isochrone.zone.transaction.protocol.Piece;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.ScannedHomes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A fragment on its way through the homes of a table, as its gateway sees it. Each home has a rest
+ * of pieces, and at most one call under way. Only a reply that is accepted shortens the rest, so no
+ * row counts twice, whatever fails and is routed again. Not thread-safe.
+ */
+public final class Gather {
+  private static final Duration CALL_MAX = RegionMerge.TIME_MAX.plusSeconds(2);
+
+  /** The keys of one call's pieces, which share its message with the fragment. */
+  private static final int PIECE_BYTES_MAX = 512 << 10;
+
+  private static final class AtHome {
+    final Origin origin;
+    List<Piece> rest = new ArrayList<>();
+
+    /** The call under way has so many of the first pieces. */
+    int sent;
+
+    volatile @Nullable Step<Reply> reply;
+    boolean hasFragment;
+    final Set<Integer> asked = ConcurrentHashMap.newKeySet();
+
+    AtHome(Origin origin) {
+      this.origin = origin;
+    }
+  }
+
+  private final Calls calls;
+  private final FragmentCalls view;
+  private final Computation computation;
+  private final Call.FragmentId id;
+
+  /** The homes of the rows must not change from this version on. */
+  private final HomesVersion begun;
+
+  private final List<AtHome> homes = new ArrayList<>();
+  private int turn;
+  private volatile boolean isClosed;
+
+  /** Sends nothing yet. The caller must close it. */
+  public Gather(FragmentCalls view, Computation computation) throws RefusedException {
+    this.calls = view.calls();
+    this.view = view;
+    this.computation = computation;
+    this.id = view.id();
+    Routes routes = calls.routes();
+    this.begun = routes.homes();
+    TableSpec table = view.current(computation.table());
+    for (TableSpec other : computation.colocated()) {
+      if (!ScannedHomes.areColocated(routes.directory(), table, view.current(other))) {
+        throw Refusals.RANGE_MOVED.asException();
+      }
+    }
+    Map<Origin, Set<Piece>> pieces = new TreeMap<>();
+    for (ScanRange range : computation.ranges()) {
+      RangeLocation location = RangePlacement.place(routes.directory(), table, range).orThrow();
+      List<RegionEntry> regions = routes.homes(table, range, location);
+      for (TableSpec each : tables()) {
+        view.requireResident(each, range, regions);
+      }
+      regions.forEach(
+          region ->
+              pieces
+                  .computeIfAbsent(region.origin(), any -> new LinkedHashSet<>())
+                  .add(Piece.of(location)));
+    }
+    pieces.forEach(
+        (origin, all) -> {
+          AtHome home = new AtHome(origin);
+          home.rest.addAll(all);
+          homes.add(home);
+        });
+  }
+
+  private Iterable<TableSpec> tables() {
+    return Iterables.concat(List.of(computation.table()), computation.colocated());
+  }
+
+  /** The next outputs; none at the end. Unless the caller has a limit, the calls for more begin. */
+  public CompletableFuture<Outcome<List<Bytes>>> next(TimeLimit deadline) {
+    return view.statement(() -> exchange(deadline));
+  }
+
+  private Step<List<Bytes>> exchange(TimeLimit deadline) {
+    return calls
+        .repeat(
+            Refusals::isTransient, deadline, () -> send(deadline).then(any -> receive(deadline)))
+        .then(
+            outputs ->
+                computation.rowsMax() < Long.MAX_VALUE
+                    ? Step.done(outputs)
+                    : Step.run(() -> send(deadline))
+                        .handle(any -> Step.done(outputs), any -> Step.done(outputs)));
+  }
+
+  private Step<Step.Ok> send(TimeLimit deadline) throws RefusedException {
+    List<AtHome> idle =
+        homes.stream().filter(home -> home.reply == null && !home.rest.isEmpty()).toList();
+    if (isClosed) {
+      throw Refusals.ENDED.asException();
+    } else if (idle.isEmpty()) {
+      return Step.OK;
+    }
+    Routes routes = calls.routes();
+    for (TableSpec table : tables()) {
+      if (routes.hasMoved(routes.table(table.id()), begun)) {
+        throw Refusals.RANGE_MOVED.asException();
+      }
+    }
+    Set<OriginPartition> partitions = new TreeSet<>();
+    for (AtHome home : idle) {
+      Layout layout =
+          routes
+              .directory()
+              .origin(home.origin)
+              .orElseThrow(Refusals.RANGE_MOVED::asException)
+              .layout();
+      home.rest = home.rest.stream().flatMap(piece -> piece.route(layout).stream()).toList();
+      home.rest.forEach(
+          piece -> partitions.add(new OriginPartition(home.origin, piece.partition())));
+    }
+    Call.Job job =
+        new Call.Job(
+            id,
+            routes.homes(),
+            computation.colocated().stream().map(TableSpec::id).toList(),
+            computation.rowsMax());
+    return view.survey(partitions, deadline)
+        .map(
+            at -> {
+              idle.stream()
+                  .filter(home -> !home.rest.isEmpty())
+                  .forEach(home -> send(home, job, at));
+              return Step.Ok.OK;
+            });
+  }
+
+  private void send(AtHome home, Call.Job job, HlcTimestamp at) {
+    home.sent = 0;
+    for (int bytes = 0; bytes < PIECE_BYTES_MAX && home.sent < home.rest.size(); home.sent++) {
+      Piece piece = home.rest.get(home.sent);
+      bytes += piece.keys().from().length() + piece.keys().to().length();
+      home.asked.add(piece.partition());
+    }
+    Optional<Bytes> fragment =
+        Optional.of(computation.fragment())
+            .filter(bytes -> !home.hasFragment || bytes.length() <= RegionMerge.RESENT_BYTES_MAX);
+    home.reply =
+        view.send(
+            home.origin, job, fragment, home.rest.subList(0, home.sent), at, calls.in(CALL_MAX));
+  }
+
+  private Step<List<Bytes>> receive(TimeLimit deadline) {
+    List<CompletableFuture<AtHome>> answering = new ArrayList<>();
+    for (AtHome home : homes) {
+      Step<Reply> reply = home.reply;
+      if (reply != null) {
+        answering.add(reply.future().handle((outcome, failure) -> home));
+      }
+    }
+    if (answering.isEmpty()) {
+      return Step.done(List.of());
+    }
+    Collections.rotate(
+        answering, turn++); // Or a home that is always ready would starve the others.
+    return new Step<>(
+            CompletableFuture.anyOf(answering.toArray(CompletableFuture<?>[]::new))
+                .thenApply(home -> Outcome.done((AtHome) home)))
+        .then(
+            home -> {
+              Step<Reply> reply = requireNonNull(home.reply);
+              home.reply = null;
+              return reply.then(answer -> accept(home, answer, deadline));
+            });
+  }
+
+  private Step<List<Bytes>> accept(AtHome home, Reply reply, TimeLimit deadline) {
+    home.hasFragment = !(reply instanceof Reply.Unknown);
+    if (!(reply instanceof Reply.Computed computed) || view.isOutdated(computed)) {
+      return Step.refused(Refusals.OTHER_DIRECTORY);
+    }
+    home.rest =
+        Lists.newArrayList(
+            Iterables.concat(computed.rest(), home.rest.subList(home.sent, home.rest.size())));
+    return view.remember(home.origin, begun, computed, deadline).map(any -> computed.outputs());
+  }
+
+  /** Stops the pages that are under way, and frees a large fragment. Any thread may call it. */
+  public void close() {
+    isClosed = true;
+    for (AtHome home : homes) {
+      if (home.reply != null || computation.fragment().length() > RegionMerge.RESENT_BYTES_MAX) {
+        home.asked.forEach(
+            partition ->
+                calls.tell(new OriginPartition(home.origin, partition), new Call.Cancel(id)));
+      }
+      home.asked.clear();
+    }
+  }
+}

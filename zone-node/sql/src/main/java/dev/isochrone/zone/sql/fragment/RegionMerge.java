@@ -1,0 +1,180 @@
+package dev.isochrone.zone.sql.fragment;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.sql.fragment.Outputs;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.Piece;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.transaction.protocol.TransactionLimits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * Runs the pages of a fragment at the partitions of this region, several at once, and merges their
+ * outputs. The pieces of a page that fails stay in the rest. Not thread-safe; never blocks.
+ */
+final class RegionMerge {
+  static final Duration TIME_MAX = Duration.ofSeconds(3);
+
+  /** A smaller fragment travels with each call. */
+  static final int RESENT_BYTES_MAX = 16 << 10;
+
+  private static final Duration TIME_TO_ANSWER = Duration.ofMillis(500);
+  private static final int PAGES_MAX = 16;
+
+  /** No further round follows an output of this size. */
+  private static final int OUTPUT_BYTES = 1 << 20;
+
+  /** Pages beyond it are dropped, so that the reply fits a message. */
+  private static final int OUTPUT_BYTES_MAX = 8 << 20;
+
+  private final Calls calls;
+  private final Executor threads;
+  private final Fragments.Kept fragment;
+  private final Call.Compute call;
+  private final TimeLimit lastRound;
+  private final TimeLimit deadline;
+
+  /** Without their rests and outputs. */
+  private final List<Reply.Computed> pages = new ArrayList<>();
+
+  private List<Piece> rest;
+  private List<Bytes> outputs = new ArrayList<>();
+  private Call.Moment moment;
+
+  RegionMerge(
+      Calls calls,
+      Executor threads,
+      Fragments.Kept fragment,
+      Call.Compute call,
+      TimeLimit deadline) {
+    this.calls = calls;
+    this.threads = threads;
+    this.fragment = fragment;
+    this.call = call;
+    this.lastRound = calls.in(TIME_MAX);
+    this.deadline = calls.in(deadline.remaining().minus(TIME_TO_ANSWER));
+    this.rest = call.pieces();
+    this.moment = call.moment();
+  }
+
+  /** A first read chooses the moment of the others, so it runs alone. */
+  Step<Reply> run() {
+    List<List<Piece>> all = Piece.pages(rest);
+    List<List<Piece>> round =
+        all.subList(0, Math.min(all.size(), moment.isFirst() ? 1 : PAGES_MAX));
+    rest = Lists.newArrayList(Iterables.concat(all.subList(round.size(), all.size())));
+    return Step.all(
+            round.stream()
+                .map(pieces -> new Step<>(page(pieces).future().thenApply(Outcome::done))))
+        .then(replies -> afterRound(round, replies));
+  }
+
+  private Step<Reply.Computed> page(List<Piece> pieces) {
+    OriginPartition partition = new OriginPartition(calls.origin(), pieces.get(0).partition());
+    Optional<Bytes> bytes = Optional.of(fragment.bytes());
+    var page =
+        new Call.Compute(
+            call.job(),
+            bytes.filter(each -> each.length() <= RESENT_BYTES_MAX),
+            pieces,
+            moment,
+            call.needsDigests(),
+            Call.Compute.Scope.PAGE);
+    return calls
+        .toLeader(partition, page, calls.attempt(deadline))
+        .then(
+            reply ->
+                reply instanceof Reply.Unknown
+                    ? calls.toLeader(partition, page.withFragment(bytes), calls.attempt(deadline))
+                    : Step.done(reply))
+        .map(Reply.Computed.class::cast);
+  }
+
+  private Step<Reply> afterRound(List<List<Piece>> round, List<Outcome<Reply.Computed>> replies) {
+    Optional<Refusal> failure = Optional.empty();
+    for (int i = 0; i < round.size(); i++) {
+      Reply.Computed page =
+          replies.get(i).toOptional().filter(any -> outputBytes() < OUTPUT_BYTES_MAX).orElse(null);
+      if (page == null) {
+        rest.addAll(round.get(i));
+        failure =
+            replies.get(i) instanceof Outcome.Refused<?> refused
+                ? Optional.of(refused.refusal())
+                : failure;
+      } else {
+        add(page, round.size());
+      }
+    }
+    if (pages.isEmpty()) {
+      return Step.refused(failure.orElseThrow());
+    } else if (call.scope() == Call.Compute.Scope.ROUND) {
+      return Step.done(reply());
+    }
+    boolean hasFailed = failure.isPresent();
+    return Step.on(
+        threads,
+        () -> {
+          outputs = new ArrayList<>(fragment.decoded().merge(outputs));
+          return hasFailed || isDone() ? Step.done(reply()) : run();
+        });
+  }
+
+  /** A piece that needs further pages is halved while threads are idle. */
+  private void add(Reply.Computed page, int roundSize) {
+    boolean hasIdleThreads =
+        roundSize < FragmentThreads.COUNT && call.job().rowsMax() == Long.MAX_VALUE;
+    page.rest().forEach(piece -> rest.addAll(hasIdleThreads ? piece.halves() : List.of(piece)));
+    outputs.addAll(page.outputs());
+    pages.add(
+        new Reply.Computed(
+            page.at(),
+            page.since(),
+            page.confirmed(),
+            page.rowsRead(),
+            page.covered(),
+            List.of(),
+            List.of()));
+    moment = moment.isFirst() ? new Call.Moment(page.at(), /* isFirst= */ false) : moment;
+  }
+
+  private boolean isDone() {
+    return rest.isEmpty()
+        || lastRound.isExpired()
+        || fragment.isCancelled()
+        || outputBytes() >= OUTPUT_BYTES
+        || outputs.stream().anyMatch(Outputs::isError)
+        || outputs.stream().mapToLong(Outputs::count).sum() >= call.job().rowsMax();
+  }
+
+  private long outputBytes() {
+    return outputs.stream().mapToLong(Bytes::length).sum();
+  }
+
+  /** Too many rows are not validated, so their digests need not travel. */
+  private Reply reply() {
+    long rowsRead = pages.stream().mapToLong(Reply.Computed::rowsRead).sum();
+    return new Reply.Computed(
+        pages.stream().map(Reply.Computed::at).reduce(HlcTimestamp.MAX, HlcTimestamp::min),
+        pages.stream().map(Reply.Computed::since).reduce(HlcTimestamp.MIN, HlcTimestamp::max),
+        pages.get(0).confirmed(),
+        rowsRead,
+        rowsRead > TransactionLimits.ROWS_MAX
+            ? List.of()
+            : pages.stream().flatMap(page -> page.covered().stream()).toList(),
+        rest,
+        outputs);
+  }
+}

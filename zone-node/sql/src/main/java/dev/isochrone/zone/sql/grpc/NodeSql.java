@@ -1,0 +1,69 @@
+package dev.isochrone.zone.sql.grpc;
+
+import dev.isochrone.server.CannotListenException;
+import dev.isochrone.sql.activity.NodeActivity;
+import dev.isochrone.zone.admin.LoadSamples;
+import dev.isochrone.zone.admin.grpc.DefinedUndrops;
+import dev.isochrone.zone.boot.FrontEnd;
+import dev.isochrone.zone.boot.SqlLayer;
+import dev.isochrone.zone.feature.NodeFeature;
+import dev.isochrone.zone.gateway.grpc.DefinedWrites;
+import dev.isochrone.zone.transaction.grpc.DefinedStatements;
+import io.micrometer.core.instrument.MeterRegistry;
+
+/** The SQL of one node. Pass {@code NodeSql::new} to {@code ZoneNode.start}. */
+public final class NodeSql implements SqlLayer {
+  private final StoreFeature stores;
+  private final SqlFeature connections;
+
+  public NodeSql(Parts parts) {
+    this.stores = new StoreFeature(parts);
+    this.connections = new SqlFeature(parts.node(), parts.access(), stores);
+  }
+
+  /** The SQL of a node that was started with this class. */
+  public static NodeSql of(FrontEnd node) {
+    return (NodeSql) node.sql();
+  }
+
+  @Override
+  public NodeFeature engine() {
+    return stores;
+  }
+
+  @Override
+  public SqlFeature connections() {
+    return connections;
+  }
+
+  @Override
+  public DefinedWrites writes() {
+    return stores.definedTables();
+  }
+
+  @Override
+  public DefinedStatements statements() {
+    return stores.definedTables();
+  }
+
+  @Override
+  public DefinedUndrops undrops() {
+    return stores.undrops();
+  }
+
+  @Override
+  public LoadSamples.Requests requests() {
+    NodeActivity activity = stores.engine().activity();
+    return new LoadSamples.Requests(activity.calls(), activity.nanos());
+  }
+
+  @Override
+  public void listen(MeterRegistry registry) throws CannotListenException {
+    connections.listen(registry);
+  }
+
+  @Override
+  public void cancelAll() {
+    connections.cancelAll();
+  }
+}

@@ -1,0 +1,118 @@
+package dev.isochrone.zone.sql.grpc;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.isochrone.api.internal.v1.CancelStatementAnswer;
+import dev.isochrone.api.internal.v1.CancelStatementRequest;
+import dev.isochrone.api.internal.v1.SqlSessionsGrpc;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.server.CannotListenException;
+import dev.isochrone.server.Connections;
+import dev.isochrone.server.ListenConfig;
+import dev.isochrone.server.Services;
+import dev.isochrone.server.access.AccessControl;
+import dev.isochrone.server.access.Caller;
+import dev.isochrone.sql.pgwire.CancelKey;
+import dev.isochrone.sql.pgwire.SqlServer;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.session.Client;
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.session.Session;
+import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.zone.feature.NodeFeature;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.sql.SqlLogins;
+import io.grpc.StatusRuntimeException;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The port for PostgreSQL's clients, if the configuration has one. */
+public final class SqlFeature implements NodeFeature {
+  private static final Logger LOG = LoggerFactory.getLogger(SqlFeature.class);
+  private static final long CANCEL_SECONDS_MAX = 5;
+
+  private final NodeParts node;
+  private final Engine engine;
+  private final SqlLogins logins;
+  private volatile Optional<SqlServer> server = Optional.empty();
+
+  SqlFeature(NodeParts node, AccessControl access, StoreFeature stores) {
+    this.node = node;
+    this.engine = stores.engine();
+    this.logins = new SqlLogins(access, stores::storeOf);
+  }
+
+  /** Opens a session without a connection to the port. */
+  public Session openSession(
+      Caller caller, String user, Map<String, String> settings, Client client) {
+    int pid = (int) (node.random().getAsLong() >>> 33);
+    return new Session(logins.admit(caller, user).store(), engine, pid, user, settings, client);
+  }
+
+  /** All objects of SQL, also those that a caller may not see. */
+  public Schema schema(Caller caller) {
+    return engine.schemaOf(logins.stores().apply(caller).tables());
+  }
+
+  /** Opens the port, with the certificates of the port for clients. */
+  void listen(MeterRegistry registry) throws CannotListenException {
+    Optional<Address> address = node.config().sql();
+    if (address.isPresent()) {
+      ListenConfig config =
+          ListenConfig.at(address.get()).withTls(node.tls(), ListenConfig.Callers.CLIENTS);
+      int sessionsMax = Math.min(SqlServer.SESSIONS_MAX, Connections.sqlMax());
+      var self = new SqlServer.Node(node.self().id().name(), this::forwardCancel);
+      server = Optional.of(SqlServer.listen(config, sessionsMax, engine, logins, self));
+      server.get().bind(registry);
+    }
+  }
+
+  @Override
+  public void serve(Services clients, Services servers) {
+    servers.add(
+        SqlSessionsGrpc.getCancelStatementMethod(),
+        request -> {
+          CancelKey key = new CancelKey(request.getPid(), request.getSecret());
+          return completedFuture(Outcome.done(server.isPresent() && server.get().cancel(key)));
+        },
+        isFound -> CancelStatementAnswer.getDefaultInstance());
+  }
+
+  private void forwardCancel(CancelKey key) {
+    node.directory().get().regions().values().stream()
+        .flatMap(region -> region.nodes().values().stream())
+        .filter(other -> key.canBeOf(other.id().name()) && !other.id().equals(node.self().id()))
+        .forEach(other -> cancelAt(other, key));
+  }
+
+  private void cancelAt(NodeEntry other, CancelKey key) {
+    try {
+      var unused =
+          SqlSessionsGrpc.newBlockingStub(node.channels().to(other.internal()))
+              .withDeadlineAfter(CANCEL_SECONDS_MAX, TimeUnit.SECONDS)
+              .cancelStatement(
+                  CancelStatementRequest.newBuilder()
+                      .setPid(key.pid())
+                      .setSecret(key.secret())
+                      .build());
+    } catch (StatusRuntimeException e) { // The protocol gives a request to cancel no answer.
+      LOG.debug("a request to cancel has not reached {}: {}", other.id(), e.getStatus().getCode());
+    }
+  }
+
+  /** The transactions of the connections roll back while the other features still run. */
+  @Override
+  public void closeReaders() {
+    server.ifPresent(SqlServer::close);
+  }
+
+  /** Ends the connections as a crash would. */
+  void cancelAll() {
+    server.ifPresent(SqlServer::kill);
+  }
+}

@@ -1,0 +1,128 @@
+package dev.isochrone.zone.sql.grpc;
+
+import dev.isochrone.server.Services;
+import dev.isochrone.server.access.Caller;
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.spill.SpillSpace;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.wire.cluster.ForwardingGateway;
+import dev.isochrone.zone.boot.SqlLayer;
+import dev.isochrone.zone.feature.NodeFeature;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.feature.NodeTasks;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.scan.ScanManager;
+import dev.isochrone.zone.scan.grpc.ScanChunk;
+import dev.isochrone.zone.scan.grpc.ScanForwarder;
+import dev.isochrone.zone.sql.ContinuousViews;
+import dev.isochrone.zone.sql.DefinedTables;
+import dev.isochrone.zone.sql.NodeStores;
+import dev.isochrone.zone.sql.StoreContext;
+import dev.isochrone.zone.sql.Undrops;
+import dev.isochrone.zone.sql.fragment.FragmentThreads;
+import dev.isochrone.zone.sql.fragment.Fragments;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What SQL needs of a node: the engine, and the store of each connection. */
+final class StoreFeature implements NodeFeature {
+  private static final Duration LOAD_RENEWAL = Duration.ofSeconds(10);
+
+  private final ScanForwarder scanForwarder;
+  private final DirectorySpread spread;
+  private final GrpcDirectoryChanges changes;
+  private final NodeStores stores;
+  private final Engine engine;
+  private final DefinedTables defined;
+  private final Undrops undrops;
+  private final ContinuousViews views;
+  private final FragmentThreads fragmentThreads;
+  private final Fragments fragments;
+
+  StoreFeature(SqlLayer.Parts parts) {
+    NodeParts node = parts.node();
+    Gateway gateway = parts.gateway();
+    ScanManager scans = parts.scans();
+    var self = new ForwardingGateway(node.cluster(), node.self().id(), gateway.localRegion());
+    this.scanForwarder =
+        new ScanForwarder(self, node.channels()::to, scans.limits(), node.ticker());
+    this.spread = new DirectorySpread(node);
+    this.changes = new GrpcDirectoryChanges(node, spread);
+    node.stalls().addSource(changes::findIdleLoads);
+    AtomicLong requests = new AtomicLong();
+    var context =
+        new StoreContext(
+            node,
+            gateway,
+            parts.transactions().coordinator(),
+            request -> ScanChunk.read(scans, scanForwarder, node.stats().clients(), request),
+            parts.feeds()::read,
+            () -> "sql-" + requests.incrementAndGet());
+    this.stores = new NodeStores(context, changes, parts.access().audit());
+    this.engine =
+        new Engine(
+            node.physicalClock(), node.ticker(), node.random(), new SpillSpace(node.data().root()));
+    this.defined = new DefinedTables(stores, engine);
+    this.undrops = new Undrops(stores, engine);
+    this.views = new ContinuousViews(stores, engine, parts.access().callerOfNode());
+    this.fragmentThreads = new FragmentThreads(node, parts.replicas());
+    long keptBytesMax = node.config().memory().writeBytes();
+    this.fragments =
+        parts
+            .transactions()
+            .serveFragments(
+                (calls, reads) -> new Fragments(calls, reads, fragmentThreads, keptBytesMax));
+  }
+
+  Engine engine() {
+    return engine;
+  }
+
+  DefinedTables definedTables() {
+    return defined;
+  }
+
+  Undrops undrops() {
+    return undrops;
+  }
+
+  /** The store of one connection. */
+  Store storeOf(Caller caller) {
+    return stores.storeOf(caller);
+  }
+
+  @Override
+  public void serve(Services clients, Services servers) {
+    spread.serve(servers);
+  }
+
+  @Override
+  public void schedule(NodeTasks tasks) {
+    tasks.every(LOAD_RENEWAL, changes::renewLoads, engine::tick);
+    tasks.every(NodeTasks.TICK, views::tick, fragments::tick);
+  }
+
+  @Override
+  public void closeReaders() {
+    fragmentThreads.close();
+  }
+
+  @Override
+  public void closeStreams() {
+    scanForwarder.close();
+  }
+
+  @Override
+  public void close() {
+    undrops.close();
+    views.close();
+    defined.close();
+  }
+
+  @Override
+  public void kill() {
+    undrops.close();
+    views.close();
+    defined.close();
+  }
+}
