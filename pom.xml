@@ -61,6 +61,9 @@
     <!-- The client and the modules that it needs say false: their release has jars of sources and Javadoc. -->
     <isochrone.sources.skip>true</isochrone.sources.skip>
 
+    <!-- The JDK from which the release's Java is made: 25, even if an older one builds. -->
+    <isochrone.runtime>${java.home}</isochrone.runtime>
+
     <!-- true: a test that finds no Toxiproxy, or no Go, fails instead of being skipped. -->
     <chaos.required>false</chaos.required>
 
@@ -836,6 +839,30 @@
       <id>dist</id>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Tries now what cli does minutes later. The exec plugin would bury the message under a stack trace. -->
+                <id>jdk-can-link</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <inherited>false</inherited>
+                <configuration>
+                  <rules>
+                    <evaluateBeanshell>
+                      <condition>!"${session.projects}".contains(":isochrone-cli:")
+                        || new ProcessBuilder(new String[] {"src/main/launcher/link-runtime.sh", "${isochrone.runtime}"})
+                        .directory(new File("${project.basedir}/cli")).inheritIO().start().waitFor() == 0</condition>
+                      <message>The JDK in ${isochrone.runtime} can't link the Java of a release; the cause is printed above. Name a JDK that can, such as Temurin 25, with -Disochrone.runtime=/path/to/jdk-25. If the cause names objcopy, install binutils instead.</message>
+                    </evaluateBeanshell>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>

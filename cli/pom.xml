@@ -355,8 +355,6 @@
         </plugins>
       </build>
       <properties>
-        <!-- The JDK from which the release's Java is made: 25, even if an older one builds. -->
-        <isochrone.runtime>${java.home}</isochrone.runtime>
         <isochrone.release>${project.build.directory}/release/isochrone-${project.version}</isochrone.release>
       </properties>
     </profile>

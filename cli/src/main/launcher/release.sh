@@ -10,15 +10,6 @@ name=isochrone-$version
 release=$target/release/$name
 system=$target/release/system
 
-# The first line has the modules that jdeps reports, except java.desktop, which is optional for the libraries that refer to it.
-# Others are only loaded by name: SASL for Kafka, elliptic curves for TLS, and random generators, which later JDKs have in
-# java.base. jcmd and the flight recorder are for operators.
-modules=java.base,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml,jdk.management,jdk.unsupported
-modules+=,java.security.sasl,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.net
-case $("$java_home/bin/java" --list-modules) in
-  *jdk.random@*) modules+=,jdk.random ;;
-esac
-
 rm -rf "$target/release"
 mkdir -p "$release"/{lib,proto/isochrone,systemd} "$system"/{bin,etc/isochrone,tmp,var/lib/isochrone}
 
@@ -37,7 +28,7 @@ cp "$target/isochrone-cli-$version.jar" "$release/lib"
 (cd "$target" && tr : '\n' <launcher.classpath | xargs cp -t "$release/lib")
 # shellcheck disable=SC2016 # The launcher expands $root.
 (cd "$release/lib" && echo "class_path=\"$(printf '$root/lib/%s\n' *.jar | LC_ALL=C sort | paste -s -d :)\"" >classpath)
-"$java_home/bin/jlink" --output "$release/runtime" --add-modules "$modules" --strip-debug --no-header-files --no-man-pages
+"$module/src/main/launcher/link-runtime.sh" "$java_home" "$release/runtime"
 
 # Native libraries are moved from the jars to the runtime, where the JVM finds them. Otherwise each start would copy them to /tmp,
 # which fails if /tmp is mounted with noexec. Zstd searches its jar first, so they are deleted there.
