@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures Isochrone beside etcd, NATS and PostgreSQL, and writes DIR/goals.md and DIR/goals.svg for docs/performance.md.
+# Measures Isochrone beside etcd, NATS and PostgreSQL, and writes DIR/goals.md and DIR/goals.svg. docs/performance.md has one run.
 # All parts take about an hour on 2 cores.
 #
 #   measure-peers.sh DIR [PART...]   parts: peers start partitions kill longest large pgbench tpch

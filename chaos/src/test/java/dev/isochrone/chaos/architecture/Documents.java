@@ -3,13 +3,16 @@ package dev.isochrone.chaos.architecture;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Finds broken links and package registries in documents. */
 final class Documents {
-  private static final Pattern CODE = Pattern.compile("(?ms)^ *```.*?^ *```|`[^`\\n]*`");
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
+  private static final Pattern CODE = Pattern.compile(BLOCK.pattern() + "|`[^`\\n]*`");
   private static final Pattern LINK = Pattern.compile("\\]\\((?:<([^>]+)>|([^)\\s]+))[^)]*\\)");
-  private static final Pattern ELSEWHERE = Pattern.compile("[a-z][a-z0-9+.-]*:.*|#.*");
+  private static final Pattern ELSEWHERE = Pattern.compile("[a-z][a-z0-9+.-]*:.*");
+  private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)");
 
   /** Hosts of package registries, written so that this file does not match itself. */
   private static final Pattern REGISTRY =
@@ -22,14 +25,33 @@ final class Documents {
 
   private Documents() {}
 
-  /** Returns the relative links of a Markdown page whose file does not exist. */
+  /** Returns the relative links of a Markdown page whose file or heading does not exist. */
   static List<String> deadLinks(Path page, String markdown) {
     return LINK.matcher(CODE.matcher(markdown).replaceAll(""))
         .results()
         .map(match -> match.group(match.group(1) == null ? 2 : 1))
         .filter(target -> !ELSEWHERE.matcher(target).matches())
-        .filter(target -> !Files.exists(page.resolveSibling(target.replaceFirst("#.*", ""))))
+        .filter(target -> !exists(page, markdown, target))
         .toList();
+  }
+
+  private static boolean exists(Path page, String markdown, String target) {
+    String[] parts = target.split("#", 2);
+    if (parts[0].isEmpty()) {
+      return hasAnchor(markdown, parts[1]);
+    }
+    Path file = page.resolveSibling(parts[0]);
+    boolean namesHeading = parts.length == 2 && parts[0].endsWith(".md");
+    return Files.exists(file) && (!namesHeading || hasAnchor(Repository.text(file), parts[1]));
+  }
+
+  /** An anchor is a heading in lower case, without punctuation, and with hyphens for spaces. */
+  private static boolean hasAnchor(String markdown, String anchor) {
+    return HEADING
+        .matcher(BLOCK.matcher(markdown).replaceAll(""))
+        .results()
+        .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
+        .anyMatch(words -> words.replaceAll("[^\\w -]", "").replace(' ', '-').equals(anchor));
   }
 
   /** Returns names of registry hosts, and settings that configure a registry. */

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,10 +16,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every module has a README, every package a description, all links are valid, and no file names a
- * package registry.
+ * Every module has a README, every package a description, every ADR a row in the index, all links
+ * are valid, and no file names a package registry.
  */
 class DocumentsTest {
+  private static final Pattern ADR_ROW = Pattern.compile("(?m)^\\| \\[\\d{4}]\\(([^)]+)\\)");
+
   private final Repository repository = Repository.ofThisBuild();
 
   @ParameterizedTest
@@ -50,7 +53,7 @@ class DocumentsTest {
   }
 
   @Test
-  void links_existingFiles() {
+  void links_existingFilesAndHeadings() {
     List<String> dead =
         texts()
             .filter(file -> file.toString().endsWith(".md"))
@@ -61,6 +64,24 @@ class DocumentsTest {
             .toList();
 
     assertThat(dead).isEmpty();
+  }
+
+  @Test
+  void adrIndex_hasOneRowForEachRecord() {
+    Path index = repository.root().resolve("docs/adr/README.md");
+    List<Path> records =
+        texts()
+            .filter(file -> file.resolveSibling("README.md").equals(index) && !file.equals(index))
+            .toList();
+
+    List<Path> rows =
+        ADR_ROW
+            .matcher(Repository.text(index))
+            .results()
+            .map(row -> index.resolveSibling(row.group(1)))
+            .toList();
+
+    assertThat(rows).isNotEmpty().containsExactlyInAnyOrderElementsOf(records);
   }
 
   @Test
@@ -77,20 +98,21 @@ class DocumentsTest {
   }
 
   @Test
-  void deadLinks_missingFile_isReported(@TempDir Path scratch) throws Exception {
-    Files.writeString(scratch.resolve("there.md"), "# There");
+  void deadLinks_missingFileOrHeading_isReported(@TempDir Path scratch) throws Exception {
+    Files.writeString(scratch.resolve("there.md"), "# There, `too`\n```\n# top\n```");
     String page =
         """
-        [a](there.md) [b](there.md#top "title") [c](#top) [d](https://example.org/x) [e](gone.md)
+        # Top
+        [a](there.md) [b](there.md#there-too "title") [c](#top) [d](https://example.org/x) [e](gone.md)
         `[f](code.md)` ![g](img/none.png)
         ```
         [h](fenced.md)
         ```
-        [i](<also gone.md>)
+        [i](<also gone.md>) [j](there.md#top) [k](#there-too)
         """;
 
     assertThat(Documents.deadLinks(scratch.resolve("page.md"), page))
-        .containsExactly("gone.md", "img/none.png", "also gone.md");
+        .containsExactly("gone.md", "img/none.png", "also gone.md", "there.md#top", "#there-too");
   }
 
   @ParameterizedTest

@@ -121,9 +121,15 @@ class OverlapsTest {
   }
 
   private static String row(Operation operation) {
-    return row(
-        operation.label(),
-        activity -> operation.reasonAgainst(activity).isPresent() ? "**no**" : "yes");
+    return row(operation.label(), activity -> cell(operation, activity));
+  }
+
+  private static String cell(Operation operation, Activity activity) {
+    if (operation.reasonAgainst(activity).isEmpty()) {
+      return "yes";
+    }
+    // LoadChanges asks the table only about the failovers that a load can't do without.
+    return operation == Operation.LOAD && activity == Activity.FAILOVER ? "mostly" : "**no**";
   }
 
   private static String row(String first, Function<Activity, String> cell) {
