@@ -19,8 +19,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param self this controller's disk
  * @param controllers all configured controllers
- * @param others the other voters; if there is none, the others of the region; empty if there are
- *     none either
+ * @param others the controllers to ask: the other configured voters of the global directory, or the
+ *     other controllers of this region if the cluster has a single voter. Empty if that leaves no
+ *     controller to ask
  */
 public record LaterDisk(
     DiskName self, Collection<NodeId> controllers, Optional<ControllerPeerClient> others) {
