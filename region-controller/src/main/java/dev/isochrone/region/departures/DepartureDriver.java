@@ -7,14 +7,18 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.core.DepartureCalls;
+import dev.isochrone.region.core.OperationDriver;
+import dev.isochrone.region.departures.DepartureCommand.EndDepartures;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.homes.RegionFailovers;
+import dev.isochrone.server.FutureOutcomes;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * {@link FlushRounds}, then ends them. Writes pause meanwhile, so each step starts the next one at
  * once. Thread-safe; never blocks.
  */
-final class DepartureDriver {
+final class DepartureDriver extends OperationDriver<EndDepartures> {
   private static final Logger LOG = LoggerFactory.getLogger(DepartureDriver.class);
 
   private static final String WORK = "the removal of a region";
@@ -37,7 +41,6 @@ final class DepartureDriver {
 
   private static final long RETRY_MILLIS_MAX = 1_000;
 
-  private final ControlPlane controlPlane;
   private final RegionFailovers failovers;
   private final DepartureCalls calls;
   private final ScheduledExecutorService thread;
@@ -56,14 +59,14 @@ final class DepartureDriver {
       RegionFailovers failovers,
       DepartureCalls calls,
       ScheduledExecutorService thread) {
+    super(controlPlane);
     this.failovers = failovers;
-    this.controlPlane = controlPlane;
     this.calls = calls;
     this.thread = thread;
   }
 
   /** Starts, restarts or stops the rounds if the departures or the leader have changed. */
-  void advance() {
+  void wake() {
     schedule(0, this::follow);
   }
 
@@ -97,6 +100,29 @@ final class DepartureDriver {
     } else {
       current.directory = state.directory(); // Replicas may have moved.
     }
+    advance(controlPlane.isGlobalLeader());
+  }
+
+  @Override
+  protected void attemptAll(GlobalDirectoryState state) {
+    if (current != null && current.rounds.isComplete()) {
+      List<Departure> flushed = current.rounds.departures();
+      waitsFor =
+          state.leases().isOn() && flushed.stream().anyMatch(Departure::isSealed)
+              ? "the lease of the lost region to run out"
+              : "the change of the global directory";
+      attempt(WORK, () -> FutureOutcomes.done(new EndDepartures(flushed)));
+    }
+  }
+
+  @Override
+  protected CompletableFuture<Outcome<GlobalDirectoryState>> propose(EndDepartures end) {
+    return failovers.endDepartures(end);
+  }
+
+  @Override
+  protected void onCommitted(EndDepartures end) {
+    wake();
   }
 
   private static SortedSet<OriginPartition> partitions(Directory directory) {
@@ -142,7 +168,7 @@ final class DepartureDriver {
 
     void beginRound() {
       if (rounds.isComplete()) {
-        end();
+        follow();
       } else {
         describe();
         rounds.waiting().forEach(partition -> flush(partition, 1));
@@ -184,26 +210,6 @@ final class DepartureDriver {
       } else {
         describe();
       }
-    }
-
-    private void end() {
-      waitsFor =
-          controlPlane.global().leases().isOn()
-                  && rounds.departures().stream().anyMatch(Departure::isSealed)
-              ? "the lease of the lost region to run out"
-              : "the change of the global directory";
-      var unused =
-          failovers
-              .endDepartures(new DepartureCommand.EndDepartures(rounds.departures()))
-              .whenComplete(
-                  (outcome, failure) -> {
-                    controlPlane.stalls().onEnd(WORK, outcome, failure);
-                    if (outcome instanceof Outcome.Done<GlobalDirectoryState>) {
-                      advance();
-                    } else {
-                      resume(RETRY_MILLIS_MAX, this::end);
-                    }
-                  });
     }
 
     private void describe() {

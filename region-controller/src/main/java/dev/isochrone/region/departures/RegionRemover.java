@@ -67,7 +67,7 @@ public final class RegionRemover {
 
   /** Continues the pending departures, if this controller leads the global directory. */
   public void advance() {
-    driver.advance();
+    driver.wake();
   }
 
   /** Checks the order and, unless this is a dry run, begins the departure. */
@@ -192,7 +192,7 @@ public final class RegionRemover {
     return then(
         controlPlane.submit(plan.command()),
         state -> {
-          driver.advance();
+          driver.wake();
           return done(plan.preview());
         });
   }

@@ -4,8 +4,6 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Directory;
@@ -14,16 +12,16 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.TableHomes;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.core.DepartureCalls;
+import dev.isochrone.region.core.OperationDriver;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.homes.HomeCommand.AdvanceCut;
 import dev.isochrone.wire.failover.CutAnswer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,41 +30,34 @@ import org.slf4j.LoggerFactory;
  * Takes open cuts through their stages while this controller leads the global directory:
  * docs/adr/0077. Thread-safe; never blocks.
  */
-final class CutDriver {
+final class CutDriver extends OperationDriver<AdvanceCut> {
   private static final Logger LOG = LoggerFactory.getLogger(CutDriver.class);
 
-  private final ControlPlane controlPlane;
   private final DepartureCalls calls;
 
-  private final Map<Region, String> waitsFor = new ConcurrentHashMap<>();
-
   CutDriver(ControlPlane controlPlane, DepartureCalls calls) {
-    this.controlPlane = controlPlane;
+    super(controlPlane);
     this.calls = calls;
   }
 
-  /** Asks the heirs about each open cut, unless the last question is still under way. */
-  void advance() {
-    if (!controlPlane.isGlobalLeader() || controlPlane.global().cluster().isEmpty()) {
-      return;
-    }
-    GlobalDirectoryState state = controlPlane.global();
+  @Override
+  protected void attemptAll(GlobalDirectoryState state) {
     for (Cut cut : state.homes().versions().openCuts()) {
-      controlPlane
-          .stalls()
-          .start("the cut of " + cut.region(), () -> advance(state.directory(), cut));
+      attempt(name(cut.region()), () -> survey(state.directory(), cut));
     }
   }
 
-  /** What the region's open cut waited for at the last look. */
   Optional<String> waitsFor(Region region) {
-    return Optional.ofNullable(waitsFor.get(region));
+    return obstacleOf(name(region));
   }
 
-  private CompletableFuture<?> advance(Directory directory, Cut cut) {
-    List<CompletableFuture<Outcome<List<HlcTimestamp>>>> heirs =
-        heirs(directory, cut).stream().map(heir -> ask(directory, heir, cut)).toList();
-    return all(heirs).thenCompose(answers -> record(directory, cut, answers));
+  private static String name(Region region) {
+    return "the cut of " + region;
+  }
+
+  private CompletableFuture<Outcome<AdvanceCut>> survey(Directory directory, Cut cut) {
+    return all(heirs(directory, cut).stream().map(heir -> ask(directory, heir, cut)).toList())
+        .thenApply(answers -> decide(directory, cut, answers));
   }
 
   /** An heir that is lost, or failed over in turn, would never answer. */
@@ -109,30 +100,24 @@ final class CutDriver {
     }
     return slots.cardinality() == Slot.COUNT
         ? Outcome.done(times)
-        : Outcome.refused(Refusal.of(RefusalCode.NOT_READY, heir + ": " + obstacle));
+        : waitFor(heir + ": " + obstacle);
   }
 
-  private CompletableFuture<?> record(
+  private static Outcome<AdvanceCut> decide(
       Directory directory, Cut cut, List<Outcome<List<HlcTimestamp>>> heirs) {
     List<HlcTimestamp> times = new ArrayList<>();
     for (Outcome<List<HlcTimestamp>> heir : heirs) {
       if (heir instanceof Outcome.Refused<?> refused) {
-        String obstacle = refused.refusal().message();
-        if (!obstacle.equals(waitsFor.put(cut.region(), obstacle))) {
-          LOG.info("the cut of {} waits for {}", cut.region(), obstacle);
-        }
-        return CompletableFuture.completedFuture(null);
+        return refused.as();
       }
       heir.toOptional().ifPresent(times::addAll);
     }
-    waitsFor.remove(cut.region());
     HlcTimestamp time =
         cut.at().isEmpty()
             ? times.stream().reduce(HlcTimestamp.MAX, HlcTimestamp::min)
             : times.stream().reduce(HlcTimestamp.MIN, HlcTimestamp::max);
     LOG.info("the cut of {} {} at {}", cut.region(), cut.at().isEmpty() ? "is" : "ends", time);
-    return controlPlane.submit(
-        new HomeCommand.AdvanceCut(cut, directory.overrides().versions().current(), time));
+    return Outcome.done(new AdvanceCut(cut, directory.overrides().versions().current(), time));
   }
 
   private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {

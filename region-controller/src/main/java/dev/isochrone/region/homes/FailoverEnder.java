@@ -8,7 +8,9 @@ import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.core.DepartureCalls;
+import dev.isochrone.region.core.OperationDriver;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.homes.HomeCommand.EndFailover;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import java.util.Comparator;
@@ -17,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,34 +27,32 @@ import org.slf4j.LoggerFactory;
  * Ends failovers while this controller leads the global directory, once the other regions have all
  * that the failed region wrote, and it has caught up with them. Thread-safe; never blocks.
  */
-final class FailoverEnder {
+final class FailoverEnder extends OperationDriver<EndFailover> {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverEnder.class);
 
-  private final ControlPlane controlPlane;
   private final DepartureCalls calls;
 
   private final Map<Region, String> waitsFor = new ConcurrentHashMap<>();
 
   FailoverEnder(ControlPlane controlPlane, DepartureCalls calls) {
-    this.controlPlane = controlPlane;
+    super(controlPlane);
     this.calls = calls;
   }
 
-  /** Asks the nodes if a failover is open, unless the last question is still under way. */
-  void advance() {
-    if (!controlPlane.isGlobalLeader() || controlPlane.global().cluster().isEmpty()) {
-      return;
+  /** Failovers end one at a time, because a region that is back needs the others' late writes. */
+  @Override
+  protected void attemptAll(GlobalDirectoryState state) {
+    if (!state.homes().versions().failovers().isEmpty()) {
+      Directory directory = state.directory();
+      attempt(
+          "the end of a failover",
+          () -> calls.survey(directory).thenApply(nodes -> endFirst(directory, nodes)));
     }
-    GlobalDirectoryState state = controlPlane.global();
-    if (state.homes().versions().failovers().isEmpty()) {
-      return;
-    }
-    Directory directory = state.directory();
-    controlPlane
-        .stalls()
-        .start(
-            "the end of a failover",
-            () -> calls.survey(directory).thenCompose(nodes -> endFirst(directory, nodes)));
+  }
+
+  @Override
+  protected void onCommitted(EndFailover end) {
+    LOG.info("region {} has handed in its late writes; its failover ends", end.region());
   }
 
   /** What the end of a failover waited for at the last look. */
@@ -65,11 +64,11 @@ final class FailoverEnder {
     return failed + " has not handed its late writes to " + receiver + " yet";
   }
 
-  private CompletableFuture<?> endFirst(Directory directory, List<NodeStatus> nodes) {
-    for (Map.Entry<Region, Integer> open :
-        directory.overrides().versions().failovers().entrySet()) {
+  private Outcome<EndFailover> endFirst(Directory directory, List<NodeStatus> nodes) {
+    HomeVersions versions = directory.overrides().versions();
+    for (Map.Entry<Region, Integer> open : versions.failovers().entrySet()) {
       Region region = open.getKey();
-      if (directory.overrides().versions().openCut(region).isPresent()) {
+      if (versions.openCut(region).isPresent()) {
         continue;
       }
       Optional<String> obstacle =
@@ -78,19 +77,11 @@ final class FailoverEnder {
               .or(() -> findBehind(directory, region, nodes));
       if (obstacle.isEmpty()) {
         waitsFor.remove(region);
-        return controlPlane
-            .submit(new HomeCommand.EndFailover(region, open.getValue()))
-            .thenApply(
-                outcome -> {
-                  if (outcome instanceof Outcome.Done<GlobalDirectoryState>) {
-                    LOG.info("region {} has handed in its late writes; its failover ends", region);
-                  }
-                  return outcome;
-                });
+        return Outcome.done(new EndFailover(region, open.getValue()));
       }
       waitsFor.put(region, obstacle.get());
     }
-    return CompletableFuture.completedFuture(null);
+    return waitFor("the return of " + versions.failovers().keySet());
   }
 
   /**

@@ -90,8 +90,8 @@ public final class RegionFailovers {
 
   /** Continues open cuts, and ends the failovers of regions that are back. */
   public void advance() {
-    cuts.advance();
-    ender.advance();
+    cuts.advance(controlPlane.isGlobalLeader());
+    ender.advance(controlPlane.isGlobalLeader());
   }
 
   /** Checks the request and, unless it is a dry run, fences the region and fails it over. */

@@ -8,6 +8,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.core.OperationDriver;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.RelocationRecord;
 import dev.isochrone.region.tables.FreezeSurvey;
@@ -24,10 +25,9 @@ import org.slf4j.LoggerFactory;
  * Serves relocations on the leader of the global directory, and takes them from stage to stage.
  * Thread-safe; never blocks.
  */
-public final class RelocationDriver {
+public final class RelocationDriver extends OperationDriver<RelocationCommand> {
   private static final Logger LOG = LoggerFactory.getLogger(RelocationDriver.class);
 
-  private final ControlPlane controlPlane;
   private final FreezeSurvey survey;
   private final PhysicalClock clock;
 
@@ -37,7 +37,7 @@ public final class RelocationDriver {
    * @param survey finds the replicas that have finished a stage
    */
   public RelocationDriver(ControlPlane controlPlane, FreezeSurvey survey, PhysicalClock clock) {
-    this.controlPlane = controlPlane;
+    super(controlPlane);
     this.survey = survey;
     this.clock = clock;
   }
@@ -80,31 +80,24 @@ public final class RelocationDriver {
         state -> findBehind(state).thenApply(behind -> Outcome.done(describe(state, behind))));
   }
 
-  /** Ends the present stage if all regions have finished it. Call it several times a second. */
-  public void advance(boolean isLeader) {
-    GlobalDirectoryState state = controlPlane.global();
-    Optional<RelocationRecord> open =
-        state.openRelocation().filter(any -> state.departures().pending().isEmpty());
-    if (open.isPresent() && isLeader) {
-      controlPlane
-          .stalls()
-          .start(
-              "relocation " + open.get().id(),
-              () ->
-                  findBehind(state)
-                      .thenCompose(
-                          behind ->
-                              behind.isEmpty()
-                                  ? end(open.get())
-                                  : CompletableFuture.completedFuture(Outcome.done(state))));
+  @Override
+  protected void attemptAll(GlobalDirectoryState state) {
+    RelocationRecord open = state.openRelocation().orElse(null);
+    if (open != null && state.departures().pending().isEmpty()) {
+      attempt(
+          "relocation " + open.id(),
+          () -> findBehind(state).thenApply(behind -> end(open, behind)));
     }
   }
 
-  /** If this fails, the next round repeats it. */
-  private CompletableFuture<Outcome<GlobalDirectoryState>> end(RelocationRecord open) {
+  /** Ends the present stage if all regions have finished it. */
+  private Outcome<RelocationCommand> end(RelocationRecord open, List<Region> behind) {
+    if (!behind.isEmpty()) {
+      return waitFor(behind.toString());
+    }
     LOG.info(
         "relocation {} of {} ends its stage {}", open.id(), open.order(), open.shared().stage());
-    return controlPlane.submit(
+    return Outcome.done(
         new RelocationCommand.Advance(
             open.shared().homeVersion(), Instant.ofEpochMilli(clock.millis())));
   }

@@ -17,6 +17,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.core.OperationDriver;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.tables.FreezeSurvey.Frozen;
 import dev.isochrone.region.tables.LoadCommand.OldTable;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * Serves loads on the leader of the global directory: it commits a load once the regions have its
  * rows, and rolls back loads that are silent or can't commit. Thread-safe; never blocks.
  */
-public final class LoadDriver {
+public final class LoadDriver extends OperationDriver<LoadCommand> {
   private static final Logger LOG = LoggerFactory.getLogger(LoadDriver.class);
 
   static final Duration SILENCE_MAX = Duration.ofMinutes(1);
@@ -51,7 +52,6 @@ public final class LoadDriver {
    */
   public record Progress(List<TableName> hidden, String waitsFor, boolean isCommitted) {}
 
-  private final ControlPlane controlPlane;
   private final FreezeSurvey survey;
   private final Ticker ticker;
 
@@ -62,7 +62,7 @@ public final class LoadDriver {
   private final Map<Integer, Long> begunNanos = new ConcurrentHashMap<>();
 
   public LoadDriver(ControlPlane controlPlane, FreezeSurvey survey, Ticker ticker) {
-    this.controlPlane = controlPlane;
+    super(controlPlane);
     this.survey = survey;
     this.ticker = ticker;
     controlPlane.stalls().addSource(this::findLasting);
@@ -184,14 +184,19 @@ public final class LoadDriver {
                 Duration.ofMillis(200)));
   }
 
-  /** Rolls back what is silent or can't commit. A new leader gives each load a whole minute. */
+  /** A new leader gives each load a whole minute. */
+  @Override
   public void advance(boolean isLeader) {
     if (!isLeader) {
       heardNanos.clear();
       begunNanos.clear();
-      return;
     }
-    GlobalDirectoryState state = controlPlane.global();
+    super.advance(isLeader);
+  }
+
+  /** Rolls back the loads that are silent or can't commit. */
+  @Override
+  protected void attemptAll(GlobalDirectoryState state) {
     List<Open> all =
         state.tables().values().stream()
             .filter(TableSpec::isHidden)
@@ -238,10 +243,7 @@ public final class LoadDriver {
   private void rollBack(GlobalDirectoryState state, Open open, String cause) {
     LOG.warn("the load of {} is being rolled back, because {}", open.table(), cause);
     OldTable old = new OldTable(LoadChanges.get(state.tables(), open.table()).id(), open.table());
-    controlPlane
-        .stalls()
-        .start(
-            "the rollback of the load of " + open.table(),
-            () -> controlPlane.submit(new LoadCommand(Step.ROLL_BACK, open.id(), List.of(old))));
+    LoadCommand command = new LoadCommand(Step.ROLL_BACK, open.id(), List.of(old));
+    attempt("the rollback of the load of " + open.table(), () -> done(command));
   }
 }

@@ -1,0 +1,81 @@
+package dev.isochrone.region.core;
+
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The loop of long operations. In each round, the leader of the global directory surveys the nodes
+ * for each open operation, and then proposes its next command or names its obstacle. Thread-safe;
+ * never blocks.
+ *
+ * <p>An operation has one attempt at a time. Exceptions, refused commands and attempts that hang go
+ * to {@code Stalls}; an obstacle is no failure. A new leader continues from the directory alone, so
+ * a command must do no harm if it comes late or twice.
+ */
+public abstract class OperationDriver<C extends GlobalDirectoryCommand> {
+  private static final Logger LOG = LoggerFactory.getLogger(OperationDriver.class);
+
+  protected final ControlPlane controlPlane;
+  private final Map<String, String> obstacles = new ConcurrentHashMap<>();
+
+  protected OperationDriver(ControlPlane controlPlane) {
+    this.controlPlane = controlPlane;
+  }
+
+  /** Runs one round. Call it several times a second. */
+  public void advance(boolean isLeader) {
+    if (isLeader) {
+      attemptAll(controlPlane.global());
+    }
+  }
+
+  /** Calls {@link #attempt} for each operation that is due. */
+  protected abstract void attemptAll(GlobalDirectoryState state);
+
+  /** Starts a survey, which decides on a command or on {@link #waitFor}, and acts on that. */
+  protected final void attempt(String name, Supplier<CompletableFuture<Outcome<C>>> survey) {
+    controlPlane.stalls().start(name, () -> survey.get().thenCompose(next -> act(name, next)));
+  }
+
+  protected CompletableFuture<Outcome<GlobalDirectoryState>> propose(C command) {
+    return controlPlane.submit(command);
+  }
+
+  protected void onCommitted(C command) {}
+
+  protected static <T> Outcome<T> waitFor(String obstacle) {
+    return Outcome.refused(Refusal.of(RefusalCode.NOT_READY, obstacle));
+  }
+
+  /** What an operation waited for at its last attempt. */
+  protected final Optional<String> obstacleOf(String name) {
+    return Optional.ofNullable(obstacles.get(name));
+  }
+
+  private CompletableFuture<?> act(String name, Outcome<C> decision) {
+    if (decision instanceof Outcome.Done<C> next) {
+      obstacles.remove(name);
+      return propose(next.value())
+          .thenApply(
+              outcome -> {
+                outcome.toOptional().ifPresent(state -> onCommitted(next.value()));
+                return outcome;
+              });
+    }
+    String obstacle = ((Outcome.Refused<C>) decision).refusal().message();
+    if (!obstacle.equals(obstacles.put(name, obstacle))) {
+      LOG.info("{} waits for {}", name, obstacle);
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+}
