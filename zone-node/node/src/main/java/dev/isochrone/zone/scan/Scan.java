@@ -31,10 +31,8 @@ import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.Memtable;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.KeyedRow;
-import dev.isochrone.zone.store.record.StoredRow;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -52,8 +50,7 @@ public final class Scan implements AutoCloseable {
   private final SegmentOpener segmentOpener;
   private final Runnable onClose;
   private volatile OpenSegment segment;
-  private Iterator<KeyedRow> rows;
-  private @Nullable KeyedRow nextRow;
+  private RowCursor rows;
   private boolean isPositionReported;
   private long remainingRows;
   private boolean isFinished;
@@ -111,7 +108,7 @@ public final class Scan implements AutoCloseable {
   Scan(Params params, OpenSegment first, SegmentOpener segmentOpener, Runnable onClose) {
     this.params = params;
     this.segment = first;
-    this.rows = first.snapshot().rows(first.segment().keys());
+    this.rows = cursor(params, first);
     this.segmentOpener = segmentOpener;
     this.onClose = onClose;
     this.remainingRows = params.rowsMax();
@@ -169,14 +166,14 @@ public final class Scan implements AutoCloseable {
 
   /** Opens the next segment that has rows; refused if it can't be read on this node. */
   private Optional<Refusal> openNextSegment() {
-    while (peek() == null && segment.segment().next().isPresent()) {
+    while (!rows.hasKey() && segment.segment().next().isPresent()) {
       Outcome<OpenSegment> next = segmentOpener.open(segment.segment().next().get());
       if (next instanceof Outcome.Refused<OpenSegment> refused) {
         return Optional.of(refused.refusal());
       }
       segment.snapshot().close();
       segment = ((Outcome.Done<OpenSegment>) next).value();
-      rows = segment.snapshot().rows(segment.segment().keys());
+      rows = cursor(params, segment);
       isPositionReported = false;
     }
     return Optional.empty();
@@ -186,14 +183,12 @@ public final class Scan implements AutoCloseable {
     List<EncodedRow> page = new ArrayList<>();
     long bytes = 0;
     int examinedRows = 0;
-    StoredKey last = null;
     ScanHeader header = segment.header();
-    KeyedRow row = peek();
-    while (row != null
+    while (rows.hasKey()
         && page.size() < params.pageLimits().pageRowsMax()
         && examinedRows < params.pageLimits().examinedRowsMax()
         && remainingRows > 0) {
-      Optional<EncodedRow> encoded = encodeIfInRange(row);
+      Optional<EncodedRow> encoded = encode(rows.row());
       if (encoded.isPresent()) {
         bytes += encoded.get().sizeBytes();
         if (!page.isEmpty() && bytes > params.pageLimits().pageBytesMax()) {
@@ -202,17 +197,18 @@ public final class Scan implements AutoCloseable {
         page.add(encoded.get());
         remainingRows--;
         header = withSeen(header, encoded.get());
-      } else if (header.seen().isPresent() && params.place().contains(row.key())) {
+      } else if (header.seen().isPresent() && params.place().contains(rows.newest().key())) {
         // A deletion that came by a copy or a relay can be beyond the frontier of its origin.
-        header = header.withSeen(row.row().version());
+        header = header.withSeen(rows.newest().row().version());
       }
       examinedRows++;
-      last = row.key();
-      nextRow = null;
-      row = peek();
+      rows.advance();
     }
     isPositionReported = true;
-    Optional<ResumeToken> token = row == null ? nextSegmentToken() : tokenAfter(last);
+    Optional<ResumeToken> token =
+        rows.hasKey()
+            ? rows.last().map(key -> token(new ResumeToken.AfterRow(key)))
+            : segment.segment().next().map(first -> token(new ResumeToken.AtSlot(first)));
     isFinished = token.isEmpty() || remainingRows == 0;
     return new ScanPage<>(header, page, token.map(ResumeToken::encode).orElse(Bytes.EMPTY));
   }
@@ -225,40 +221,27 @@ public final class Scan implements AutoCloseable {
     return result;
   }
 
-  private Optional<ResumeToken> nextSegmentToken() {
-    return segment.segment().next().map(first -> token(new ResumeToken.AtSlot(first)));
-  }
-
-  private Optional<ResumeToken> tokenAfter(@Nullable StoredKey last) {
-    return Optional.ofNullable(last).map(row -> token(new ResumeToken.AfterRow(row)));
-  }
-
   private ResumeToken token(ResumeToken.Position position) {
     return new ResumeToken(params.tableId(), params.range(), position, params.moment());
   }
 
-  private @Nullable KeyedRow peek() {
-    if (nextRow == null && rows.hasNext()) {
-      nextRow = rows.next();
-    }
-    return nextRow;
+  private static RowCursor cursor(Params params, OpenSegment open) {
+    HlcTimestamp at = params.moment().filter(any -> params.isHomed()).orElse(HlcTimestamp.MAX);
+    return new RowCursor(
+        new RowCursor.Source(open.snapshot(), open.history(), at),
+        open.segment().keys(),
+        key -> params.place().contains(key) && !params.isForeign().test(key));
   }
 
-  /** Empty if the row is outside the range, deleted or erased. */
-  private Optional<EncodedRow> encodeIfInRange(KeyedRow row)
+  /** Empty if the row is missing, deleted or erased. */
+  private Optional<EncodedRow> encode(@Nullable KeyedRow row)
       throws FormatException, RefusedException {
-    if (!params.place().contains(row.key()) || params.isForeign().test(row.key())) {
+    if (row == null) {
       return Optional.empty();
-    } else if (!params.isHomed()) {
-      return encode(row.key(), SiblingCodec.decode(row.key(), row.row().record()));
     }
-    Optional<StoredRow> stored = Optional.of(row.row());
-    if (params.moment().isPresent()) {
-      stored = segment.history().asOf(row.key(), stored, params.moment().get()).orThrow();
-    }
-    return stored.isEmpty()
-        ? Optional.empty()
-        : encode(row.key(), RecordCodec.decode(row.key(), stored.get().record()));
+    return params.isHomed()
+        ? encode(row.key(), RecordCodec.decode(row.key(), row.row().record()))
+        : encode(row.key(), SiblingCodec.decode(row.key(), row.row().record()));
   }
 
   private Optional<EncodedRow> encode(StoredKey key, SiblingSet set)

@@ -1,6 +1,6 @@
 /**
  * Scans. {@code ScanRouter} chooses the replica that serves a scan, {@code ScanManager} runs the
- * open scans of a node on a few threads, and {@code Scan} reads pages from snapshots of the store.
+ * open scans of a node on a few threads, and {@code Scan} reads pages from a {@code RowCursor}.
  */
 @NullMarked
 package dev.isochrone.zone.scan;

@@ -5,13 +5,13 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
-import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.TableHomes;
+import dev.isochrone.zone.scan.RowCursor;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.Collections;
@@ -21,16 +21,15 @@ import java.util.Map;
 import java.util.Set;
 
 /** Tells the rows that are at home in a region from its copies of other rows. */
-@FunctionalInterface
-public interface HomeFilter {
-  boolean test(StoredKey key) throws RefusedException;
+final class HomeFilter {
+  private HomeFilter() {}
 
-  static HomeFilter of(Routes routes, int tableId, Region region) throws RefusedException {
+  static RowCursor.Filter of(Routes routes, int tableId, Region region) throws RefusedException {
     TableSpec table = routes.table(tableId);
     if (TableHomes.of(routes.directory(), table).size() == 1) {
       return key -> true;
     }
-    HomeFilter exact = key -> routes.locate(key).home().region().equals(region);
+    RowCursor.Filter exact = key -> routes.locate(key).home().region().equals(region);
     if (!dependsOnlyOnFirstName(routes.directory(), table)) {
       return exact;
     }

@@ -3,7 +3,6 @@ package dev.isochrone.zone.transaction.participant;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
-import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
@@ -17,6 +16,7 @@ import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.scan.RowCursor;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.KeyedRow;
@@ -31,7 +31,6 @@ import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
 import dev.isochrone.zone.transaction.protocol.TransactionLimits;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -69,6 +68,15 @@ public record SnapshotReads(
     }
   }
 
+  /** The first rows of a range, and the last key that was read if others follow. */
+  private record Page(List<KeyedRow> rows, Optional<StoredKey> cutAfter) {}
+
+  /** Reads ranges through cursors. */
+  @FunctionalInterface
+  public interface RangeReader<T> {
+    T read(RowCursor.Source source, RowCursor.Filter atHome) throws RefusedException;
+  }
+
   public Step<Reply> get(PartitionReplica leader, Call.Get get) {
     return open(leader, get.moment(), get.keys(), List.of())
         .then(view -> get(leader, get.keys(), view));
@@ -81,7 +89,7 @@ public record SnapshotReads(
 
   public Step<Reply> scan(PartitionReplica leader, Call.Scan scan) {
     return open(leader, scan.moment(), List.of(), List.of(scan.range()))
-        .then(view -> onDiskThread(() -> page(leader, scan, view)));
+        .then(view -> onDiskThread(() -> answer(leader, scan, view)));
   }
 
   Step<Reply> recheck(PartitionReplica leader, Call.Recheck recheck) {
@@ -214,11 +222,10 @@ public record SnapshotReads(
     return rows;
   }
 
-  private Step<Reply> page(PartitionReplica leader, Call.Scan scan, View view)
+  private Step<Reply> answer(PartitionReplica leader, Call.Scan scan, View view)
       throws RefusedException {
-    List<KeyedRow> rows = new ArrayList<>();
-    Optional<StoredKey> cutAfter = read(leader, scan.range(), view.at(), scan.rowsMax(), rows);
-    return Step.done(view.reply(rows, cutAfter));
+    Page page = page(leader, scan.range(), view.at(), scan.rowsMax());
+    return Step.done(view.reply(page.rows(), page.cutAfter()));
   }
 
   private Step<Reply> compare(PartitionReplica leader, Call.Recheck recheck, HlcTimestamp at)
@@ -239,58 +246,68 @@ public record SnapshotReads(
 
   private static Optional<StoredRow> asOf(PartitionReplica leader, StoredKey key, HlcTimestamp at)
       throws RefusedException {
-    Optional<StoredRow> row = asOf(leader, key, leader.store().newest(key), at);
-    Step.require(OwnSlots.check(leader.metadata(), key));
-    return row;
+    try {
+      Optional<StoredRow> row =
+          leader.store().history().asOf(key, leader.store().newest(key), at).orThrow();
+      Step.require(OwnSlots.check(leader.metadata(), key));
+      return row;
+    } catch (RefusedException e) {
+      throw forTransaction(e);
+    }
   }
 
   /** A new transaction has a later snapshot, so missing history is only a conflict. */
-  public static Optional<StoredRow> asOf(
-      PartitionReplica leader, StoredKey key, Optional<StoredRow> newest, HlcTimestamp at)
-      throws RefusedException {
-    Outcome<Optional<StoredRow>> row = leader.store().history().asOf(key, newest, at);
-    if (row instanceof Outcome.Refused<?> refused
-        && refused.refusal().code() == RefusalCode.HISTORY_GONE) {
-      throw Refusals.conflict("the history of a row does not reach back to the snapshot")
-          .asException();
-    }
-    return row.orThrow();
+  private static RefusedException forTransaction(RefusedException e) {
+    return e.refusal().code() == RefusalCode.HISTORY_GONE
+        ? Refusals.conflict("the history of a row does not reach back to the snapshot")
+            .asException()
+        : e;
   }
 
-  /**
-   * Adds the first rows of a range to a list. Returns the last key that it read, if others follow.
-   */
-  private Optional<StoredKey> read(
-      PartitionReplica leader, Call.Range range, HlcTimestamp at, int rowsMax, List<KeyedRow> rows)
+  /** Reads ranges of one table from one snapshot, if they are still the leader's. Blocks. */
+  public <T> T read(
+      PartitionReplica leader, List<Call.Range> ranges, HlcTimestamp at, RangeReader<T> reader)
       throws RefusedException {
-    Routes routes = homes.admit(range, leader);
-    HomeFilter atHome =
-        HomeFilter.of(routes, range.keys().tableId(), homes.gateway().localRegion());
+    Routes routes = homes.admit(ranges.get(0), leader);
+    RowCursor.Filter atHome =
+        HomeFilter.of(routes, ranges.get(0).keys().tableId(), homes.gateway().localRegion());
     try (StoreSnapshot snapshot = leader.store().snapshot()) {
-      Step.require(OwnSlots.check(snapshot.metadata(), range.keys()));
-      Iterator<KeyedRow> stored = snapshot.rows(range.keys());
-      Optional<StoredKey> last = Optional.empty();
-      long bytes = 0;
-      for (int examined = 0, live = 0;
-          stored.hasNext()
-              && examined < EXAMINED_MAX
-              && live < rowsMax
-              && bytes < TransactionLimits.ANSWER_BYTES_MAX;
-          examined++) {
-        KeyedRow newest = stored.next();
-        StoredKey key = newest.key();
-        last = Optional.of(key);
-        Optional<StoredRow> row =
-            atHome.test(key) ? asOf(leader, key, Optional.of(newest.row()), at) : Optional.empty();
-        if (row.isPresent()) {
-          rows.add(new KeyedRow(key, row.get()));
-          live += RecordCodec.isTombstone(row.get().record()) ? 0 : 1;
-          bytes += sizeOf(key, row.get());
-        }
+      for (Call.Range range : ranges) {
+        Step.require(OwnSlots.check(snapshot.metadata(), range.keys()));
       }
+      T result = reader.read(new RowCursor.Source(snapshot, leader.store().history(), at), atHome);
       Step.require(homes.checkFence(routes));
-      return stored.hasNext() ? last : Optional.empty();
+      return result;
+    } catch (RefusedException e) {
+      throw forTransaction(e);
     }
+  }
+
+  private Page page(PartitionReplica leader, Call.Range range, HlcTimestamp at, int rowsMax)
+      throws RefusedException {
+    RangeReader<Page> reader =
+        (source, atHome) -> page(new RowCursor(source, range.keys(), atHome), rowsMax);
+    return read(leader, List.of(range), at, reader);
+  }
+
+  private static Page page(RowCursor cursor, int rowsMax) throws RefusedException {
+    List<KeyedRow> rows = new ArrayList<>();
+    long bytes = 0;
+    for (int examined = 0, live = 0;
+        cursor.hasKey()
+            && examined < EXAMINED_MAX
+            && live < rowsMax
+            && bytes < TransactionLimits.ANSWER_BYTES_MAX;
+        examined++) {
+      KeyedRow found = cursor.row();
+      cursor.advance();
+      if (found != null) {
+        rows.add(found);
+        live += RecordCodec.isTombstone(found.row().record()) ? 0 : 1;
+        bytes += sizeOf(found.key(), found.row());
+      }
+    }
+    return new Page(rows, cursor.hasKey() ? cursor.last() : Optional.empty());
   }
 
   private Digest digest(PartitionReplica leader, Call.Range whole, HlcTimestamp at)
@@ -298,11 +315,9 @@ public record SnapshotReads(
     Digest digest = Digest.ZERO;
     Optional<StoredKeyRange> rest = Optional.of(whole.keys());
     while (rest.isPresent()) {
-      List<KeyedRow> rows = new ArrayList<>();
-      rest =
-          read(leader, new Call.Range(rest.get(), whole.homes()), at, Integer.MAX_VALUE, rows)
-              .map(whole.keys()::after);
-      digest = digest.plus(RowDigests.of(rows));
+      Page page = page(leader, new Call.Range(rest.get(), whole.homes()), at, Integer.MAX_VALUE);
+      rest = page.cutAfter().map(whole.keys()::after);
+      digest = digest.plus(RowDigests.of(page.rows()));
     }
     return digest;
   }

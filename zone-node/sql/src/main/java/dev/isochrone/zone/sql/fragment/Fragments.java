@@ -9,19 +9,15 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.sql.fragment.Fragment;
-import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.LocalReplicas;
-import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.transaction.participant.FragmentServer;
-import dev.isochrone.zone.transaction.participant.HomeFilter;
 import dev.isochrone.zone.transaction.participant.Homes;
 import dev.isochrone.zone.transaction.participant.SnapshotReads;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
 import dev.isochrone.zone.transaction.protocol.Piece;
 import dev.isochrone.zone.transaction.protocol.Reply;
-import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -183,21 +179,19 @@ public final class Fragments implements FragmentServer {
       Supplier<Optional<Refusal>> checkWanted)
       throws RefusedException {
     Step.require(checkWanted.get());
-    Piece first = call.pieces().get(0);
-    Routes routes = homes.admit(new Call.Range(first.keys(), call.job().homes()), leader);
-    HomeFilter atHome =
-        HomeFilter.of(routes, first.keys().tableId(), homes.gateway().localRegion());
-    try (StoreSnapshot snapshot = leader.store().snapshot()) {
-      for (Piece piece : call.pieces()) {
-        Step.require(OwnSlots.check(snapshot.metadata(), piece.keys()));
-      }
-      var source = new PageRows.Source(leader, snapshot, view, atHome, homes.self().sealer());
-      PageRows rows = new PageRows(source, call, calls.in(PAGE_TIME), checkWanted);
-      Reply reply = rows.reply(fragment.run(rows, first.skip(), call.job().rowsMax()));
-      Step.require(homes.checkFence(routes));
-      return reply;
-    } catch (PageRows.Stopped e) {
-      throw e.refusal().asException();
-    }
+    Call.Job job = call.job();
+    return reads.read(
+        leader,
+        call.pieces().stream().map(piece -> new Call.Range(piece.keys(), job.homes())).toList(),
+        view.at(),
+        (stored, atHome) -> {
+          var source = new PageRows.Source(stored, view, atHome, homes.self().sealer());
+          PageRows rows = new PageRows(source, call, calls.in(PAGE_TIME), checkWanted);
+          try {
+            return rows.reply(fragment.run(rows, call.pieces().get(0).skip(), job.rowsMax()));
+          } catch (PageRows.Stopped e) {
+            throw e.refusal().asException();
+          }
+        });
   }
 }

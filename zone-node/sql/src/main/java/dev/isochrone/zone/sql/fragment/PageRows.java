@@ -17,14 +17,12 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.sql.fragment.Fragment;
 import dev.isochrone.sql.fragment.Partition;
-import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.scan.RowCursor;
 import dev.isochrone.zone.scan.Scan;
-import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
-import dev.isochrone.zone.transaction.participant.HomeFilter;
 import dev.isochrone.zone.transaction.participant.SnapshotReads;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Piece;
@@ -60,10 +58,9 @@ final class PageRows implements Partition {
 
   /** What a page reads from. */
   record Source(
-      PartitionReplica leader,
-      StoreSnapshot snapshot,
+      RowCursor.Source stored,
       SnapshotReads.View view,
-      HomeFilter atHome,
+      RowCursor.Filter atHome,
       RowSealer sealer) {}
 
   private final Source source;
@@ -73,10 +70,9 @@ final class PageRows implements Partition {
   private final Deque<Piece> rest;
   private final List<Reply.Covered> covered = new ArrayList<>();
 
-  /** Those of the first piece of the rest, once it is begun. */
-  private @Nullable Iterator<KeyedRow> stored;
+  /** Reads the first piece of the rest, once it is begun. */
+  private @Nullable RowCursor cursor;
 
-  private @Nullable StoredKey last;
   private Digest digest = Digest.ZERO;
   private HlcTimestamp since;
   private long examined;
@@ -100,11 +96,11 @@ final class PageRows implements Partition {
     while (row == null
         && !rest.isEmpty()
         && !(++examined % CLOCK_INTERVAL == 0 && end.isExpired())) {
-      stored = stored == null ? source.snapshot().rows(rest.element().keys()) : stored;
-      if (stored.hasNext()) {
-        KeyedRow newest = stored.next();
-        last = newest.key();
-        row = open(newest, /* isScanned= */ true);
+      if (cursor == null) {
+        cursor = new RowCursor(source.stored(), rest.element().keys(), source.atHome());
+      }
+      if (cursor.hasKey()) {
+        row = take(cursor, call.needsDigests());
       } else {
         cover(rest.element().keys());
       }
@@ -119,22 +115,21 @@ final class PageRows implements Partition {
       covered.add(new Reply.Covered(new Slot(piece.slots().first()), keys, digest));
     }
     digest = Digest.ZERO;
-    stored = null;
-    last = null;
+    cursor = null;
   }
 
   @Override
   public Iterator<Row> find(int tableId, Key prefix) {
-    Slot slot = requireNonNull(last).slot().orElseThrow();
-    Iterator<KeyedRow> found =
-        source.snapshot().rows(StoredKeyRange.ofPrefix(tableId, slot, KeyTuple.encode(prefix)));
+    Slot slot = requireNonNull(cursor).last().flatMap(StoredKey::slot).orElseThrow();
+    StoredKeyRange keys = StoredKeyRange.ofPrefix(tableId, slot, KeyTuple.encode(prefix));
+    RowCursor found = new RowCursor(source.stored(), keys, key -> true);
     return new AbstractIterator<>() {
       @Override
       protected @Nullable Row computeNext() {
         Row row = null;
-        while (row == null && found.hasNext()) {
+        while (row == null && found.hasKey()) {
           checkCancelled();
-          row = open(found.next(), /* isScanned= */ false);
+          row = take(found, /* isDigested= */ false);
         }
         return row == null ? endOfData() : row;
       }
@@ -142,24 +137,18 @@ final class PageRows implements Partition {
   }
 
   /** Null if the row has another home, or does not exist at the moment of the page. */
-  private @Nullable Row open(KeyedRow newest, boolean isScanned) {
-    StoredKey key = newest.key();
+  private @Nullable Row take(RowCursor from, boolean isDigested) {
     try {
-      if (isScanned && !source.atHome().test(key)) {
+      KeyedRow found = from.row();
+      from.advance();
+      if (found == null) {
         return null;
       }
-      StoredRow row =
-          newest.row().time().isAfter(source.view().at())
-              ? SnapshotReads.asOf(
-                      source.leader(), key, Optional.of(newest.row()), source.view().at())
-                  .orElse(null)
-              : newest.row();
-      if (row == null) {
-        return null;
-      }
+      StoredKey key = found.key();
+      StoredRow row = found.row();
       rowsRead++;
       since = since.max(row.time());
-      digest = isScanned && call.needsDigests() ? digest.plus(RowDigests.of(key, row)) : digest;
+      digest = isDigested ? digest.plus(RowDigests.of(key, row)) : digest;
       Optional<Bytes> document = source.sealer().open(key, RecordCodec.decode(key, row.record()));
       return document.isEmpty() ? null : new Row(key.tuple(), document.get());
     } catch (FormatException e) {
@@ -183,10 +172,10 @@ final class PageRows implements Partition {
 
   /** Ends the page. */
   Reply.Computed reply(Fragment.Page page) {
-    StoredKey cut = last;
-    if (cut != null) {
+    if (cursor != null) {
+      StoredKey cut = cursor.last().orElseThrow();
       Piece piece = rest.element();
-      boolean hasMore = page.unfinished() > 0 || requireNonNull(stored).hasNext();
+      boolean hasMore = page.unfinished() > 0 || cursor.hasKey();
       cover(hasMore ? piece.keys().below(piece.keys().after(cut).from()) : piece.keys());
       if (hasMore) {
         rest.addFirst(piece.after(cut, page.unfinished()));

@@ -1,0 +1,77 @@
+package dev.isochrone.zone.scan;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.zone.store.history.RowHistory;
+import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Walks a range of a replica's rows as of a time, ascending by stored key. Scans, transactions and
+ * SQL's fragments all read through it. It stops at every stored key, also at one without a row for
+ * this reader, so that callers can bound their work. Blocks on the disk; not thread-safe.
+ */
+public final class RowCursor {
+  /** Chooses the keys whose rows a reader sees. */
+  @FunctionalInterface
+  public interface Filter {
+    boolean test(StoredKey key) throws RefusedException;
+  }
+
+  /**
+   * What cursors read, while the snapshot is open.
+   *
+   * @param at the snapshot must have all versions up to this time; MAX for the newest versions
+   */
+  public record Source(StoreSnapshot snapshot, RowHistory history, HlcTimestamp at) {}
+
+  private final Source source;
+  private final Filter filter;
+  private final PeekingIterator<KeyedRow> stored;
+  private @Nullable StoredKey last;
+
+  public RowCursor(Source source, StoredKeyRange range, Filter filter) {
+    this.source = source;
+    this.filter = filter;
+    this.stored = Iterators.peekingIterator(source.snapshot().rows(range));
+  }
+
+  public boolean hasKey() {
+    return stored.hasNext();
+  }
+
+  /** The current key's row, which may be a tombstone; null if it is filtered out or had none. */
+  public @Nullable KeyedRow row() throws RefusedException {
+    KeyedRow newest = stored.peek();
+    StoredKey key = newest.key();
+    HlcTimestamp at = source.at();
+    if (!filter.test(key)) {
+      return null;
+    } else if (at.equals(HlcTimestamp.MAX) || !newest.row().time().isAfter(at)) {
+      return newest;
+    }
+    Optional<StoredRow> old = source.history().asOf(key, Optional.of(newest.row()), at).orThrow();
+    return old.map(row -> new KeyedRow(key, row)).orElse(null);
+  }
+
+  /** The current key's newest version, regardless of time and filter. */
+  KeyedRow newest() {
+    return stored.peek();
+  }
+
+  public void advance() {
+    last = stored.next().key();
+  }
+
+  /** The last key that the cursor has passed. */
+  public Optional<StoredKey> last() {
+    return Optional.ofNullable(last);
+  }
+}
