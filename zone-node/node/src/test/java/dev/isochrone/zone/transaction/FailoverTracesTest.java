@@ -97,6 +97,19 @@ class FailoverTracesTest extends BankFixture {
   }
 
   @Test
+  void scan_otherTableChangesWhileTheFailoverIsOpen_commits() {
+    loseEurope();
+    Transaction writer = banks.asia.begin();
+    assertThat(scan(writer, 0)).hasSize(4);
+    put(writer, chen, 4);
+
+    banks.raiseHomeVersion();
+    done(commit(writer));
+
+    assertThat(inAsia(chen)).containsExactly(4L);
+  }
+
+  @Test
   void readAsOf_timeBetweenCutAndItsEnd_isRefused() {
     HlcTimestamp before = done(commit(transfer(banks.eu, ann, bob))).time();
     banks.pass(Duration.ofSeconds(1));

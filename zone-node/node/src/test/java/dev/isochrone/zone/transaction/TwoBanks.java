@@ -395,6 +395,12 @@ final class TwoBanks implements AutoCloseable {
     publish(new HomeOverrides(before.secret(), before.byTable(), before.versions().with(cut)));
   }
 
+  /** Raises the home version without a move, as DDL and loads do. */
+  void raiseHomeVersion() {
+    HomeOverrides before = directory.overrides();
+    publish(new HomeOverrides(before.secret(), before.byTable(), before.versions().next()));
+  }
+
   private void publish(HomeOverrides homes) {
     directory =
         new Directory(

@@ -124,7 +124,7 @@ public record Routes(Directory directory) {
         && (since.removals() != homes().removals()
             || version > homeVersion()
             || homeVersion() - version > HomeVersions.SKIPPED_BY_RESTORE / 2
-            || !versions().failovers().isEmpty()
+            || versions().failovers().values().stream().anyMatch(failedAt -> failedAt > version)
             || (table.isRelocated() && table.versions().rule() > version)
             || (moved != null && moved.values().stream().anyMatch(home -> home.epoch() > version)));
   }
