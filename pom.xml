@@ -68,7 +68,7 @@
     <chaos.required>false</chaos.required>
 
     <!-- What a build at one's desk leaves out, so that it takes minutes (CONTRIBUTING.md, Tests). -->
-    <tests.excluded>ci | full</tests.excluded>
+    <tests.excluded>ci | full | mutants | measure</tests.excluded>
     <seeds.percent>20</seeds.percent>
     <sim.seeds>60</sim.seeds>
     <operator.seeds>10</operator.seeds>
@@ -627,6 +627,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -813,7 +818,7 @@
       <!-- Also the tests with the tag ci. -->
       <id>ci</id>
       <properties>
-        <tests.excluded>full</tests.excluded>
+        <tests.excluded>full | mutants | measure</tests.excluded>
         <tests.processes.phase>test</tests.processes.phase>
         <tests.chaos.tier>4</tests.chaos.tier>
         <isochrone.archive.skip>false</isochrone.archive.skip>
@@ -823,7 +828,7 @@
       <!-- What takes very long as well. -->
       <id>full</id>
       <properties>
-        <tests.excluded>none</tests.excluded>
+        <tests.excluded>mutants | measure</tests.excluded>
         <docs.pages>.*</docs.pages>
         <seeds.percent>100</seeds.percent>
         <sim.seeds>300</sim.seeds>
@@ -831,6 +836,24 @@
         <application.seeds>200</application.seeds>
         <tests.processes.phase>test</tests.processes.phase>
         <tests.chaos.tier>4</tests.chaos.tier>
+        <isochrone.archive.skip>false</isochrone.archive.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the drills with planted bugs, which test the drills and their checkers. -->
+      <id>mutants</id>
+      <properties>
+        <tests.excluded>!mutants</tests.excluded>
+        <tests.processes.phase>test</tests.processes.phase>
+        <isochrone.archive.skip>false</isochrone.archive.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the tests that measure for docs/performance.md. -->
+      <id>measure</id>
+      <properties>
+        <tests.excluded>!measure</tests.excluded>
+        <tests.processes.phase>test</tests.processes.phase>
         <isochrone.archive.skip>false</isochrone.archive.skip>
       </properties>
     </profile>

@@ -54,5 +54,10 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-hlc</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 </project>

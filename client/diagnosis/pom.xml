@@ -18,5 +18,10 @@
       <groupId>dev.isochrone</groupId>
       <artifactId>isochrone-client</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-hlc</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 </project>

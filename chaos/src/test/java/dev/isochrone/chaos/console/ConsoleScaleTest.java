@@ -53,9 +53,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Opens each page of a cluster of processes with 1,000 tables and 256 partitions, and cuts its
- * network. It asserts what the pages show, and writes the times to {@code target/console.txt}.
+ * network.
  */
-@Tag("full")
+@Timeout(1_200)
 @Tag("processes")
 class ConsoleScaleTest {
   private static final int TABLES = 1_000;
@@ -66,9 +66,37 @@ class ConsoleScaleTest {
 
   private final List<String> figures = new ArrayList<>();
 
+  private interface Visit {
+    void run(Browser browser, String url, LocalDeployment deployment) throws IOException;
+  }
+
   @Test
-  @Timeout(1_200)
+  @Tag("full")
   void pages_ofALargeCluster_showItAndACut(@TempDir Path dir) throws Exception {
+    onLargeCluster(
+        dir,
+        (browser, url, deployment) -> {
+          openPages(browser, url, "first");
+          cut(browser, url, deployment);
+        });
+  }
+
+  /** Writes the figures to {@code target/console.txt}. */
+  @Test
+  @Tag("measure")
+  void pages_ofALargeCluster_areTimed(@TempDir Path dir) throws Exception {
+    onLargeCluster(
+        dir,
+        (browser, url, deployment) -> {
+          openPages(browser, url, "first");
+          openPages(browser, url, "second");
+          measureProcessor(browser, url, deployment);
+          cut(browser, url, deployment);
+          Files.write(Pages.repository().resolve("chaos/target/console.txt"), figures);
+        });
+  }
+
+  private static void onLargeCluster(Path dir, Visit visit) throws Exception {
     var unusedCheck = Tool.find("toxiproxy-server", "chaos/tools/install-toxiproxy.sh");
     LocalDeploymentFile file = plan();
     LocalDeployment deployment =
@@ -78,16 +106,9 @@ class ConsoleScaleTest {
       deployment.up(DEADLINE, waitedFor -> {});
       createTables(deployment);
       String url = HttpPages.url(file.httpAddresses().get(0), /* hasTls= */ false);
-      for (String round : List.of("first", "second")) {
-        openPages(browser, url, round);
-      }
-      measureProcessor(browser, url, deployment);
-
-      cut(browser, url, deployment);
-
+      visit.run(browser, url, deployment);
       assertThat(browser.complaints()).isEmpty();
     } finally {
-      Files.write(Pages.repository().resolve("chaos/target/console.txt"), figures);
       deployment.remove();
     }
   }

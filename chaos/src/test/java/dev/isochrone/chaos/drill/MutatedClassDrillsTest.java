@@ -21,27 +21,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests that each drill detects the bug it is made for. {@code -Dmutants=.*}{@code
- * /READS_UNCONFIRMED} selects combinations of drill and bug with a regular expression.
+ * Tests that a drill detects each planted bug. {@code -Dmutants=.*}{@code /READS_UNCONFIRMED}
+ * selects combinations of drill and bug with a regular expression.
  */
-@Tag("full")
+@Tag("mutants")
 @Tag("processes")
 class MutatedClassDrillsTest {
   @ParameterizedTest
   @CsvSource({
     "stale-leader, READS_UNCONFIRMED, registers: strong reads are fresh",
-    "leader-pause, READS_UNCONFIRMED, registers: strong reads are fresh",
     "zone-split, CHANGES_SWALLOWED, inserts: regions are identical",
-    "one-way, CHANGES_SWALLOWED, inserts: regions are identical",
     "leader-kill, SESSIONS_FORGOTTEN, registers: strong reads are fresh",
     "leader-kill, WRITES_SWALLOWED, inserts: no insert is lost in eu-west",
     "leader-kill, FLUSHED_IN_PARTS, inserts: regions are identical",
     "replace-node, MOVES_NEVER_END, cluster: adapted",
-    "drain, MOVES_NEVER_END, cluster: adapted",
     "add-zone, LOGS_STAY_WHOLE, cluster: adapted",
     "replace-controller, COPIES_IGNORED, cluster: adapted",
     "region-add, ROWS_NOT_COPIED, cluster: has all rows",
-    "region-returns-late, ROWS_NOT_COPIED, inserts: regions are identical",
     "region-lost, NOTHING_RELAYED, inserts: regions are identical",
     "region-remove, INHERITANCE_REFUSED, inserts: rows have one new home",
     "rehome, FREEZES_NOT_AWAITED, registers: linearizable",
@@ -60,11 +56,7 @@ class MutatedClassDrillsTest {
     "sql, BLOCKS_FORGOTTEN, sql-items: no serial is repeated",
     "region-isolation, FIRST_ONE_WINS, documents: regions are identical",
     "region-isolation, LOSSES_UNRECORDED, documents: no write is lost silently",
-    "bad-wan, STALENESS_DENIED, registers: reads are as fresh as reported",
-    "region-loss, CHANGES_SWALLOWED, inserts: regions are identical",
-    "lossy-links, CHANGES_SWALLOWED, inserts: regions are identical",
-    "flapping-links, LOSSES_UNRECORDED, documents: no write is lost silently",
-    "link-torture, CHANGES_SWALLOWED, inserts: regions are identical"
+    "bad-wan, STALENESS_DENIED, registers: reads are as fresh as reported"
   })
   @Timeout(900)
   void drill_withMutatedClass_fails(

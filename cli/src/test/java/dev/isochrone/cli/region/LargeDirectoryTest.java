@@ -46,9 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A cluster works with a directory at its limits. So many commands would take hours, so the test
- * writes the controller's checkpoint. The figures go to {@code target/large-directory.txt}.
+ * writes the controller's checkpoint.
  */
-@Tag("full")
 @Timeout(900)
 class LargeDirectoryTest {
   private static final String EU = "eu-west";
@@ -56,8 +55,12 @@ class LargeDirectoryTest {
   private static final String[] ALL = {EU, US, SmallRegions.WITNESS};
   private static final TableName USERS = TableName.parse("users");
   private static final DirectoryLimits LIMITS = DirectoryLimits.LARGE;
+  private static final List<String> LAST_CHANGES =
+      List.of(
+          "table create last --key id:int64 --pinned eu-west",
+          "home move users --key 1000000 --to us-east",
+          "partition split eu-west 0");
 
-  private final List<String> figures = new ArrayList<>();
   private Path dir;
   private SmallRegions cluster;
 
@@ -74,25 +77,31 @@ class LargeDirectoryTest {
   void stop() throws IOException {
     List<Throwable> failures = List.copyOf(cluster.failures);
     cluster.close();
-    Files.write(Path.of("target/large-directory.txt"), figures);
     assertThat(failures).isEmpty();
   }
 
+  /** Writes the figures to {@code target/large-directory.txt}. */
   @Test
-  void directoryAtItsLimits_servesRows_takesTheLastChanges_andRefusesMore() throws Exception {
-    GlobalDirectoryState large = enlarge(cluster.controller(EU).view().orThrow().global());
+  @Tag("measure")
+  void lastChanges_areTimed() throws Exception {
+    restartWithLargeDirectory();
+    GlobalDirectoryState large = cluster.controller(EU).view().orThrow().global();
+    List<String> figures = new ArrayList<>();
     figures.add("the state has " + new GlobalStateCodec().encode(large).length() + " bytes");
-    cluster.stop(ALL);
-    for (String region : ALL) {
-      plant(region, large);
+    for (String line : LAST_CHANGES) {
+      long start = System.nanoTime();
+      done(run(line));
+      figures.add(line + ": " + Duration.ofNanos(System.nanoTime() - start).toMillis() + " ms");
     }
-    cluster.startControllers(ALL);
-    cluster.startNodes(EU, US);
-    eventually(() -> assertThat(cluster.directory(US).tables()).hasSize(LIMITS.tables() - 1));
+    Files.write(Path.of("target/large-directory.txt"), figures);
+  }
 
-    measure("table create last --key id:int64 --pinned eu-west");
-    measure("home move users --key 1000000 --to us-east");
-    measure("partition split eu-west 0");
+  @Test
+  @Tag("full")
+  void directoryAtItsLimits_servesRows_takesTheLastChanges_andRefusesMore() throws Exception {
+    restartWithLargeDirectory();
+
+    LAST_CHANGES.forEach(line -> done(run(line)));
 
     assertThat(run("table create more --key id:int64 --pinned eu-west").err())
         .contains("10000 tables");
@@ -108,6 +117,17 @@ class LargeDirectoryTest {
         }
       }
     }
+  }
+
+  private void restartWithLargeDirectory() throws Exception {
+    GlobalDirectoryState large = enlarge(cluster.controller(EU).view().orThrow().global());
+    cluster.stop(ALL);
+    for (String region : ALL) {
+      plant(region, large);
+    }
+    cluster.startControllers(ALL);
+    cluster.startNodes(EU, US);
+    eventually(() -> assertThat(cluster.directory(US).tables()).hasSize(LIMITS.tables() - 1));
   }
 
   /** One table and one moved key are left. */
@@ -152,12 +172,6 @@ class LargeDirectoryTest {
             .reached();
     new DirectoryCheckpointFile<>(disk, "global", DirectoryTypes.global())
         .save(new DirectoryCheckpoint<>(end, state));
-  }
-
-  private void measure(String line) {
-    long start = System.nanoTime();
-    done(run(line));
-    figures.add(line + ": " + Duration.ofNanos(System.nanoTime() - start).toMillis() + " ms");
   }
 
   private Command run(String line) {
