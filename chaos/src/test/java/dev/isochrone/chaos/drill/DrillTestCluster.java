@@ -9,6 +9,7 @@ import dev.isochrone.chaos.run.DrillRun;
 import dev.isochrone.chaos.run.RunEvents;
 import dev.isochrone.chaos.run.SmallOutboxes;
 import dev.isochrone.chaos.run.StopSignal;
+import dev.isochrone.chaos.scenario.ClusterSize;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.local.NodeCommandLine;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -30,6 +32,9 @@ import org.junit.jupiter.api.Assumptions;
 
 /** A cluster of processes with proxies between them, for drill tests. */
 record DrillTestCluster(LocalDeployment deployment) implements AutoCloseable {
+  static final long SEED = 1;
+  static final Duration RECOVERY_MAX = Duration.ofMinutes(3);
+
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   /** Without Toxiproxy, skips the test, or fails if {@code chaos.required} is set. */
@@ -44,19 +49,34 @@ record DrillTestCluster(LocalDeployment deployment) implements AutoCloseable {
   /** Starts a cluster for a first drill. */
   static DrillTestCluster start(Path dir, NodeCommandLine program, Drill first, String... regions)
       throws Exception {
-    requireToxiproxy();
     List<Zone> zones = List.of(new Zone("a"), new Zone("b"), new Zone("c"));
     SortedMap<Region, List<Zone>> layout = new TreeMap<>();
     for (String region : regions) {
       layout.put(new Region(region), zones);
     }
+    return start(dir, program, first, layout, ClusterSize.DEFAULT.partitions());
+  }
+
+  /** The same with regions of any size. */
+  static DrillTestCluster start(Path dir, Drill first, ClusterSize size) throws Exception {
+    return start(dir, InstalledServers.program(), first, size.zones(SEED), size.partitions());
+  }
+
+  private static DrillTestCluster start(
+      Path dir,
+      NodeCommandLine program,
+      Drill first,
+      SortedMap<Region, List<Zone>> layout,
+      int partitions)
+      throws Exception {
+    requireToxiproxy();
     int network = FreeLoopbackRange.find(RandomGenerator.getDefault());
     int between = FreeLoopbackRange.find(RandomGenerator.getDefault());
     DrillTestCluster cluster =
         new DrillTestCluster(
             LocalDeployment.create(
                 dir,
-                LocalDeploymentFile.plan("drills", layout, /* partitions= */ 4, network)
+                LocalDeploymentFile.plan("drills", layout, partitions, network)
                     .with(new LocalDeploymentFile.ProxyPart(between, /* wan= */ null)),
                 program));
     try {
@@ -67,6 +87,20 @@ record DrillTestCluster(LocalDeployment deployment) implements AutoCloseable {
       cluster.close();
       throw e;
     }
+  }
+
+  /** The calibration only serves the limits. The remaining deadlines guard against a hang. */
+  static Drill withoutTimeLimits(Drill drill) {
+    return new Drill(
+        drill.name(),
+        drill.about(),
+        drill.workloads(),
+        /* calibration= */ Duration.ofSeconds(2),
+        drill.rounds(),
+        drill.faults(),
+        new Drill.Limits(Collections.emptySortedMap(), RECOVERY_MAX, RECOVERY_MAX),
+        drill.commitsMin(),
+        drill.cluster());
   }
 
   /** Runs a drill and writes its report to {@code target/drills}. */
@@ -81,7 +115,7 @@ record DrillTestCluster(LocalDeployment deployment) implements AutoCloseable {
             drill,
             new DrillRun.Params(
                 deployment, Ticker.system(), events, new StopSignal(), /* keepsTables= */ true),
-            /* seed= */ 1,
+            SEED,
             "this build");
     Path reports = Files.createDirectories(Path.of("target", "drills"));
     Report.write(reports.resolve(reportName + ".html"), result.record(), result.history());

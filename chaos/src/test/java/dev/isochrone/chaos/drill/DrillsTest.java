@@ -1,5 +1,7 @@
 package dev.isochrone.chaos.drill;
 
+import static dev.isochrone.chaos.drill.DrillTestCluster.RECOVERY_MAX;
+import static dev.isochrone.chaos.drill.DrillTestCluster.withoutTimeLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.check.PartitionLog;
@@ -14,7 +16,6 @@ import dev.isochrone.hlc.Ticker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -39,8 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 class DrillsTest {
-  private static final Duration RECOVERY_MAX = Duration.ofMinutes(3);
-
   private final List<PartitionLog.Leadership> leaderships = new ArrayList<>();
   private DrillTestCluster cluster;
 
@@ -105,7 +104,7 @@ class DrillsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"leader-kill", "stale-leader", "empty-disk", "sql"})
+  @ValueSource(strings = {"leader-kill", "stale-leader", "empty-disk"})
   void drill_passes(String name) throws Exception {
     Drill drill = DrillCatalogue.find(name).orElseThrow();
     assertPasses(
@@ -134,17 +133,5 @@ class DrillsTest {
     List<CheckResult> results = result.record().checkResults();
     assertThat(DrillTestCluster.failed(results)).as("%s", results).isEmpty();
     assertThat(results).hasSizeGreaterThan(5);
-  }
-
-  /** The calibration only serves the limits. The remaining deadlines guard against a hang. */
-  private static Drill withoutTimeLimits(Drill drill) {
-    return new Drill(
-        drill.name(),
-        drill.about(),
-        drill.workloads(),
-        /* calibration= */ Duration.ofSeconds(2),
-        drill.rounds(),
-        drill.faults(),
-        new Drill.Limits(Collections.emptySortedMap(), RECOVERY_MAX, RECOVERY_MAX));
   }
 }

@@ -90,15 +90,13 @@ class MutatedClassDrillsTest {
 
   /**
    * Splits and merges with a restart at every step take a quarter of an hour, and no mutant needs
-   * the restarts.
+   * the restarts. Nor does one need a minimum of commits.
    */
   private static Drill shorten(Drill drill) {
-    if (!List.of("split", "merge").contains(drill.name())) {
-      return drill;
-    }
+    boolean isLong = List.of("split", "merge").contains(drill.name());
     List<TimedFault> faults =
         drill.faults().stream()
-            .filter(timed -> !(timed.fault() instanceof Fault.KillAtSteps))
+            .filter(timed -> !(isLong && timed.fault() instanceof Fault.KillAtSteps))
             .toList();
     return new Drill(
         drill.name(),

@@ -88,6 +88,12 @@ class WorkloadsOnClusterTest {
         workloads.values().forEach(DrillWorkload::close);
         assertThat(client.schema().awaitPropagation(directory -> directory.tables().isEmpty()))
             .isEmpty();
+        Awaitility.await()
+            .untilAsserted(
+                () ->
+                    assertThat(client.schema().droppedTables())
+                        .extracting(kept -> kept.undropped().name())
+                        .isEmpty());
       }
     } finally {
       workloads.values().forEach(DrillWorkload::close);

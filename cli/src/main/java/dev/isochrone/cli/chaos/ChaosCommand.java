@@ -14,7 +14,8 @@ import picocli.CommandLine.Command;
       ShowCommand.class,
       RunCommand.class,
       SoakCommand.class,
-      ReportCommand.class
+      ReportCommand.class,
+      ResultsCommand.class
     },
     footerHeading = "%nExamples:%n",
     footer = {

@@ -1,5 +1,7 @@
 package dev.isochrone.cli.chaos;
 
+import dev.isochrone.chaos.run.SmallOutboxes;
+import dev.isochrone.chaos.scenario.ClusterSize;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.local.LocalClusterOption;
@@ -19,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -30,7 +31,6 @@ import java.util.random.RandomGenerator;
  */
 record DrillCluster(LocalDeployment deployment, boolean isOwn) implements AutoCloseable {
   private static final Duration START_MAX = Duration.ofMinutes(4);
-  private static final List<String> REGIONS = List.of("ap-south", "eu-west", "us-east");
 
   /**
    * Opens an existing cluster and waits until it is healthy.
@@ -64,16 +64,41 @@ record DrillCluster(LocalDeployment deployment, boolean isOwn) implements AutoCl
    * next.
    */
   static DrillCluster create() throws IOException {
-    return create(regions(), /* partitions= */ 4, LocalClusterOption.commandLine());
+    return create(
+        ClusterSize.DEFAULT.zones(/* seed= */ 0),
+        ClusterSize.DEFAULT.partitions(),
+        LocalClusterOption.commandLine());
+  }
+
+  /** The same in the size that a drill names. It then has proxies only if the drill needs them. */
+  static DrillCluster create(Drill drill, long seed) throws IOException {
+    if (drill.cluster().isEmpty()) {
+      return create();
+    }
+    ClusterSize size = drill.cluster().get();
+    return create(
+        size.zones(seed),
+        size.partitions(),
+        LocalClusterOption.commandLine(),
+        drill.needsProxies());
   }
 
   /** The same with other regions, and servers of any build. */
   static DrillCluster create(
       SortedMap<Region, List<Zone>> regions, int partitions, NodeCommandLine program)
       throws IOException {
+    return create(regions, partitions, program, ToxiproxyProgram.find(System.getenv()).isPresent());
+  }
+
+  private static DrillCluster create(
+      SortedMap<Region, List<Zone>> regions,
+      int partitions,
+      NodeCommandLine program,
+      boolean hasProxies)
+      throws IOException {
     int network = FreeLoopbackRange.find(RandomGenerator.getDefault());
     LocalDeploymentFile file = LocalDeploymentFile.plan("drills", regions, partitions, network);
-    if (ToxiproxyProgram.find(System.getenv()).isPresent()) {
+    if (hasProxies) {
       int proxyNetwork = FreeLoopbackRange.find(RandomGenerator.getDefault());
       file = file.with(new LocalDeploymentFile.ProxyPart(proxyNetwork, /* wan= */ null));
     }
@@ -90,6 +115,17 @@ record DrillCluster(LocalDeployment deployment, boolean isOwn) implements AutoCl
     }
   }
 
+  /** The same, with the settings for which the first drill would have to restart the nodes. */
+  void startFor(Drill first, DrillProgressView view) throws IOException, InterruptedException {
+    if (isOwn) {
+      SmallOutboxes.prepare(deployment, first);
+      if (first.needsClocks()) {
+        makeClocksAdjustable();
+      }
+    }
+    start(view);
+  }
+
   /**
    * Restarts the nodes with clocks that a drill can set, if it needs them. The nodes don't have
    * them from the beginning, because libfaketime makes them slower.
@@ -100,21 +136,18 @@ record DrillCluster(LocalDeployment deployment, boolean isOwn) implements AutoCl
     }
     view.print("restarting the nodes with adjustable clocks");
     deployment.stop(nodes().stream().map(LocalDeployment.Server::name).toList());
+    makeClocksAdjustable();
+    deployment.up(START_MAX, waitedFor -> view.print("waiting for " + waitedFor));
+  }
+
+  private void makeClocksAdjustable() throws IOException {
     for (LocalDeployment.Server node : nodes()) {
       deployment.clock(node.name()).set(Duration.ZERO);
     }
-    deployment.up(START_MAX, waitedFor -> view.print("waiting for " + waitedFor));
   }
 
   private boolean areClocksAdjustable() {
     return nodes().stream().allMatch(node -> deployment.clock(node.name()).isAdjustable());
-  }
-
-  private static SortedMap<Region, List<Zone>> regions() {
-    List<Zone> zones = List.of(new Zone("a"), new Zone("b"), new Zone("c"));
-    SortedMap<Region, List<Zone>> regions = new TreeMap<>();
-    REGIONS.forEach(name -> regions.put(new Region(name), zones));
-    return regions;
   }
 
   /**

@@ -61,27 +61,41 @@ final class DrillRunner {
   private final StopSignal stopSignal = new StopSignal();
 
   /** Starts a cluster and runs drills on it. */
-  interface DrillTask {
-    /** Returns the exit code. */
-    int run(DrillCluster drillCluster)
+  interface DrillTask<T> {
+    T run(DrillCluster drillCluster)
         throws IOException, InterruptedException, RefusedException, InputException;
   }
 
   /**
    * Opens or creates a cluster, runs the task, and removes a created cluster, even after Ctrl-C.
    */
-  int run(DrillTask task) throws Exception {
-    return run(
-        () -> cluster.isPresent() ? DrillCluster.open(cluster.get()) : DrillCluster.create(), task);
+  <T> T withCluster(Callable<DrillCluster> creation, DrillTask<T> task) throws Exception {
+    leaderships.clear();
+    InterruptHandler interruptHandler = holdExit();
+    try (DrillCluster drillCluster =
+        cluster.isPresent() ? DrillCluster.open(cluster.get()) : creation.call()) {
+      return task.run(drillCluster);
+    } finally {
+      interruptHandler.close();
+    }
+  }
+
+  /** Until the handler is closed, Ctrl-C sets the stop signal and waits. */
+  InterruptHandler holdExit() {
+    return InterruptHandler.open(stopSignal::request, RESTORE_SECONDS_MAX);
+  }
+
+  boolean createsClusters() {
+    return cluster.isEmpty();
   }
 
   /** Runs a task that removes regions for good, on a new cluster. Refuses {@code --cluster}. */
-  int runOnNew(Callable<DrillCluster> creation, DrillTask task) throws Exception {
+  int runOnNew(Callable<DrillCluster> creation, DrillTask<Integer> task) throws Exception {
     if (cluster.isPresent()) {
       throw new InputException(
           "this removes regions for good, so it needs a cluster of its own; omit --cluster");
     }
-    return run(creation, task);
+    return withCluster(creation, task);
   }
 
   /** Ctrl-C sets this signal. */
@@ -93,15 +107,9 @@ final class DrillRunner {
     return stopSignal.isRequested();
   }
 
-  private int run(Callable<DrillCluster> source, DrillTask task) throws Exception {
-    leaderships.clear();
-    InterruptHandler interruptHandler =
-        InterruptHandler.open(stopSignal::request, RESTORE_SECONDS_MAX);
-    try (DrillCluster drillCluster = source.call()) {
-      return task.run(drillCluster);
-    } finally {
-      interruptHandler.close();
-    }
+  /** Returns where the files of a run go. */
+  Path directory(String drill, long seed) {
+    return out.resolve(drill + "-" + seed);
   }
 
   /**
@@ -125,7 +133,7 @@ final class DrillRunner {
   }
 
   /** Runs a drill and writes its history, record and report. */
-  RunRecord run(
+  DrillRun.DrillResult run(
       Drill drill, long seed, DrillCluster drillCluster, DrillProgressView view, PrintWriter json)
       throws IOException, InterruptedException, RefusedException {
     view.print(drill.name() + ", seed " + seed);
@@ -135,7 +143,7 @@ final class DrillRunner {
     DrillRun.DrillResult result = DrillRun.run(drill, params, seed, build());
     leaderships.addAll(result.leaderships());
     Path unused = write(result, drillCluster, view, json);
-    return result.record();
+    return result;
   }
 
   /**
@@ -149,7 +157,7 @@ final class DrillRunner {
       PrintWriter json)
       throws IOException {
     Provenance run = result.record().provenance();
-    Path dir = Files.createDirectories(out.resolve(run.drill() + "-" + run.seed()));
+    Path dir = Files.createDirectories(directory(run.drill(), run.seed()));
     HistoryFile.write(dir.resolve(HISTORY), List.of(result.history()));
     RunFile.write(dir.resolve(RUN), result.record());
     Report.write(dir.resolve(REPORT), result.record(), result.history());

@@ -1,18 +1,13 @@
 package dev.isochrone.cli.chaos;
 
-import dev.isochrone.chaos.result.RunRecord;
-import dev.isochrone.chaos.run.SmallOutboxes;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.chaos.scenario.DrillCatalogue;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Subcommand;
 import dev.isochrone.hlc.Ticker;
-import dev.isochrone.model.refusal.RefusedException;
-import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,8 +35,18 @@ final class RunCommand extends Subcommand {
       description = "Names of drills, or files that describe them.")
   private List<String> names = List.of();
 
-  @Option(names = "--all", description = "Run all drills of this release.")
+  @Option(names = "--all", description = "Run all drills of this release. Implies --resume.")
   private boolean all;
+
+  @Option(
+      names = "--resume",
+      description =
+          "Leave out the drills that have passed with the same build, --seed and --out."
+              + " Has no effect with --cluster.")
+  private boolean resumes;
+
+  @Option(names = "--fresh", description = "Forget the earlier results, and run each drill again.")
+  private boolean isFresh;
 
   @Option(
       names = "--seed",
@@ -56,61 +61,36 @@ final class RunCommand extends Subcommand {
 
   @Override
   public Integer call() throws Exception {
-    Deque<Drill> waiting = new ArrayDeque<>(drills());
+    List<Drill> wanted = drills();
     DrillProgressView view = new DrillProgressView(err(), Ticker.system());
-    int worst = 0;
-    while (!waiting.isEmpty() && !runner.isStopped()) {
-      worst = worse(worst, runner.run(cluster -> runOn(cluster, waiting, view)));
+    List<Drill> drills =
+        runner.withCluster(DrillCluster::create, cluster -> selectPossible(wanted, cluster, view));
+    DrillSeries series = new DrillSeries(drills, runner, seed, view, out());
+    if (isFresh) {
+      series.forgetResults();
+    } else if ((all || resumes) && runner.createsClusters()) {
+      series.skipPassed();
     }
-    return worst;
+    return series.run();
   }
 
   /**
-   * Takes drills from the queue and runs them. A cluster that was created for the drills ends after
-   * the first drill that changes it, and before one that would replay its logs, so that their order
-   * does not decide the results.
+   * Refuses drills that can't run, before any server starts. With {@code --all}, leaves out those
+   * that can't set their clocks or remove their regions, and says so.
    */
-  private int runOn(DrillCluster cluster, Deque<Drill> waiting, DrillProgressView view)
-      throws IOException, InterruptedException, RefusedException, InputException {
-    if (all) {
-      leaveOutImpossible(waiting, cluster, view);
+  private List<Drill> selectPossible(
+      List<Drill> drills, DrillCluster cluster, DrillProgressView view) throws InputException {
+    List<Drill> possible = new ArrayList<>();
+    for (Drill drill : drills) {
+      Optional<String> obstacle = cluster.obstacle(drill);
+      if (all && obstacle.isPresent()) {
+        view.print("left out: " + obstacle.get());
+      } else {
+        cluster.checkCanRun(drill);
+        possible.add(drill);
+      }
     }
-    for (Drill drill : waiting) {
-      cluster.checkCanRun(drill);
-    }
-    if (cluster.isOwn()) {
-      SmallOutboxes.prepare(cluster.deployment(), waiting.getFirst());
-    }
-    cluster.start(view);
-    int worst = 0;
-    boolean isUsedUp = false;
-    while (!waiting.isEmpty() && !isUsedUp && !runner.isStopped()) {
-      Drill drill = waiting.removeFirst();
-      cluster.prepareFor(drill, view);
-      RunRecord run = runner.run(drill, seed, cluster, view, out());
-      worst = worse(worst, DrillRunner.exitCode(run.result()));
-      boolean isNextReplaying = !waiting.isEmpty() && waiting.getFirst().replaysLogs();
-      isUsedUp = cluster.isOwn() && (drill.changesCluster() || isNextReplaying);
-    }
-    return cluster.isOwn() && !runner.isStopped()
-        ? worse(worst, DrillRunner.exitCode(runner.checkDisks(cluster, view)))
-        : worst;
-  }
-
-  /**
-   * Leaves out the drills that set clocks or remove regions, and says so, if this cluster can't run
-   * them.
-   */
-  private static void leaveOutImpossible(
-      Deque<Drill> drills, DrillCluster cluster, DrillProgressView view) {
-    drills.forEach(
-        drill -> cluster.obstacle(drill).ifPresent(why -> view.print("left out: " + why)));
-    drills.removeIf(drill -> cluster.obstacle(drill).isPresent());
-  }
-
-  /** A failed drill outweighs an inconclusive one. */
-  private static int worse(int one, int other) {
-    return one == 1 || other == 1 ? 1 : Math.max(one, other);
+    return possible;
   }
 
   private List<Drill> drills() throws Exception {

@@ -61,7 +61,8 @@ public final class SoakCommand extends Subcommand {
     if (operator != null && operator.isChosen()) {
       return operator.run(program, runner, seed, Duration.ofMinutes(minutes), view, out());
     }
-    return runner.run(
+    return runner.withCluster(
+        DrillCluster::create,
         drillCluster -> {
           drillCluster.start(view);
           TimeLimit deadline = TimeLimit.in(Duration.ofMinutes(minutes), Ticker.system());
@@ -73,7 +74,7 @@ public final class SoakCommand extends Subcommand {
                     drillCluster.regionCount(),
                     drillCluster.deployment().network().isPresent());
             drill.faults().forEach(fault -> view.print("  " + fault));
-            RunRecord run = runner.run(drill, nextSeed, drillCluster, view, out());
+            RunRecord run = runner.run(drill, nextSeed, drillCluster, view, out()).record();
             if (run.result() == RunRecord.Result.PASSED) {
               nextSeed++;
             } else if (run.result() == RunRecord.Result.FAILED || !runner.isStopped()) {

@@ -17,6 +17,7 @@ import dev.isochrone.chaos.result.RunRecord;
 import dev.isochrone.chaos.result.TransactionFigures;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.chaos.scenario.Schedule;
+import dev.isochrone.chaos.scenario.TimedFault;
 import dev.isochrone.chaos.workload.WorkloadParams;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
@@ -29,8 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
-import java.util.random.RandomGeneratorFactory;
 
 /**
  * One run of a drill, from calibration to the check results:
@@ -52,6 +51,7 @@ public final class DrillRun {
   /** How often a supervisor looks for servers that ended. */
   private static final Duration RESTART_INTERVAL = Duration.ofSeconds(2);
 
+  private static final int ADDED_ROUNDS_MAX = 20;
   private static final double NANOS_PER_MILLI = 1e6;
 
   private final Drill drill;
@@ -67,7 +67,10 @@ public final class DrillRun {
     this.drill = drill;
     this.params = params;
     this.provenance = provenance;
-    this.regions = shuffledRegions(params.deployment(), provenance.seed());
+    this.regions =
+        Drill.assignLetters(
+            params.deployment().nodes().stream().map(LocalDeployment.Server::region).toList(),
+            provenance.seed());
     this.recorder = new Recorder(params.ticker(), RecorderLimits.DEFAULT);
   }
 
@@ -128,22 +131,6 @@ public final class DrillRun {
     return new DrillRun(drill, params, new Provenance(drill.name(), seed, build)).run();
   }
 
-  private static List<Region> shuffledRegions(LocalDeployment deployment, long seed) {
-    List<Region> remaining =
-        new ArrayList<>(
-            deployment.nodes().stream()
-                .map(LocalDeployment.Server::region)
-                .distinct()
-                .sorted()
-                .toList());
-    RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
-    List<Region> shuffled = new ArrayList<>();
-    while (!remaining.isEmpty()) {
-      shuffled.add(remaining.remove(random.nextInt(remaining.size())));
-    }
-    return shuffled;
-  }
-
   private DrillResult run() throws IOException, InterruptedException, RefusedException {
     WorkloadParams workloadParams =
         new WorkloadParams(
@@ -186,7 +173,6 @@ public final class DrillRun {
   private void injectFaults(ClusterObserver observer, WorkloadGroup workloads)
       throws IOException, InterruptedException {
     long from = enterPhase(Phase.Kind.FAULTS, drill.roundDuration().multipliedBy(drill.rounds()));
-    Schedule schedule = Schedule.of(drill.faults());
     try (Nemesis nemesis =
         new Nemesis(
             params,
@@ -201,10 +187,33 @@ public final class DrillRun {
           awaitKilledServers();
         }
         nemesis.beginRound(drill.faults());
-        run(schedule, nemesis);
+        run(Schedule.of(drill.faults()), nemesis);
+      }
+      if (drill.commitsMin() > 0) {
+        addRoundsUntil(new CommitMinimum(drill.commitsMin(), from), nemesis);
       }
     }
     leavePhase(Phase.Kind.FAULTS, from);
+  }
+
+  /** Gives a slow machine more time, under the same faults. */
+  private void addRoundsUntil(CommitMinimum minimum, Nemesis nemesis)
+      throws IOException, InterruptedException {
+    List<TimedFault> faults = drill.repeatableFaults();
+    int left = faults.isEmpty() ? 0 : ADDED_ROUNDS_MAX;
+    for (;
+        left > 0 && !minimum.isReached(history()) && !params.stopSignal().isRequested();
+        left--) {
+      params
+          .events()
+          .onNote(
+              "%s of %s commits; adding a round"
+                  .formatted(minimum.count(history()), drill.commitsMin()));
+      awaitKilledServers();
+      nemesis.beginRound(faults);
+      run(Schedule.of(faults), nemesis);
+    }
+    addCheckResult(minimum.check(history()));
   }
 
   /**

@@ -1,10 +1,16 @@
 package dev.isochrone.chaos.scenario;
 
+import dev.isochrone.model.Region;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.random.RandomGeneratorFactory;
 import java.util.regex.Pattern;
 
 /**
@@ -16,6 +22,9 @@ import java.util.regex.Pattern;
  * @param calibration time without faults at the beginning
  * @param rounds how often the whole sequence of faults is repeated, at least 1
  * @param limits maximum recovery times
+ * @param commitsMin with fewer commits a run adds rounds, and is inconclusive in the end; 0 for
+ *     none
+ * @param cluster the size of a cluster for this drill alone; empty for the usual, shared one
  */
 public record Drill(
     String name,
@@ -24,7 +33,9 @@ public record Drill(
     Duration calibration,
     int rounds,
     List<TimedFault> faults,
-    Limits limits) {
+    Limits limits,
+    int commitsMin,
+    Optional<ClusterSize> cluster) {
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,60}");
   private static final int ROUNDS_MAX = 1_000;
 
@@ -48,6 +59,34 @@ public record Drill(
     if (calibration.isNegative()) {
       throw new IllegalArgumentException("the calibration time must not be negative");
     }
+    if (commitsMin < 0) {
+      throw new IllegalArgumentException("commits must not be negative");
+    }
+    if (cluster.isPresent() && cluster.get().nodes().size() < countRegions(faults)) {
+      throw new IllegalArgumentException(
+          "the faults need a cluster of " + countRegions(faults) + " regions");
+    }
+  }
+
+  /** A drill for the usual cluster, without a minimum of commits. */
+  public Drill(
+      String name,
+      String about,
+      List<String> workloads,
+      Duration calibration,
+      int rounds,
+      List<TimedFault> faults,
+      Limits limits) {
+    this(
+        name,
+        about,
+        workloads,
+        calibration,
+        rounds,
+        faults,
+        limits,
+        /* commitsMin= */ 0,
+        Optional.empty());
   }
 
   /**
@@ -70,8 +109,23 @@ public record Drill(
     }
   }
 
+  /** Returns the regions in the order of their letters in a run with this seed, A first. */
+  public static List<Region> assignLetters(List<Region> regions, long seed) {
+    List<Region> remaining = new ArrayList<>(new TreeSet<>(regions));
+    RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
+    List<Region> shuffled = new ArrayList<>();
+    while (!remaining.isEmpty()) {
+      shuffled.add(remaining.remove(random.nextInt(remaining.size())));
+    }
+    return shuffled;
+  }
+
   /** Returns how many regions the cluster must have. */
   public int requiredRegions() {
+    return countRegions(faults);
+  }
+
+  private static int countRegions(List<TimedFault> faults) {
     return faults.stream()
         .mapToInt(timedFault -> timedFault.fault().requiredRegions())
         .max()
@@ -106,6 +160,18 @@ public record Drill(
    */
   public boolean replaysLogs() {
     return faults.stream().anyMatch(timedFault -> timedFault.fault() instanceof Fault.LosePower);
+  }
+
+  /**
+   * Returns whether the next drill can follow on the same cluster, with no effect on its result.
+   */
+  public boolean canShareClusterWith(Drill next) {
+    return cluster.isEmpty() && next.cluster.isEmpty() && !changesCluster() && !next.replaysLogs();
+  }
+
+  /** Returns the faults of added rounds. Operations such as splits can't repeat without end. */
+  public List<TimedFault> repeatableFaults() {
+    return faults.stream().filter(timed -> !timed.fault().waitsForCluster()).toList();
   }
 
   /** Returns the duration of one round. */

@@ -6,6 +6,7 @@ import dev.isochrone.server.config.YamlFile;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,10 @@ public record DrillFile(
     String drill,
     String about,
     List<String> loads,
+    @Nullable ClusterSize cluster,
     @Nullable Duration calibrate,
     @Nullable Integer rounds,
+    @Nullable Integer commits,
     @Nullable List<String> faults,
     @Nullable Within within) {
   private static final Duration CALIBRATION = Duration.ofSeconds(10);
@@ -60,7 +63,9 @@ public record DrillFile(
         calibrate == null ? CALIBRATION : calibrate,
         rounds == null ? 1 : rounds,
         faults == null ? List.of() : faults.stream().map(TimedFault::parse).toList(),
-        within == null ? Drill.Limits.DEFAULT : within.limits());
+        within == null ? Drill.Limits.DEFAULT : within.limits(),
+        commits == null ? 0 : commits,
+        Optional.ofNullable(cluster));
   }
 
   /** Converts a drill to a file. */
@@ -70,8 +75,10 @@ public record DrillFile(
         drill.name(),
         drill.about(),
         drill.workloads(),
+        drill.cluster().orElse(null),
         drill.calibration(),
         drill.rounds(),
+        drill.commitsMin() == 0 ? null : Integer.valueOf(drill.commitsMin()),
         drill.faults().stream().map(TimedFault::toString).toList(),
         new Within(limits.unansweredMax(), limits.healingMax(), limits.settlingMax()));
   }

@@ -179,6 +179,8 @@ public final class DrillWorkload implements AutoCloseable {
       }
     } catch (RefusedException e) {
       // The next drill with this workload drops the tables first.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
     context.close();
   }
@@ -201,17 +203,38 @@ public final class DrillWorkload implements AutoCloseable {
     }
   }
 
-  private void drop() throws RefusedException {
+  private void drop() throws RefusedException, InterruptedException {
     if (usesSql()) {
-      define(List.of("DROP SCHEMA IF EXISTS " + context.table().namespace() + " CASCADE"));
+      dropSchema(context.table().namespace());
       return;
     }
     try {
       schema().purgeTable(context.table());
     } catch (RefusedException e) {
-      if (e.refusal().code() != RefusalCode.NO_SUCH_TABLE) {
-        throw e;
+      throwUnlessGone(e);
+    }
+  }
+
+  /** Also purges the tables, which the cluster would keep for an undrop. */
+  private void dropSchema(String namespace) throws RefusedException, InterruptedException {
+    define(List.of("DROP SCHEMA IF EXISTS " + namespace + " CASCADE"));
+    // Any node may list the dropped tables, so all must know of the drop.
+    SortedSet<NodeId> unused =
+        schema().awaitPropagation(directory -> directory.table(context.table()).isEmpty());
+    for (TableSpec kept : schema().droppedTables()) {
+      try {
+        if (kept.undropped().name().namespace().equals(namespace)) {
+          schema().purgeTable(kept);
+        }
+      } catch (RefusedException e) {
+        throwUnlessGone(e); // An index goes with its table.
       }
+    }
+  }
+
+  private static void throwUnlessGone(RefusedException e) throws RefusedException {
+    if (e.refusal().code() != RefusalCode.NO_SUCH_TABLE) {
+      throw e;
     }
   }
 }

@@ -2,7 +2,9 @@ drill: sql
 about: >-
   Clients of JDBC run transactions over regions while leaders are killed and suspended, and a partition splits. Every audit finds the same total, indexes equal their tables, and constraints hold.
 loads: [sql-bank, sql-lists, sql-items]
+cluster: {nodes: [3, 1], partitions: 1}
 calibrate: 5s
+commits: 1000
 faults:
   - after 2s, for 8s, kill leader of A
   - after 6s, for 5s, pause leader of B

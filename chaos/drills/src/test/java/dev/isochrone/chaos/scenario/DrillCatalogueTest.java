@@ -9,6 +9,7 @@ import dev.isochrone.server.config.YamlFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +65,51 @@ class DrillCatalogueTest {
         .filteredOn(Drill::replaysLogs)
         .extracting(Drill::name)
         .containsExactly("empty-disk");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "leader-kill, leader-pause, true",
+    "leader-kill, empty-disk, false",
+    "add-zone, rehome, false",
+    "merge, bank, false"
+  })
+  void canShareClusterWith_nextDrill_onlyIfTheClusterFits(String first, String next, boolean can) {
+    assertThat(
+            DrillCatalogue.find(first)
+                .orElseThrow()
+                .canShareClusterWith(DrillCatalogue.find(next).orElseThrow()))
+        .isEqualTo(can);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"bank", "bank-clocks", "sql"})
+  void find_drillOfTransactions_hasAMinimumAndThreeNodesInA(String name) {
+    Drill drill = DrillCatalogue.find(name).orElseThrow();
+
+    assertThat(drill.commitsMin()).isEqualTo(1_000);
+    assertThat(drill.repeatableFaults())
+        .isNotEmpty()
+        .noneMatch(timed -> timed.fault() instanceof Fault.Split);
+    for (long seed = 0; seed < 10; seed++) {
+      var zones = drill.cluster().orElseThrow().zones(seed);
+      assertThat(zones.get(Drill.assignLetters(List.copyOf(zones.keySet()), seed).get(0)))
+          .hasSize(3);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'cluster: {nodes: [3, 2, 1], partitions: 1}', 1 or 3 nodes",
+    "'cluster: {nodes: [3, 1, 1], partitions: 0}', partitions must",
+    "'cluster: {nodes: [3, 1], partitions: 1}', 3 regions",
+    "'commits: -1', negative"
+  })
+  void parse_impossibleSize_isRefused(String line, String message) {
+    String text = "drill: mine\nabout: x\nloads: [bank]\nfaults: ['for 5s, kill C']\n" + line;
+
+    assertThatThrownBy(() -> YamlFile.parse(text, Path.of("mine.yaml"), DrillFile.class).toDrill())
+        .hasMessageContaining(message);
   }
 
   @Test

@@ -1,0 +1,110 @@
+package dev.isochrone.chaos.drill;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.chaos.history.History;
+import dev.isochrone.chaos.result.CheckResult;
+import dev.isochrone.chaos.run.DrillRun;
+import dev.isochrone.chaos.run.RunEvents;
+import dev.isochrone.chaos.scenario.ClusterSize;
+import dev.isochrone.chaos.scenario.Drill;
+import dev.isochrone.chaos.scenario.DrillCatalogue;
+import dev.isochrone.chaos.scenario.TimedFault;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.Region;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs drills on clusters that fit two cores. On a slow machine they take longer, but do as much.
+ */
+@Tag("processes")
+class SmallDrillsTest {
+  private static final ClusterSize TWO_NODES = new ClusterSize(List.of(1, 1), /* partitions= */ 1);
+  private static final int WRITES_MIN = 30;
+
+  @TempDir private Path dir;
+
+  @Test
+  @Tag("ci")
+  @Timeout(600)
+  void cutThroughToxiproxy_bothRegionsWriteMeanwhile_passes() throws Exception {
+    Drill isolation = DrillCatalogue.find("region-isolation").orElseThrow();
+    List<TimedFault> cut = List.of(TimedFault.parse("for 5s, cut A from others"));
+    HeldCut held = new HeldCut();
+
+    assertPasses(
+        new Drill(
+            "short-isolation",
+            isolation.about(),
+            isolation.workloads(),
+            isolation.calibration(),
+            /* rounds= */ 1,
+            cut,
+            isolation.limits()),
+        TWO_NODES,
+        held);
+
+    assertThat(held.writesAcross).containsExactly(0L);
+  }
+
+  @Test
+  @Tag("full")
+  @Timeout(1_800)
+  void sql_withItsMinimumOfCommits_passes() throws Exception {
+    Drill sql = DrillCatalogue.find("sql").orElseThrow();
+
+    assertPasses(sql, sql.cluster().orElseThrow(), RunEvents.NONE);
+  }
+
+  private void assertPasses(Drill drill, ClusterSize size, RunEvents events) throws Exception {
+    try (DrillTestCluster cluster = DrillTestCluster.start(dir.resolve("world"), drill, size)) {
+      DrillRun.DrillResult run =
+          cluster.run(DrillTestCluster.withoutTimeLimits(drill), drill.name(), events);
+      List<CheckResult> results = new ArrayList<>(run.record().checkResults());
+      results.addAll(cluster.checkDisks(run.leaderships(), dir));
+
+      assertThat(DrillTestCluster.failed(results)).as("%s", results).isEmpty();
+    }
+  }
+
+  /** Holds the cut until each region has written all tables that it may write. */
+  private static final class HeldCut implements RunEvents {
+    /** For each cut, the writes that B made to the rows of A. */
+    final List<Long> writesAcross = new ArrayList<>();
+
+    @Override
+    public void onFaultExpired(Supplier<History> history) {
+      long since = Ticker.system().nanos();
+      List<Region> regions =
+          Drill.assignLetters(
+              List.copyOf(TWO_NODES.zones(DrillTestCluster.SEED).keySet()), DrillTestCluster.SEED);
+      awaitWrites(history, "registers/", regions.get(0), since);
+      for (Region region : regions) {
+        awaitWrites(history, "documents/", region, since);
+        awaitWrites(history, "siblings/", region, since);
+      }
+      writesAcross.add(countWrites(history.get(), "registers/", regions.get(1), since));
+    }
+
+    private static void awaitWrites(Supplier<History> history, String keys, Region in, long since) {
+      Awaitility.await(keys + " in " + in)
+          .atMost(DrillTestCluster.RECOVERY_MAX)
+          .until(() -> countWrites(history.get(), keys, in, since) >= WRITES_MIN);
+    }
+
+    private static long countWrites(History history, String keys, Region in, long since) {
+      return history.operations().stream()
+          .filter(each -> each.isAcknowledgedWrite() && each.invokedNanos() > since)
+          .filter(each -> each.key().startsWith(keys) && each.client().region().equals(in.name()))
+          .count();
+    }
+  }
+}
