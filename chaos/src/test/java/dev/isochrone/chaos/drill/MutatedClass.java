@@ -241,8 +241,8 @@ public enum MutatedClass {
   /** Some entries of indexes are not written. */
   ENTRIES_SKIPPED(
       "IndexWriter",
-      "transaction.put(spec, entry);",
-      "if (environment.random() % 4 != 0) { transaction.put(spec, entry); }"),
+      "batcher.put(entry);",
+      "if (environment.random() % 4 != 0) { batcher.put(entry); }"),
 
   /** A new child needs no parent. */
   PARENTS_UNCHECKED(

@@ -40,11 +40,11 @@ public final class Document {
   }
 
   /**
-   * A document with its encoded bytes.
+   * A document with its fields, its encoded bytes, or both. It copies neither.
    *
    * @param fields the decoded fields; null if they are to be decoded on first use
    */
-  Document(@Nullable SortedMap<String, Value> fields, Bytes bytes) {
+  Document(@Nullable SortedMap<String, Value> fields, @Nullable Bytes bytes) {
     this.fields = fields;
     this.bytes = bytes;
   }

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,28 @@ class DocumentCodecTest {
       Document document = values.document();
 
       assertThat(DocumentCodec.decode(DocumentCodec.encode(document))).isEqualTo(document);
+    }
+  }
+
+  @ForSeeds
+  void fieldLayout_absentAndUnknownFields_agreesWithPlainDocuments(long seed)
+      throws FormatException {
+    RandomValues random = new RandomValues(seed);
+    Document stored = random.document().with(random.document());
+    List<String> names = new ArrayList<>(stored.with(random.document()).fields().keySet());
+    names.removeIf(any -> random.number(4) == 0);
+    Collections.reverse(names);
+    SortedMap<String, Value> known = new TreeMap<>(stored.fields());
+    known.keySet().retainAll(names);
+    FieldLayout layout = new FieldLayout(names);
+    Bytes bytes = DocumentCodec.encode(new Document(stored.fields()));
+
+    for (Document source : List.of(stored, DocumentCodec.fromVerifiedRecord(bytes))) {
+      Document copy = layout.toDocument(layout.toValues(source));
+
+      assertThat(known).isEqualTo(copy.fields());
+      assertThat(copy.fields().tailMap("a")).isEqualTo(known.tailMap("a"));
+      assertThat(DocumentCodec.encode(copy)).isEqualTo(DocumentCodec.encode(new Document(known)));
     }
   }
 

@@ -45,7 +45,7 @@ public final class ColumnReader {
       };
     }
 
-    private boolean isField() {
+    boolean isField() {
       return form == Form.FIELD || form == Form.JSON_FIELD;
     }
   }

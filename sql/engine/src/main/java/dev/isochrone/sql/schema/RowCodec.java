@@ -3,6 +3,7 @@ package dev.isochrone.sql.schema;
 import static java.util.Objects.requireNonNull;
 
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.FieldLayout;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.key.Key;
@@ -15,8 +16,6 @@ import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +31,11 @@ public final class RowCodec {
 
   /** For each component of the key, the position of its column; -1 for the hidden one. */
   private final List<Integer> keyColumns;
+
+  private final FieldLayout layout;
+
+  /** For each source, its position in the layout; -1 if it is no field. */
+  private final int[] fieldAt;
 
   RowCodec(TableSpec spec, List<Column> columns) {
     this.columns = columns;
@@ -49,6 +53,14 @@ public final class RowCodec {
               column.missing()));
     }
     sources.add(new ColumnReader.Source(Types.BOOL, Form.ROW_KEY, -1, "", Value.Null.NULL));
+    this.layout =
+        new FieldLayout(
+            sources.stream()
+                .filter(ColumnReader.Source::isField)
+                .map(ColumnReader.Source::field)
+                .toList());
+    this.fieldAt =
+        sources.stream().map(ColumnReader.Source::field).mapToInt(layout::positionOf).toArray();
   }
 
   private Form form(TableSpec spec, int position) {
@@ -112,25 +124,27 @@ public final class RowCodec {
   }
 
   public StoreTransaction.Row encode(@Nullable Object[] row) {
-    SortedMap<String, Value> fields = new TreeMap<>(Document.NAME_ORDER);
+    @Nullable Value[] values = new Value[layout.size()];
+    Document whole = null;
     for (int i = 0; i < columns.size(); i++) {
       Column column = columns.get(i);
       Object value = row[i];
       if (value == null) {
-        if (column.missing() != Value.Null.NULL) {
-          fields.put(column.field(), Value.Null.NULL);
+        if (fieldAt[i] >= 0 && column.missing() != Value.Null.NULL) {
+          values[fieldAt[i]] = Value.Null.NULL;
         }
       } else if (forms.get(i) == Form.KEY) {
         StoredValues.checkRange(value);
       } else if (forms.get(i) == Form.FIELD) {
-        fields.put(column.field(), StoredValues.encode(value));
+        values[fieldAt[i]] = StoredValues.encode(value);
       } else if (forms.get(i) == Form.JSON_FIELD) {
-        fields.put(column.field(), JsonValues.toValue((Json) value));
+        values[fieldAt[i]] = JsonValues.toValue((Json) value);
       } else if (forms.get(i) == Form.DOCUMENT) {
-        fields.putAll(JsonValues.toFields((Json) value));
+        whole = new Document(JsonValues.toFields((Json) value));
       }
     }
-    return new StoreTransaction.Row(keyOf(row), new Document(fields));
+    Document fields = layout.toDocument(values);
+    return new StoreTransaction.Row(keyOf(row), whole == null ? fields : whole.with(fields));
   }
 
   /** Where the value at a position of a row comes from. */
@@ -140,15 +154,13 @@ public final class RowCodec {
 
   public @Nullable Object[] decode(Key key, Document document) {
     @Nullable Object[] row = new Object[sources.size()];
-    SortedMap<String, Value> fields = document.fields();
+    @Nullable Value[] values = layout.toValues(document);
     for (int i = 0; i < row.length; i++) {
       ColumnReader.Source source = sources.get(i);
+      Value field = fieldAt[i] < 0 ? null : values[fieldAt[i]];
       row[i] =
           source.decode(
-              key,
-              source.form() == Form.DOCUMENT
-                  ? new Value.Mapping(fields)
-                  : fields.get(source.field()));
+              key, source.form() == Form.DOCUMENT ? new Value.Mapping(document.fields()) : field);
     }
     return row;
   }

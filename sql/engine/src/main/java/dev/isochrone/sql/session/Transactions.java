@@ -3,6 +3,7 @@ package dev.isochrone.sql.session;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -37,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Transactions {
-  private static final int SAVEPOINTS_MAX = 100_000;
   private static final Pattern MOMENT = Pattern.compile("(\\d{13})\\.(\\d{1,7})");
   private static final Set<String> STORE_SETTINGS =
       Set.of(Setting.CONSISTENCY, Setting.MAX_STALENESS, Setting.WRITE_CONCERN);
@@ -344,9 +344,10 @@ final class Transactions {
 
   void savepoint(String name) {
     checkInBlock("SAVEPOINT");
-    if (savepoints.size() >= SAVEPOINTS_MAX) {
+    if (savepoints.size() >= TransactionLimits.PENDING_SAVEPOINTS_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED
-          .error("a transaction has at most %s savepoints", SAVEPOINTS_MAX)
+          .error(
+              "a transaction has at most %s savepoints", TransactionLimits.PENDING_SAVEPOINTS_MAX)
           .withHint("RELEASE those that are no longer needed.");
     }
     Savepoint savepoint = new Savepoint(name, ++mark, settings.snapshot());

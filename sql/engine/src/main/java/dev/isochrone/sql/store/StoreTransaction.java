@@ -2,7 +2,9 @@ package dev.isochrone.sql.store;
 
 import com.google.common.collect.Iterators;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.WriteConcern;
@@ -45,6 +47,29 @@ public interface StoreTransaction {
   }
 
   record Row(Key key, Document document) {}
+
+  /** The next version of a row. Without a document, it deletes the row. */
+  record Write(Key key, Optional<Document> document) {
+    private static final int KEY_BYTES_ESTIMATE = 64;
+
+    public static Write put(Row row) {
+      return new Write(row.key(), Optional.of(row.document()));
+    }
+
+    public static Write delete(Key key) {
+      return new Write(key, Optional.empty());
+    }
+
+    /** Encodes the document, which keeps its bytes for the store. */
+    public int estimateBytes() {
+      try {
+        return KEY_BYTES_ESTIMATE
+            + (document.isEmpty() ? 0 : DocumentCodec.encode(document.get()).length());
+      } catch (FormatException e) {
+        return DocumentCodec.BYTES_MAX; // The store refuses this write, and says why.
+      }
+    }
+  }
 
   /** Whether reads see the present. Only then is an index known to agree with its table. */
   default boolean isStrong() {
@@ -89,9 +114,19 @@ public interface StoreTransaction {
   /** Adds the requests from now on to these figures, or to none. */
   void measure(Optional<Traffic> traffic);
 
-  void put(TableSpec table, Row row);
+  /**
+   * Puts or deletes rows in this order. After an exception, the first of them may be written. Long
+   * lists belong in a {@link WriteBatcher}.
+   */
+  void write(TableSpec table, List<Write> writes);
 
-  void delete(TableSpec table, Key key);
+  default void put(TableSpec table, Row row) {
+    write(table, List.of(Write.put(row)));
+  }
+
+  default void delete(TableSpec table, Key key) {
+    write(table, List.of(Write.delete(key)));
+  }
 
   void savepoint(String name);
 

@@ -12,6 +12,7 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.store.WriteBatcher;
 import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -99,11 +100,12 @@ public final class IndexWriter {
       }
     }
     Map<Key, Key> holders = lock(Iterables.concat(removed, added));
+    WriteBatcher batcher = new WriteBatcher(transaction, spec);
     for (Row entry : removed) {
       // While the index is being filled, the entry may name a duplicate of this row.
       if (!EntryCodec.isUnique(entry.key())
           || holders.remove(entry.key(), EntryCodec.rowOf(entry))) {
-        transaction.delete(spec, entry.key());
+        batcher.delete(entry.key());
       }
     }
     for (int i = 0; i < added.size(); i++) {
@@ -113,8 +115,9 @@ public final class IndexWriter {
       if (holder != null && !holder.equals(row) && holds(holder, entry.key())) {
         return Optional.of(addedRows.get(i));
       }
-      transaction.put(spec, entry);
+      batcher.put(entry);
     }
+    batcher.flush();
     return Optional.empty();
   }
 

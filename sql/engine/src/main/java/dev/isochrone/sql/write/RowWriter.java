@@ -19,6 +19,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.WriteBatcher;
 import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -152,21 +153,24 @@ public final class RowWriter {
   void apply(Table planned, List<Change> changes) {
     Table table = writable(planned);
     StoreTransaction transaction = context.transaction();
+    WriteBatcher batcher = new WriteBatcher(transaction, table.spec());
     List<@Nullable Object[]> arriving = new ArrayList<>();
     for (Change change : changes) {
       if (change.before() != null && change.affectsKey()) {
-        transaction.delete(table.spec(), RowCodec.keyOf(change.before()));
+        batcher.delete(RowCodec.keyOf(change.before()));
       }
       if (change.after() != null && change.affectsKey() && !table.codec().hasHiddenKey()) {
         arriving.add(change.after());
       }
     }
+    batcher.flush();
     claimKeys(table, arriving);
     for (Change change : changes) {
       if (change.after() != null) {
-        transaction.put(table.spec(), table.codec().encode(change.after()));
+        batcher.put(table.codec().encode(change.after()));
       }
     }
+    batcher.flush();
     for (Index index : table.allIndexes()) {
       if (!index.isKey()) {
         new IndexWriter(index, transaction, context).apply(changes);

@@ -1,14 +1,16 @@
 package dev.isochrone.sql.write;
 
+import static dev.isochrone.model.request.TransactionLimits.BYTES_BEFORE_LOAD_MAX;
+import static dev.isochrone.model.request.TransactionLimits.ROWS_BEFORE_LOAD_MAX;
+import static dev.isochrone.model.request.TransactionLimits.TRUNCATED_ROWS_MAX;
+
 import com.google.common.base.Joiner;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
-import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
@@ -49,13 +51,6 @@ import org.jspecify.annotations.Nullable;
  * </table>
  */
 public final class SessionTransaction implements StoreTransaction {
-  // Somewhat below the limits of a transaction: docs/transactions.md.
-  private static final int ROWS_MAX = 120_000;
-  private static final long BYTES_MAX = 28 << 20;
-  private static final int KEY_BYTES_ESTIMATE = 64;
-
-  /** A deleted row counts twice: it is also validated. */
-  private static final int TRUNCATED_ROWS_MAX = 50_000;
 
   private static final int COPIED_ROWS_MAX = 5_000;
 
@@ -165,7 +160,8 @@ public final class SessionTransaction implements StoreTransaction {
   Optional<TableLoad> loadFor(Schema schema, Table table, int count) {
     long rowsAfter = rows + (long) count * table.specs().size();
     if (!hasTriedLoad
-        && (rowsAfter > ROWS_MAX || bytes / Math.max(1, rows) * rowsAfter > BYTES_MAX)) {
+        && (rowsAfter > ROWS_BEFORE_LOAD_MAX
+            || bytes / Math.max(1, rows) * rowsAfter > BYTES_BEFORE_LOAD_MAX)) {
       held.add(table.spec().id());
       // Without a load, the store refuses the transaction when it reaches the limit.
       hasTriedLoad = true;
@@ -271,16 +267,6 @@ public final class SessionTransaction implements StoreTransaction {
     return load.has(table);
   }
 
-  private void onWrite(TableSpec table, Key key) {
-    checkLocal(table, List.of(ScanRange.of(key)));
-    if (load != null) {
-      throw refusal("UPDATE or DELETE");
-    }
-    held.add(table.id());
-    rows++;
-    bytes += KEY_BYTES_ESTIMATE;
-  }
-
   @Override
   public List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard) {
     checkLocal(table, Lists.transform(keys, ScanRange::of));
@@ -355,20 +341,15 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   @Override
-  public void put(TableSpec table, Row row) {
-    onWrite(table, row.key());
-    inner.put(table, row);
-    try {
-      bytes += DocumentCodec.encode(row.document()).length(); // The document keeps these bytes.
-    } catch (FormatException e) {
-      throw SqlState.DATA_EXCEPTION.error("%s", e.getMessage());
+  public void write(TableSpec table, List<Write> writes) {
+    checkLocal(table, Lists.transform(writes, write -> ScanRange.of(write.key())));
+    if (load != null) {
+      throw refusal("UPDATE or DELETE");
     }
-  }
-
-  @Override
-  public void delete(TableSpec table, Key key) {
-    onWrite(table, key);
-    inner.delete(table, key);
+    held.add(table.id());
+    rows += writes.size();
+    inner.write(table, writes);
+    bytes += writes.stream().mapToLong(Write::estimateBytes).sum();
   }
 
   @Override

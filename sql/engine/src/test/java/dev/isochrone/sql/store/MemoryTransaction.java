@@ -189,14 +189,12 @@ final class MemoryTransaction implements StoreTransaction {
   }
 
   @Override
-  public void put(TableSpec table, Row row) {
-    store.validate(table, row);
-    write(table, row.key(), Optional.of(row));
-  }
-
-  @Override
-  public void delete(TableSpec table, Key key) {
-    write(table, key, Optional.empty());
+  public void write(TableSpec table, List<Write> writes) {
+    for (Write write : writes) {
+      Optional<Row> row = write.document().map(document -> new Row(write.key(), document));
+      row.ifPresent(put -> store.validate(table, put));
+      write(table, write.key(), row);
+    }
   }
 
   private void write(TableSpec table, Key key, Optional<Row> row) {

@@ -27,11 +27,9 @@ public final class TableLookup {
    */
   public static Outcome<TableSpec> find(
       Directory directory, Region self, TableName name, Optional<RequestHeader.RoutedBy> routedBy) {
-    if (!directory.regions().containsKey(self)) {
-      return Outcome.refused(
-          Refusal.of(
-              RefusalCode.RULE_CHANGED,
-              "region " + self + " was removed; refresh the directory, and ask another region"));
+    Optional<Refusal> removed = checkNotRemoved(directory, self);
+    if (removed.isPresent()) {
+      return Outcome.refused(removed.get());
     }
     Optional<TableSpec> table = directory.table(name);
     int expectedId = routedBy.map(RequestHeader.RoutedBy::tableId).orElse(0);
@@ -51,6 +49,16 @@ public final class TableLookup {
             Refusal.of(
                 RefusalCode.RULE_CHANGED,
                 "table " + name + " was dropped and created again; refresh the directory"));
+  }
+
+  /** Refuses every request to a region that was removed from the cluster. */
+  public static Optional<Refusal> checkNotRemoved(Directory directory, Region self) {
+    return directory.regions().containsKey(self)
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.of(
+                RefusalCode.RULE_CHANGED,
+                "region " + self + " was removed; refresh the directory, and ask another region"));
   }
 
   /**

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.ReadLevel;
@@ -13,11 +15,14 @@ import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Placement;
 import dev.isochrone.zone.gateway.GatewayFixture;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.transaction.TwoBanks.Fate;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +89,36 @@ class FailoverTracesTest extends BankFixture {
 
     assertThat(inAsia(ann)).containsExactly(10L);
     assertThat(conflicts()).isEqualTo(150);
+  }
+
+  @Test
+  void commit_homeHasMovedSinceAWrite_placesItsKeyAgain() {
+    Transaction before = banks.asia.begin();
+    Transaction across = banks.asia.begin();
+    put(before, ann, 1);
+    put(across, amy, 2);
+
+    loseEurope();
+    put(across, bob, 3);
+    done(commit(before));
+    done(commit(across));
+
+    assertThat(inAsia(ann, amy, bob)).containsExactly(1L, 2L, 3L);
+  }
+
+  @Test
+  void lock_homeHasMovedSinceTheKeyWasPlaced_asksTheHeir() throws RefusedException {
+    TableSpec table = banks.directory.table(TwoBanks.ACCOUNTS).orElseThrow();
+    Key key = name(ann).key().in(table).orThrow();
+    var placed =
+        new PlacedKey(
+            banks.directory, table, key, Placement.place(banks.directory, table, key).orThrow());
+
+    loseEurope();
+    Transaction reader = banks.asia.begin();
+
+    assertThat(amounts(done(reader.lock(List.of(placed), banks.deadline())))).containsExactly(10L);
+    reader.rollBack();
   }
 
   @Test

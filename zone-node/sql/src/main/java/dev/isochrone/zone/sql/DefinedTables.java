@@ -33,6 +33,7 @@ import dev.isochrone.zone.gateway.grpc.DefinedWrites;
 import dev.isochrone.zone.routing.TableLookup;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.grpc.DefinedStatements;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -187,7 +188,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
       }
     }
     statement.write(table, rows);
-    RowPlace place = context.place(table, keys.get(0)).orThrow();
+    RowPlace place = context.place(table, keys.get(0)).orThrow().place();
     Origin origin = context.directory().region(place.home().region()).orElseThrow().origin();
     Version version =
         new Version(
@@ -292,7 +293,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
                 .asException();
           }
           Key key = completeKey(table, form, Optional.of(transaction.callerRegion()));
-          RowPlace unused = context.place(table, key).orThrow();
+          PlacedKey unused = context.place(table, key).orThrow();
           var statement =
               new DocumentStatement(engine, stores.storeOf(grants), transaction, deadline);
           Optional<Document> row =

@@ -8,6 +8,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableSpec;
@@ -16,7 +17,8 @@ import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.write.DocumentWriter;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
-import dev.isochrone.zone.transaction.protocol.TransactionLimits;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 final class DocumentStatement {
   private static final String SAVEPOINT = "write with constraints";
 
+  private final StoreContext context;
   private final Transaction transaction;
   private final Waiter waiter;
   private final TimeLimit deadline;
@@ -51,6 +54,7 @@ final class DocumentStatement {
             /* isSingleStatement= */ false,
             /* isOneRead= */ false);
     NodeTransaction joined = store.begin(options, checkDeadline);
+    this.context = joined.context();
     this.transaction = transaction;
     this.waiter = new Waiter(deadline.ticker(), () -> {});
     this.deadline = deadline;
@@ -84,13 +88,14 @@ final class DocumentStatement {
       writer.put(table, key, document.get());
     } else {
       writer.delete(table, key);
-      Key unused = await(transaction.write(TransactionRows.name(table, key), document, deadline));
+      var delete = new Transaction.Write(place(table, key), document);
+      Step.Ok unused = await(transaction.writeAll(List.of(delete), deadline));
     }
   }
 
   /** The newest versions of rows, once the transaction has their locks. */
   List<Transaction.Row> lock(TableSpec table, List<Key> keys) {
-    return await(transaction.get(names(table, keys), /* lock= */ true, deadline));
+    return await(transaction.lock(place(table, keys), deadline));
   }
 
   Transaction.Committed commit(WriteConcern concern) {
@@ -115,11 +120,15 @@ final class DocumentStatement {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
           "more than 4,096 rows match; set a limit, or use SQL");
     }
-    return await(transaction.get(view, names(table, keys), deadline));
+    return await(transaction.get(view, place(table, keys), deadline));
   }
 
-  private static List<Transaction.RowName> names(TableSpec table, List<Key> keys) {
-    return keys.stream().map(key -> TransactionRows.name(table, key)).toList();
+  private List<PlacedKey> place(TableSpec table, List<Key> keys) {
+    return keys.stream().map(key -> place(table, key)).toList();
+  }
+
+  private PlacedKey place(TableSpec table, Key key) {
+    return SqlErrors.valueOf(context.place(table, key));
   }
 
   private <T> T await(CompletableFuture<Outcome<T>> statement) {

@@ -1,7 +1,6 @@
 package dev.isochrone.zone.sql;
 
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.StoredKey;
@@ -13,18 +12,20 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.placement.RowPlace;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.store.StoreLoad;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.zone.routing.RowRouter;
-import java.util.HashMap;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -61,33 +62,29 @@ record HiddenTables(
     StoreContext context = grants.context();
     Lists.partition(Lists.transform(rows, StoreTransaction.Row::key), WriteRequest.ROWS_MAX)
         .forEach(some -> grants.put(table, some));
-    Map<StoredKey, StoreTransaction.Row> byKey = new HashMap<>();
+    SortedMap<StoredKey, Transaction.Write> byKey = new TreeMap<>();
     for (StoreTransaction.Row row : rows) {
-      RowPlace place = SqlErrors.valueOf(context.place(table, row.key()));
+      PlacedKey key = SqlErrors.valueOf(context.place(table, row.key()));
       SqlErrors.throwIfRefused(
           RowRouter.checkResidency(
               context.directory(),
               table,
-              Optional.of(place.home().region()),
+              Optional.of(key.place().home().region()),
               context.gateway().localRegion()));
-      if (byKey.put(place.key(), row) != null) {
+      if (byKey.put(key.stored(), new Transaction.Write(key, Optional.of(row.document())))
+          != null) {
         return Optional.of(row.key());
       }
     }
     Outcome<List<StoredKey>> written =
-        waiter.await(
-            context
-                .coordinator()
-                .load(
-                    Maps.transformValues(byKey, StoreTransaction.Row::document),
-                    waiter.deadline(rows.size())));
+        waiter.await(context.coordinator().load(byKey, waiter.deadline(rows.size())));
     if (written instanceof Outcome.Refused<?> refused
         && refused.refusal().kind() == RefusalKind.UNKNOWN) {
       throw lost();
     }
     List<Key> suspects =
         Lists.transform(
-            SqlErrors.valueOf(written), key -> Objects.requireNonNull(byKey.get(key)).key());
+            SqlErrors.valueOf(written), key -> Objects.requireNonNull(byKey.get(key)).key().key());
     int duplicate = has(table, suspects).indexOf(true);
     if (duplicate < 0 && !suspects.isEmpty()) {
       throw lost();

@@ -1,33 +1,53 @@
 package dev.isochrone.zone.sql;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.SessionToken;
+import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.placement.RowPlace;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.fragment.Fragment;
+import dev.isochrone.sql.fragment.Outputs;
 import dev.isochrone.sql.store.Computation;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
+import dev.isochrone.zone.scan.Scan;
+import dev.isochrone.zone.sql.fragment.FragmentPages;
+import dev.isochrone.zone.sql.fragment.Gather;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -43,13 +63,21 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class NodeTransaction implements StoreTransaction {
+  /**
+   * A transaction of the node.
+   *
+   * @param atBegin the directory when SQL first used it
+   * @param view that of the present statement
+   */
+  private record Begun(Transaction transaction, Directory atBegin, Transaction.View view) {}
+
   private final StoreContext context;
   private final TableGrants grants;
   private final Options options;
   private final Waiter waiter;
   private final AtomicReference<SessionToken> seen;
   private final PlainRows plain;
-  private @Nullable TransactionRows begun;
+  private @Nullable Begun begun;
   private Optional<Traffic> traffic = Optional.empty();
 
   /**
@@ -68,20 +96,24 @@ final class NodeTransaction implements StoreTransaction {
     this.plain = new PlainRows(context, waiter, seen);
   }
 
+  StoreContext context() {
+    return context;
+  }
+
   /** Continues a transaction that a caller of gRPC has begun. Returns the view of its reads. */
   @CanIgnoreReturnValue
   Transaction.View join(Transaction transaction) {
-    begun = new TransactionRows(context, waiter, transaction, options.isReadCommitted());
+    begun = new Begun(transaction, context.directory(), transaction.newView());
     return begun.view();
   }
 
-  private TransactionRows held() {
-    TransactionRows rows = rows();
+  private Transaction held() {
+    Transaction transaction = begun().transaction();
     isHeld = true;
-    return rows;
+    return transaction;
   }
 
-  private TransactionRows rows() {
+  private Begun begun() {
     if (begun == null) {
       var wanted =
           new Transaction.Options(
@@ -91,9 +123,9 @@ final class NodeTransaction implements StoreTransaction {
               options.isReadCommitted());
       join(SqlErrors.valueOf(context.coordinator().begin(wanted)));
       isHeld = !options.isReadCommitted();
-      Objects.requireNonNull(begun).transaction().measure(traffic.map(TrafficCounter::new));
+      requireNonNull(begun).transaction().measure(traffic.map(TrafficCounter::new));
     }
-    return Objects.requireNonNull(begun);
+    return requireNonNull(begun);
   }
 
   @Override
@@ -106,7 +138,7 @@ final class NodeTransaction implements StoreTransaction {
     if (begun != null && !isHeld && !begun.transaction().isOpen()) {
       begun = null;
     } else if (begun != null) {
-      begun.nextStatement();
+      begun = new Begun(begun.transaction(), begun.atBegin(), begun.transaction().newView());
     }
   }
 
@@ -114,26 +146,89 @@ final class NodeTransaction implements StoreTransaction {
   public List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard) {
     grants.get(table, keys, guard, options.level());
     context.requireCurrent(table);
-    List<Key> possible =
-        keys.stream().filter(key -> context.place(table, key) instanceof Outcome.Done).toList();
+    List<PlacedKey> possible =
+        keys.stream().flatMap(key -> context.place(table, key).toOptional().stream()).toList();
     List<Optional<Document>> found = possible.isEmpty() ? List.of() : read(table, possible, guard);
     if (possible.size() == keys.size()) {
       return found;
     }
     Map<Key, Optional<Document>> byKey = new HashMap<>();
-    Streams.forEachPair(possible.stream(), found.stream(), byKey::put);
+    Streams.forEachPair(possible.stream().map(PlacedKey::key), found.stream(), byKey::put);
     return keys.stream().map(key -> byKey.getOrDefault(key, Optional.empty())).toList();
   }
 
-  private List<Optional<Document>> read(TableSpec table, List<Key> keys, Guard guard) {
+  private List<Optional<Document>> read(TableSpec table, List<PlacedKey> placed, Guard guard) {
+    List<Key> keys = Lists.transform(placed, PlacedKey::key);
     if (guard != Guard.NONE) {
-      return isPlainWrite(table) ? plain.getForWrite(table, keys) : held().get(table, keys, guard);
+      return isPlainWrite(table)
+          ? plain.getForWrite(table, keys)
+          : getInTransaction(table, placed, guard);
     } else if (isPlainRead(table)) {
       return plain.get(table, keys, chosenLevel());
     }
     return options.isOneRead() && keys.size() == 1 && begun == null
         ? plain.get(table, keys, Optional.of(options.level()))
-        : rows().get(table, keys, guard);
+        : getInTransaction(table, placed, guard);
+  }
+
+  /** Asks for fewer rows at once if they don't fit into an answer. */
+  private List<Optional<Document>> getInTransaction(
+      TableSpec table, List<PlacedKey> keys, Guard guard) {
+    Transaction.View view = view(table, guard);
+    Transaction transaction = begun().transaction();
+    List<Optional<Document>> rows = new ArrayList<>(keys.size());
+    int count = TransactionLimits.ROWS_PER_STATEMENT_MAX;
+    while (rows.size() < keys.size()) {
+      List<PlacedKey> some = keys.subList(rows.size(), Math.min(keys.size(), rows.size() + count));
+      Outcome<List<Transaction.Row>> read =
+          guard == Guard.LOCK ? lock(some) : await(transaction.get(view, some, waiter.deadline()));
+      if (isRefused(read, RefusalCode.TOO_LARGE) && some.size() > 1) {
+        count = Math.max(1, some.size() / 8);
+      } else {
+        for (Transaction.Row row : SqlErrors.valueOf(read)) {
+          PlacedKey key = keys.get(rows.size());
+          rows.add(row.document());
+          if (guard == Guard.PRESENCE && row.document().isPresent()) {
+            row.version().ifPresent(version -> transaction.dependOn(key, version));
+          }
+        }
+      }
+    }
+    return rows;
+  }
+
+  /** Waits until the statement is cancelled, or the transaction is too old. */
+  private Outcome<List<Transaction.Row>> lock(List<PlacedKey> keys) {
+    Outcome<List<Transaction.Row>> read;
+    do {
+      read = await(held().lock(keys, waiter.deadline()));
+    } while (isRefused(read, RefusalCode.LOCKED));
+    return read;
+  }
+
+  /**
+   * The snapshot for a read. A guarded read also makes the commit depend on the table's definition.
+   */
+  private Transaction.View view(TableSpec table, Guard guard) {
+    if (guard != Guard.NONE) {
+      held().dependOn(table);
+    }
+    Transaction transaction = begun().transaction();
+    boolean needsPresent = options.isReadCommitted() ? guard == Guard.VALIDATE : isNewIndex(table);
+    if (needsPresent) {
+      return transaction.renewedView();
+    }
+    return guard == Guard.PRESENCE ? transaction.newView() : begun().view();
+  }
+
+  /** An index lacks entries at moments before it was built. */
+  private boolean isNewIndex(TableSpec table) {
+    return table.attributes().links().kind() == Links.Kind.INDEX
+        && begun()
+            .atBegin()
+            .table(table.name())
+            .filter(old -> old.id() == table.id() && old.versions().equals(table.versions()))
+            .isEmpty();
   }
 
   @Override
@@ -145,14 +240,36 @@ final class NodeTransaction implements StoreTransaction {
     if (isPlainRead(table)) {
       return plain.scan(table, range, chosenLevel());
     }
-    return (guard == Guard.NONE ? rows() : held()).scan(table, range, guard);
+    Transaction.View view = view(table, guard);
+    Transaction transaction = begun().transaction();
+    return new PagedRows(
+        (resume, rowsMax) -> {
+          context.requireCurrent(table);
+          Transaction.Page page =
+              valueOf(transaction.scan(view, table, range, resume, rowsMax, waiter.deadline()));
+          return new PagedRows.Page(
+              Lists.transform(page.rows(), row -> new Row(row.key(), row.document().orElseThrow())),
+              page.resume());
+        });
   }
 
   @Override
   public Iterator<Row> scan(TableSpec table, List<ScanRange> ranges, Guard guard) {
-    return ranges.size() > 1 && guard == Guard.NONE && canCompute(table)
-        ? rows().scan(table, admitted(table, ranges))
-        : StoreTransaction.super.scan(table, ranges, guard);
+    if (ranges.size() < 2 || guard != Guard.NONE || !canCompute(table)) {
+      return StoreTransaction.super.scan(table, ranges, guard);
+    }
+    var all = new Computation(table, ranges, List.of(), Fragment.ALL_ROWS, Long.MAX_VALUE);
+    return Iterators.transform(
+        Outputs.read(compute(all), 2),
+        row -> decode((Bytes) requireNonNull(row[0]), (Bytes) requireNonNull(row[1])));
+  }
+
+  private static Row decode(Bytes key, Bytes document) {
+    try {
+      return new Row(KeyTuple.decode(key), DocumentCodec.fromVerifiedRecord(document));
+    } catch (FormatException e) {
+      throw SqlErrors.of(Scan.corrupt());
+    }
   }
 
   /** Checks the grants for ranges, and returns those that can have rows. */
@@ -180,11 +297,10 @@ final class NodeTransaction implements StoreTransaction {
     Set<TableSpec> transactional =
         Sets.filter(reads.keySet(), table -> table.attributes().isTransactional());
     if (!transactional.isEmpty()) {
-      rows()
-          .announce(
-              Maps.toMap(
-                  transactional,
-                  table -> possible(table, Objects.requireNonNull(reads.get(table)))));
+      Map<TableSpec, List<ScanRange>> ranges =
+          Maps.toMap(transactional, table -> possible(table, requireNonNull(reads.get(table))));
+      HlcTimestamp unused =
+          valueOf(begun().transaction().prepare(begun().view(), ranges, waiter.deadline()));
     }
   }
 
@@ -199,16 +315,23 @@ final class NodeTransaction implements StoreTransaction {
   public Computation.Pages compute(Computation wanted) {
     List<ScanRange> ranges = admitted(wanted.table(), wanted.ranges());
     wanted.colocated().forEach(table -> grants.scanBeside(table, wanted.table(), ranges));
-    return rows()
-        .compute(
-            new Computation(
-                wanted.table(), ranges, wanted.colocated(), wanted.fragment(), wanted.rowsMax()));
+    var computation =
+        new Computation(
+            wanted.table(), ranges, wanted.colocated(), wanted.fragment(), wanted.rowsMax());
+    try {
+      Gather gather =
+          new Gather(
+              begun().transaction().beginFragment(view(wanted.table(), Guard.NONE)), computation);
+      return new FragmentPages(gather, () -> valueOf(gather.next(waiter.deadline())));
+    } catch (RefusedException e) {
+      throw SqlErrors.of(e.refusal());
+    }
   }
 
   @Override
   public Optional<HlcTimestamp> moment() {
     return isStrong()
-        ? Optional.ofNullable(begun).flatMap(rows -> rows.view().snapshot())
+        ? Optional.ofNullable(begun).map(Begun::view).flatMap(Transaction.View::snapshot)
         : options.level().moment().or(plain::moment);
   }
 
@@ -236,28 +359,35 @@ final class NodeTransaction implements StoreTransaction {
     return isStrong() ? Optional.empty() : Optional.of(options.level());
   }
 
+  /** Each row has its own check of grants, and its own audit record. */
   @Override
-  public void put(TableSpec table, Row row) {
-    grants.put(table, List.of(row.key()));
-    RowPlace unused = SqlErrors.valueOf(context.place(table, row.key()));
-    write(table, row.key(), Optional.of(row.document()));
-  }
-
-  @Override
-  public void delete(TableSpec table, Key key) {
-    grants.delete(table, key);
-    if (context.place(table, key) instanceof Outcome.Done) {
-      write(table, key, Optional.empty());
+  public void write(TableSpec table, List<Write> writes) {
+    List<Transaction.Write> placed = new ArrayList<>(writes.size());
+    for (Write write : writes) {
+      admit(table, write)
+          .ifPresent(key -> placed.add(new Transaction.Write(key, write.document())));
     }
-  }
-
-  private void write(TableSpec table, Key key, Optional<Document> document) {
+    if (placed.isEmpty()) {
+      return;
+    }
     context.requireCurrent(table);
     if (isPlainWrite(table)) {
-      plain.write(table, key, document);
+      placed.forEach(write -> plain.write(table, write.key().key(), write.document()));
     } else {
-      held().write(table, key, document);
+      Transaction transaction = held();
+      transaction.dependOn(table);
+      Step.Ok unused = valueOf(transaction.writeAll(placed, waiter.deadline()));
     }
+  }
+
+  /** Empty for the deletion of a key that no row can have. */
+  private Optional<PlacedKey> admit(TableSpec table, Write write) {
+    if (write.document().isEmpty()) {
+      grants.delete(table, write.key());
+      return context.place(table, write.key()).toOptional();
+    }
+    grants.put(table, List.of(write.key()));
+    return Optional.of(SqlErrors.valueOf(context.place(table, write.key())));
   }
 
   private boolean isPlainWrite(TableSpec table) {
@@ -278,17 +408,17 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public void savepoint(String name) {
-    SqlErrors.throwIfRefused(held().transaction().savepoint(name));
+    SqlErrors.throwIfRefused(held().savepoint(name));
   }
 
   @Override
   public void rollBackTo(String savepoint) {
-    SqlErrors.throwIfRefused(rows().transaction().rollBackTo(savepoint));
+    SqlErrors.throwIfRefused(begun().transaction().rollBackTo(savepoint));
   }
 
   @Override
   public void release(String savepoint) {
-    SqlErrors.throwIfRefused(rows().transaction().release(savepoint));
+    SqlErrors.throwIfRefused(begun().transaction().release(savepoint));
   }
 
   @Override
@@ -326,5 +456,23 @@ final class NodeTransaction implements StoreTransaction {
     if (begun != null) {
       begun.transaction().rollBack();
     }
+  }
+
+  private <T> T valueOf(CompletableFuture<Outcome<T>> statement) {
+    return SqlErrors.valueOf(await(statement));
+  }
+
+  /** A statement that is given up still runs, so no other may follow it. */
+  private <T> Outcome<T> await(CompletableFuture<Outcome<T>> statement) {
+    try {
+      return waiter.await(statement);
+    } catch (SqlException e) {
+      rollBack();
+      throw e;
+    }
+  }
+
+  private static boolean isRefused(Outcome<?> outcome, RefusalCode code) {
+    return outcome instanceof Outcome.Refused<?> refused && refused.refusal().code() == code;
   }
 }

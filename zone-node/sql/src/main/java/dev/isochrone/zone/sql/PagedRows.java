@@ -2,8 +2,8 @@ package dev.isochrone.zone.sql;
 
 import com.google.common.collect.AbstractIterator;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.sql.store.StoreTransaction.Row;
-import dev.isochrone.zone.transaction.protocol.TransactionLimits;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;

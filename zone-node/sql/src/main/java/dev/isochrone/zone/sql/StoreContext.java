@@ -17,10 +17,10 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RangePlacement;
-import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.transaction.coordinator.Coordinator;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.ScannedHomes;
 import java.util.Optional;
 import java.util.Set;
@@ -54,15 +54,17 @@ public record StoreContext(
         Optional.empty());
   }
 
-  /** The place of a row. Refused if no row can have this key. */
-  Outcome<RowPlace> place(TableSpec table, Key key) {
+  /** Places a row by the present rule of its table. Refused if no row can have this key. */
+  Outcome<PlacedKey> place(TableSpec planned, Key key) {
     Directory directory = directory();
+    TableSpec table = directory.table(planned.id()).orElse(planned);
     return Placement.fillRegion(table, key, gateway.localRegion()).isPresent()
         ? Outcome.refused(
             Refusal.of(
                 RefusalCode.NO_HOME, "the region column of " + table.visibleName() + " is empty"))
         : Placement.place(
-            directory, table, key, directory.servingRegion(table, gateway.localRegion()));
+                directory, table, key, directory.servingRegion(table, gateway.localRegion()))
+            .map(place -> new PlacedKey(directory, table, key, place));
   }
 
   /** The homes of a range; none if no row can be in it. */
@@ -89,7 +91,9 @@ public record StoreContext(
         && directory().holdsDomain(table, gateway.localRegion());
   }
 
-  /** Fails with 40001 unless the name still leads to this table, because requests go by name. */
+  /**
+   * Fails with 40001 unless the name still leads to this table, because plain requests go by name.
+   */
   void requireCurrent(TableSpec table) {
     if (directory().table(table.name()).filter(found -> found.id() == table.id()).isEmpty()) {
       throw SqlErrors.of(

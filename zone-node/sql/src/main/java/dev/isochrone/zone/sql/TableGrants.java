@@ -127,7 +127,7 @@ record TableGrants(
   private Set<Region> homes(TableSpec table, List<Key> keys) {
     return keys.stream()
         .flatMap(key -> context.place(table, key).toOptional().stream())
-        .map(place -> place.home().region())
+        .map(key -> key.place().home().region())
         .collect(Collectors.toSet());
   }
 

@@ -84,8 +84,8 @@ record CommitPlan(
     for (StoredKey key :
         Sets.union(
             writes.all().keySet(), Sets.union(reads.rows().keySet(), reads.needed().keySet()))) {
-      LocatedRow row = routes.locate(key);
       WriteBuffer.Write write = writes.all().get(key);
+      LocatedRow row = write == null ? routes.locate(key) : writes.locate(write, routes);
       shareOf
           .apply(routes.partition(row))
           .mutations()

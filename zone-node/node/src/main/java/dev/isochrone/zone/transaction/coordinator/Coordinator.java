@@ -1,7 +1,8 @@
 package dev.isochrone.zone.transaction.coordinator;
 
-import static dev.isochrone.zone.transaction.protocol.TransactionLimits.OPEN_MAX;
+import static dev.isochrone.model.request.TransactionLimits.OPEN_MAX;
 
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.AtomicLongMap;
 import dev.isochrone.hlc.ClockReading;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -9,7 +10,6 @@ import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.hlc.TickResult;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.TreeSet;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -107,24 +107,27 @@ public final class Coordinator {
    * @return the keys of the batches that were not written, because the table has one of them
    */
   public CompletableFuture<Outcome<List<StoredKey>>> load(
-      Map<StoredKey, Document> rows, TimeLimit deadline) {
+      SortedMap<StoredKey, Transaction.Write> rows, TimeLimit deadline) {
     return Step.run(
             () ->
                 Step.all(
-                    calls.routes().batches(new TreeSet<>(rows.keySet())).stream()
+                    calls
+                        .routes()
+                        .batches(Maps.transformValues(rows, Transaction.Write::key))
+                        .stream()
                         .map(batch -> Step.run(() -> load(batch.keys(), rows, deadline)))))
         .map(batches -> batches.stream().flatMap(List::stream).toList())
         .future();
   }
 
   private Step<List<StoredKey>> load(
-      List<StoredKey> keys, Map<StoredKey, Document> rows, TimeLimit deadline)
+      List<StoredKey> keys, Map<StoredKey, Transaction.Write> rows, TimeLimit deadline)
       throws RefusedException {
     Transaction transaction =
         begin(new Transaction.Options(Optional.empty(), /* locksAll= */ false)).orThrow();
     return Step.run(
             () -> {
-              transaction.insertAll(keys, rows);
+              transaction.insertAll(keys.stream().map(rows::get).toList());
               return new Step<>(transaction.commit(WriteConcern.HOME, deadline));
             })
         .always(transaction::rollBack)

@@ -6,6 +6,7 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
@@ -14,10 +15,8 @@ import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
 import dev.isochrone.zone.transaction.protocol.HomesVersion;
 import dev.isochrone.zone.transaction.protocol.Piece;
-import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Step;
-import dev.isochrone.zone.transaction.protocol.TransactionLimits;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -53,11 +52,7 @@ public final class FragmentCalls {
 
   /** The present state of a table that a plan reads. Refused if the table is gone. */
   public TableSpec current(TableSpec planned) throws RefusedException {
-    TableSpec table = view.statements.table(planned.name());
-    if (table.id() != planned.id()) {
-      throw Refusals.TABLE_GONE.asException();
-    }
-    return table;
+    return view.statements.current(planned);
   }
 
   /** Refuses a range whose rows must not pass through this region. */

@@ -9,6 +9,7 @@ import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
@@ -18,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -87,13 +88,13 @@ final class Locks {
   }
 
   /** Locks rows, and returns their newest versions. */
-  Step<List<Reply.Rows>> lock(SortedSet<StoredKey> keys, TimeLimit deadline) {
+  Step<List<Reply.Rows>> lock(SortedMap<StoredKey, PlacedKey> keys, TimeLimit deadline) {
     count.addAndGet(keys.size());
     return calls.repeat(Refusals::isTransient, deadline, () -> lockInOrder(keys, deadline));
   }
 
-  private Step<List<Reply.Rows>> lockInOrder(SortedSet<StoredKey> keys, TimeLimit deadline)
-      throws RefusedException {
+  private Step<List<Reply.Rows>> lockInOrder(
+      SortedMap<StoredKey, PlacedKey> keys, TimeLimit deadline) throws RefusedException {
     List<Reply.Rows> replies = new ArrayList<>();
     Step<?> previous = Step.OK;
     for (Routes.Batch batch : calls.routes().batches(keys)) {

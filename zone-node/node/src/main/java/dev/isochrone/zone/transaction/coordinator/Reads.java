@@ -11,6 +11,7 @@ import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.zone.partition.rows.Mutation;
@@ -20,12 +21,12 @@ import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
 import dev.isochrone.zone.transaction.protocol.HomesVersion;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.RowDigests;
 import dev.isochrone.zone.transaction.protocol.Step;
-import dev.isochrone.zone.transaction.protocol.TransactionLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -141,16 +142,15 @@ final class Reads {
   }
 
   /** Reads rows at the snapshot. */
-  Step<Map<StoredKey, StoredRow>> get(SortedSet<StoredKey> keys, TimeLimit deadline) {
+  Step<Map<StoredKey, StoredRow>> get(SortedMap<StoredKey, PlacedKey> keys, TimeLimit deadline) {
     return calls
         .repeat(Refusals::isTransient, deadline, () -> ask(calls.routes().batches(keys), deadline))
-        .then(replies -> remember(keys, replies, /* isLocked= */ false, deadline));
+        .then(replies -> remember(keys.keySet(), replies, /* isLocked= */ false, deadline));
   }
 
   /** Takes the newest versions of rows that the transaction has locked. */
   Step<Map<StoredKey, StoredRow>> locked(
-      SortedSet<StoredKey> keys, List<Reply.Rows> replies, TimeLimit deadline)
-      throws RefusedException {
+      Set<StoredKey> keys, List<Reply.Rows> replies, TimeLimit deadline) throws RefusedException {
     return remember(keys, replies, /* isLocked= */ true, deadline);
   }
 
@@ -272,7 +272,7 @@ final class Reads {
   }
 
   private Step<Map<StoredKey, StoredRow>> remember(
-      SortedSet<StoredKey> keys, List<Reply.Rows> replies, boolean isLocked, TimeLimit deadline)
+      Set<StoredKey> keys, List<Reply.Rows> replies, boolean isLocked, TimeLimit deadline)
       throws RefusedException {
     if (!isLocked) {
       adopt(replies.stream().map(Reply.Rows::at).reduce(HlcTimestamp.MAX, HlcTimestamp::min));

@@ -1,5 +1,7 @@
 package dev.isochrone.zone.transaction.coordinator;
 
+import static dev.isochrone.model.request.TransactionLimits.ROWS_PER_STATEMENT_MAX;
+
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
@@ -12,6 +14,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
@@ -29,10 +32,10 @@ import dev.isochrone.zone.routing.TableLookup;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
-import dev.isochrone.zone.transaction.protocol.TransactionLimits;
 import dev.isochrone.zone.write.WriteCommandBuilder;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,9 +63,25 @@ record Statements(
 
   /** A table that transactions of this node may use. */
   TableSpec table(TableName name) throws RefusedException {
+    return table(gateway.directory(), name);
+  }
+
+  private TableSpec table(Directory directory, TableName name) throws RefusedException {
+    return usable(
+        directory,
+        TableLookup.find(directory, gateway.localRegion(), name, Optional.empty()).orThrow());
+  }
+
+  /** The same for the present state of a table that the caller has found earlier. */
+  TableSpec current(TableSpec known) throws RefusedException {
     Directory directory = gateway.directory();
-    TableSpec table =
-        TableLookup.find(directory, gateway.localRegion(), name, Optional.empty()).orThrow();
+    Step.require(TableLookup.checkNotRemoved(directory, gateway.localRegion()));
+    return usable(
+        directory, directory.table(known.id()).orElseThrow(Refusals.TABLE_GONE::asException));
+  }
+
+  private TableSpec usable(Directory directory, TableSpec table) throws RefusedException {
+    TableName name = table.name();
     if (table.isHidden()) {
       throw Refusal.of(
               RefusalCode.NOT_SUPPORTED, "the hidden table of a load takes only plain writes")
@@ -83,15 +102,32 @@ record Statements(
     return table;
   }
 
-  StoredKey key(Transaction.RowName name) throws RefusedException {
-    TableSpec table = table(name.table());
-    Key key = name.key().in(table).orThrow();
-    RowPlace place =
-        Placement.place(
-                gateway.directory(), table, Placement.fillRegion(table, key, caller).orElse(key))
-            .orThrow();
+  /** Finds the table of a row, completes its key, and places it. */
+  PlacedKey place(Transaction.RowName name) throws RefusedException {
+    Directory directory = gateway.directory();
+    TableSpec table = table(directory, name.table());
+    Key given = name.key().in(table).orThrow();
+    Key key = Placement.fillRegion(table, given, caller).orElse(given);
+    RowPlace place = Placement.place(directory, table, key).orThrow();
     requireResident(table, place.home().region());
-    return place.key();
+    return new PlacedKey(directory, table, key, place);
+  }
+
+  /**
+   * Makes the checks of {@link #place} for keys that the caller has placed, once for each run of a
+   * table and home.
+   */
+  void admit(List<PlacedKey> keys) throws RefusedException {
+    PlacedKey checked = null;
+    for (PlacedKey key : keys) {
+      Region home = key.place().home().region();
+      if (checked == null
+          || checked.table().id() != key.table().id()
+          || !checked.place().home().region().equals(home)) {
+        requireResident(current(key.table()), home);
+        checked = key;
+      }
+    }
   }
 
   /** Sends the caller to a home whose rows must not pass through this region. */
@@ -126,28 +162,29 @@ record Statements(
     }
   }
 
-  WriteBuffer.Write write(StoredKey key, Optional<Document> document) throws RefusedException {
-    TableSpec table = calls.routes().table(key.tableId());
+  WriteBuffer.Write write(PlacedKey key, Optional<Document> document) throws RefusedException {
+    TableSpec table = key.table();
     writes.schemas().add(table);
     return new WriteBuffer.Write(
+        key.place(),
         document.isEmpty()
             ? Optional.empty()
             : Optional.of(
-                WriteCommandBuilder.payload(table, key, document.get(), sealer).orThrow()),
+                WriteCommandBuilder.payload(table, key.stored(), document.get(), sealer).orThrow()),
         new RowVersion.WrittenBy(table.versions().schema(), table.versions().policy()));
   }
 
   /** The rows of a get, in the order of its keys. */
-  List<Transaction.Row> rows(List<StoredKey> keys, Map<StoredKey, StoredRow> found)
+  List<Transaction.Row> rows(List<PlacedKey> keys, Map<StoredKey, StoredRow> found)
       throws RefusedException {
     List<Transaction.Row> rows = new ArrayList<>(keys.size());
     long bytes = 0;
-    for (StoredKey key : keys) {
+    for (PlacedKey key : keys) {
       if (bytes > TransactionLimits.ANSWER_BYTES_MAX) {
         throw Refusals.TOO_MUCH.asException();
       }
-      bytes += sizeOf(key, found);
-      rows.add(row(key, found));
+      bytes += sizeOf(key.stored(), found);
+      rows.add(row(key.stored(), key.key(), found));
     }
     return rows;
   }
@@ -156,7 +193,7 @@ record Statements(
       throws RefusedException {
     Set<OriginPartition> partitions = new TreeSet<>();
     for (Map.Entry<TableSpec, List<ScanRange>> each : ranges.entrySet()) {
-      TableSpec table = table(each.getKey().name());
+      TableSpec table = current(each.getKey());
       for (ScanRange range : each.getValue()) {
         partitions.addAll(ScanCursor.of(calls.routes(), table, range, Bytes.EMPTY).allPartitions());
       }
@@ -166,9 +203,10 @@ record Statements(
 
   /** Reads a page of a scan, from one partition. It can be empty although others follow. */
   Step<Transaction.Page> scan(
-      TableName name, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline)
+      TableSpec table, ScanRange range, Bytes resume, int rowsWanted, TimeLimit deadline)
       throws RefusedException {
-    TableSpec table = table(name);
+    int rowsMax =
+        rowsWanted < 1 ? ROWS_PER_STATEMENT_MAX : Math.min(rowsWanted, ROWS_PER_STATEMENT_MAX);
     ScanCursor cursor = ScanCursor.of(calls.routes(), table, range, resume);
     requireResident(table, range, cursor.homes());
     if (cursor.range().keys().isEmpty()) {
@@ -176,7 +214,7 @@ record Statements(
     }
     // Bounds that span slots filter the rows only here, so a small page would take many calls.
     boolean isFiltered = cursor.location().partitionKey().isEmpty() && !range.equals(ScanRange.ALL);
-    int readMax = isFiltered ? TransactionLimits.ROWS_PER_STATEMENT_MAX : rowsMax;
+    int readMax = isFiltered ? ROWS_PER_STATEMENT_MAX : rowsMax;
     return reads
         .survey(cursor.allPartitions(), deadline)
         .then(
@@ -197,8 +235,7 @@ record Statements(
       if (calls.routes().locate(own).home().region().equals(cursor.home().region())) {
         keys.add(own);
       }
-      if (++ownCount
-          > TransactionLimits.ROWS_PER_STATEMENT_MAX) { // Or each page would pass them all.
+      if (++ownCount > ROWS_PER_STATEMENT_MAX) { // Or each page would pass them all.
         keys.tailSet(own, /* inclusive= */ false).clear();
         cutAfter = Optional.of(own);
         break;
@@ -208,7 +245,9 @@ record Statements(
     List<Transaction.Row> rows = new ArrayList<>();
     long bytes = 0;
     for (StoredKey key : keys) {
-      Optional.of(row(key, found)).filter(row -> row.document().isPresent()).ifPresent(rows::add);
+      Optional.of(row(key, Routes.keyOf(key), found))
+          .filter(row -> row.document().isPresent())
+          .ifPresent(rows::add);
       bytes += sizeOf(key, found);
       if ((rows.size() == rowsMax || bytes > TransactionLimits.ANSWER_BYTES_MAX)
           && !key.equals(keys.last())) {
@@ -219,7 +258,7 @@ record Statements(
         rows, cutAfter.map(cursor::afterRow).orElseGet(cursor::afterSegment));
   }
 
-  private Transaction.Row row(StoredKey key, Map<StoredKey, StoredRow> found)
+  private Transaction.Row row(StoredKey key, Key decoded, Map<StoredKey, StoredRow> found)
       throws RefusedException {
     WriteBuffer.Write own = writes.all().get(key);
     StoredRow stored = own == null ? found.get(key) : null;
@@ -231,7 +270,7 @@ record Statements(
         document = sealer.document(key, RecordCodec.decode(key, stored.record()));
       }
       return new Transaction.Row(
-          Routes.keyOf(key), document, Optional.ofNullable(stored).map(StoredRow::version));
+          decoded, document, Optional.ofNullable(stored).map(StoredRow::version));
     } catch (FormatException e) {
       throw Scan.corrupt().asException();
     }

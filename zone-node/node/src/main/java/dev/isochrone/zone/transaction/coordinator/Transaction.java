@@ -1,10 +1,11 @@
 package dev.isochrone.zone.transaction.coordinator;
 
-import static dev.isochrone.zone.transaction.protocol.TransactionLimits.AGE_MAX;
-import static dev.isochrone.zone.transaction.protocol.TransactionLimits.BYTES_MAX;
-import static dev.isochrone.zone.transaction.protocol.TransactionLimits.ROWS_MAX;
-import static dev.isochrone.zone.transaction.protocol.TransactionLimits.ROWS_PER_STATEMENT_MAX;
+import static dev.isochrone.model.request.TransactionLimits.AGE_MAX;
+import static dev.isochrone.model.request.TransactionLimits.BYTES_MAX;
+import static dev.isochrone.model.request.TransactionLimits.ROWS_MAX;
+import static dev.isochrone.model.request.TransactionLimits.ROWS_PER_STATEMENT_MAX;
 
+import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
@@ -28,17 +29,15 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
-import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -85,7 +84,11 @@ public final class Transaction {
     }
   }
 
+  /** A row as a request of gRPC names it. SQL knows its tables, and passes a {@link PlacedKey}. */
   public record RowName(TableName table, KeyForm key) {}
+
+  /** The next version of a row. Without a document, it deletes the row. */
+  public record Write(PlacedKey key, Optional<Document> document) {}
 
   /**
    * A row that was read.
@@ -198,39 +201,59 @@ public final class Transaction {
     return statement(
         () ->
             lock || locksAll
-                ? read(statements, rows, /* lock= */ true, deadline)
-                : read(newView().statements, rows, /* lock= */ false, deadline));
+                ? readNamed(statements, rows, /* lock= */ true, deadline)
+                : readNamed(newView().statements, rows, /* lock= */ false, deadline));
   }
 
   /** Reads rows without locks, even if the transaction locks all others. */
   public CompletableFuture<Outcome<List<Row>>> getUnlocked(List<RowName> rows, TimeLimit deadline) {
-    return statement(() -> read(newView().statements, rows, /* lock= */ false, deadline));
+    return statement(() -> readNamed(newView().statements, rows, /* lock= */ false, deadline));
   }
 
-  /** The same in a view. */
+  /** Reads rows in a view, without locks. */
   public CompletableFuture<Outcome<List<Row>>> get(
-      View view, List<RowName> rows, TimeLimit deadline) {
+      View view, List<PlacedKey> keys, TimeLimit deadline) {
     lastView = view;
-    return statement(() -> read(view.statements, rows, /* lock= */ false, deadline));
+    return statement(() -> readPlaced(view.statements, keys, /* lock= */ false, deadline));
   }
 
-  private Step<List<Row>> read(Statements get, List<RowName> rows, boolean lock, TimeLimit deadline)
+  /** Waits for the locks of rows, and reads their newest versions. */
+  public CompletableFuture<Outcome<List<Row>>> lock(List<PlacedKey> keys, TimeLimit deadline) {
+    return statement(() -> readPlaced(statements, keys, /* lock= */ true, deadline));
+  }
+
+  private Step<List<Row>> readNamed(
+      Statements get, List<RowName> rows, boolean lock, TimeLimit deadline)
       throws RefusedException {
-    if (rows.size() > ROWS_PER_STATEMENT_MAX) {
+    List<PlacedKey> keys = new ArrayList<>(rows.size());
+    for (RowName row : rows) {
+      keys.add(get.place(row));
+    }
+    return read(get, keys, lock, deadline);
+  }
+
+  private Step<List<Row>> readPlaced(
+      Statements get, List<PlacedKey> keys, boolean lock, TimeLimit deadline)
+      throws RefusedException {
+    get.admit(keys);
+    return read(get, keys, lock, deadline);
+  }
+
+  private Step<List<Row>> read(
+      Statements get, List<PlacedKey> keys, boolean lock, TimeLimit deadline)
+      throws RefusedException {
+    if (keys.size() > ROWS_PER_STATEMENT_MAX) {
       throw Refusals.tooLarge(ROWS_PER_STATEMENT_MAX + " rows in one get").asException();
     }
-
-    List<StoredKey> keys = new ArrayList<>(rows.size());
-    for (RowName row : rows) {
-      keys.add(get.key(row));
-    }
-    SortedSet<StoredKey> distinct = new TreeSet<>(keys);
+    SortedMap<StoredKey, PlacedKey> distinct = PlacedKey.sort(keys);
     requireRoom(distinct.size(), 0, /* willWrite= */ lock);
-    distinct.removeIf(key -> !lock && writes.all().containsKey(key));
+    distinct.keySet().removeIf(key -> !lock && writes.all().containsKey(key));
     Step<Map<StoredKey, StoredRow>> found = Step.done(Map.of());
     if (lock) {
       found =
-          locks.lock(distinct, deadline).then(replies -> reads.locked(distinct, replies, deadline));
+          locks
+              .lock(distinct, deadline)
+              .then(replies -> reads.locked(distinct.keySet(), replies, deadline));
     } else if (!distinct.isEmpty()) {
       found = get.reads().get(distinct, deadline).map(byKey -> seen(get, byKey));
     }
@@ -271,21 +294,23 @@ public final class Transaction {
    */
   public CompletableFuture<Outcome<Page>> scan(
       TableName table, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline) {
-    return scan(resume.isEmpty() ? newView() : lastView, table, range, resume, rowsMax, deadline);
+    View view = resume.isEmpty() ? newView() : lastView;
+    Statements scan = view.statements;
+    return readPage(
+        view, deadline, () -> scan.scan(scan.table(table), range, resume, rowsMax, deadline));
   }
 
   /** The same in a view, so that scans can take turns. */
   public CompletableFuture<Outcome<Page>> scan(
-      View view, TableName table, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline) {
-    int limit = rowsMax < 1 ? ROWS_PER_STATEMENT_MAX : Math.min(rowsMax, ROWS_PER_STATEMENT_MAX);
-    return readRanges(
-        view,
-        () ->
-            node.calls()
-                .repeat(
-                    Refusals::isTransient,
-                    deadline,
-                    () -> view.statements.scan(table, range, resume, limit, deadline)));
+      View view, TableSpec table, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline) {
+    Statements scan = view.statements;
+    return readPage(
+        view, deadline, () -> scan.scan(scan.current(table), range, resume, rowsMax, deadline));
+  }
+
+  private CompletableFuture<Outcome<Page>> readPage(
+      View view, TimeLimit deadline, Step.Start<Page> attempt) {
+    return readRanges(view, () -> node.calls().repeat(Refusals::isTransient, deadline, attempt));
   }
 
   /**
@@ -329,7 +354,23 @@ public final class Transaction {
   /** Puts a row, or deletes it if there is no document. Returns its complete key. */
   public CompletableFuture<Outcome<Key>> write(
       RowName row, Optional<Document> document, TimeLimit deadline) {
-    return statement(() -> buffer(statements.key(row), document, deadline));
+    return statement(() -> buffer(statements.place(row), document, deadline));
+  }
+
+  /**
+   * Writes rows in this order. Unlike other statements, it keeps the writes before a refused one,
+   * so the caller must roll back, at least to a savepoint.
+   */
+  public CompletableFuture<Outcome<Step.Ok>> writeAll(List<Write> rows, TimeLimit deadline) {
+    return statement(
+        () -> {
+          statements.admit(Lists.transform(rows, Write::key));
+          Step<?> previous = Step.OK;
+          for (Write row : rows) {
+            previous = previous.then(any -> buffer(row.key(), row.document(), deadline));
+          }
+          return previous.then(any -> Step.OK);
+        });
   }
 
   /** Lets the commit fail if the definition of the table is no longer this one. */
@@ -338,13 +379,8 @@ public final class Transaction {
   }
 
   /** Lets the commit fail if a row that a view has found no longer exists. */
-  public Optional<Refusal> dependOn(RowName row, Version found) {
-    try {
-      reads.expectPresent(statements.key(row), found);
-      return Optional.empty();
-    } catch (RefusedException e) {
-      return Optional.of(e.refusal());
-    }
+  public void dependOn(PlacedKey key, Version found) {
+    reads.expectPresent(key.stored(), found);
   }
 
   /** The rows that its commit must write or validate. */
@@ -365,23 +401,25 @@ public final class Transaction {
   }
 
   /** Writes rows of a load's hidden table. The commit is a conflict if one of them exists. */
-  void insertAll(List<StoredKey> keys, Map<StoredKey, Document> documents) throws RefusedException {
-    for (StoredKey key : keys) {
-      reads.expectAbsent(key);
-      writes.put(key, statements.write(key, Optional.ofNullable(documents.get(key))));
+  void insertAll(List<Write> rows) throws RefusedException {
+    for (Write row : rows) {
+      reads.expectAbsent(row.key().stored());
+      writes.put(statements.write(row.key(), row.document()), row.key().directory());
     }
   }
 
-  private Step<Key> buffer(StoredKey key, Optional<Document> document, TimeLimit deadline)
+  private Step<Key> buffer(PlacedKey placed, Optional<Document> document, TimeLimit deadline)
       throws RefusedException {
-    WriteBuffer.Write write = statements.write(key, document);
+    WriteBuffer.Write write = statements.write(placed, document);
+    StoredKey key = placed.stored();
     boolean isNew = !reads.rows().containsKey(key) && !writes.all().containsKey(key);
     requireRoom(isNew ? 1 : 0, WriteBuffer.sizeOf(key, write), /* willWrite= */ true);
-    Step<?> locked = locksAll && isNew ? locks.lock(new TreeSet<>(Set.of(key)), deadline) : Step.OK;
+    Step<?> locked =
+        locksAll && isNew ? locks.lock(PlacedKey.sort(List.of(placed)), deadline) : Step.OK;
     return locked.then(
         any -> {
-          writes.put(key, write);
-          return Step.done(Routes.keyOf(key));
+          writes.put(write, placed.directory());
+          return Step.done(placed.key());
         });
   }
 

@@ -1,14 +1,19 @@
 package dev.isochrone.zone.transaction.coordinator;
 
-import static dev.isochrone.zone.transaction.protocol.TransactionLimits.SAVEPOINTS_MAX;
+import static dev.isochrone.model.request.TransactionLimits.SAVEPOINTS_MAX;
 
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RowPlace;
+import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -16,6 +21,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The writes of one transaction until its commit, with its savepoints. Not thread-safe. */
 final class WriteBuffer {
@@ -26,7 +32,7 @@ final class WriteBuffer {
    *
    * @param payload the encoded and sealed document; empty deletes the row
    */
-  record Write(Optional<Bytes> payload, RowVersion.WrittenBy writtenBy) {}
+  record Write(RowPlace place, Optional<Bytes> payload, RowVersion.WrittenBy writtenBy) {}
 
   /** What a row had in the buffer before a write. */
   private record Undo(StoredKey key, Optional<Write> before) {}
@@ -38,6 +44,9 @@ final class WriteBuffer {
   private final List<Savepoint> savepoints = new ArrayList<>();
   private final SchemaVersions schemas = new SchemaVersions();
   private long bytes;
+
+  /** The directory that has placed all writes; null if there are none, or if several have. */
+  private @Nullable Directory placedBy;
 
   SortedMap<StoredKey, Write> all() {
     return writes;
@@ -65,7 +74,19 @@ final class WriteBuffer {
     return (long) key.bytes().length() + write.payload().map(Bytes::length).orElse(0);
   }
 
-  void put(StoredKey key, Write write) {
+  /** Locates a write. Its key is placed again only if the directory has changed. */
+  LocatedRow locate(Write write, Routes routes) throws RefusedException {
+    return isPlacedBy(routes) ? routes.locate(write.place()) : routes.locate(write.place().key());
+  }
+
+  private boolean isPlacedBy(Routes routes) {
+    return placedBy != null && routes.isOf(placedBy);
+  }
+
+  /** Adds a write whose place is from this directory. */
+  void put(Write write, Directory directory) {
+    placedBy = writes.isEmpty() || isPlacedBy(new Routes(directory)) ? directory : null;
+    StoredKey key = write.place().key();
     Optional<Write> before = Optional.ofNullable(writes.put(key, write));
     bytes += sizeOf(key, write);
     if (savepoints.isEmpty()) {

@@ -45,10 +45,27 @@ public record Routes(Directory directory) {
 
   /** The row, with its partition in its home region. */
   public LocatedRow locate(StoredKey key) throws RefusedException {
-    TableSpec table = table(key.tableId());
-    RowPlace place = Placement.place(directory, table, keyOf(key)).orThrow();
+    return locate(Placement.place(directory, table(key.tableId()), keyOf(key)).orThrow());
+  }
+
+  /** The same for a key that is placed again only if the directory has changed. */
+  public LocatedRow locate(PlacedKey key) throws RefusedException {
+    return isOf(key.directory()) ? locate(key.place()) : locate(key.stored());
+  }
+
+  /** The same for a place that this directory has given. */
+  public LocatedRow locate(RowPlace place) throws RefusedException {
     return new LocatedRow(
-        directory, table, place, region(place.home().region()).layout().owner(place.slot()));
+        directory,
+        table(place.key().tableId()),
+        place,
+        region(place.home().region()).layout().owner(place.slot()));
+  }
+
+  // Comparing the contents would cost more than placing a key again.
+  @SuppressWarnings("ReferenceEquality")
+  public boolean isOf(Directory other) {
+    return directory == other;
   }
 
   public TableSpec table(int id) throws RefusedException {
@@ -101,9 +118,26 @@ public record Routes(Directory directory) {
    * Groups rows by partition, in batches that fit into a call. All transactions lock in this order.
    */
   public List<Batch> batches(SortedSet<StoredKey> keys) throws RefusedException {
-    SortedMap<OriginPartition, List<StoredKey>> groups = new TreeMap<>();
+    List<LocatedRow> rows = new ArrayList<>(keys.size());
     for (StoredKey key : keys) {
-      groups.computeIfAbsent(partition(locate(key)), any -> new ArrayList<>()).add(key);
+      rows.add(locate(key));
+    }
+    return group(rows);
+  }
+
+  /** The same for keys that are placed. */
+  public List<Batch> batches(SortedMap<StoredKey, PlacedKey> keys) throws RefusedException {
+    List<LocatedRow> rows = new ArrayList<>(keys.size());
+    for (PlacedKey key : keys.values()) {
+      rows.add(locate(key));
+    }
+    return group(rows);
+  }
+
+  private List<Batch> group(List<LocatedRow> rows) {
+    SortedMap<OriginPartition, List<StoredKey>> groups = new TreeMap<>();
+    for (LocatedRow row : rows) {
+      groups.computeIfAbsent(partition(row), any -> new ArrayList<>()).add(row.place().key());
     }
     List<Batch> batches = new ArrayList<>();
     groups.forEach(

@@ -1,9 +1,9 @@
 package dev.isochrone.zone.sql.fragment;
 
+import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.server.Threads;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
-import dev.isochrone.zone.transaction.protocol.TransactionLimits;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;

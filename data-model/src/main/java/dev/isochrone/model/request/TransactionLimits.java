@@ -1,4 +1,4 @@
-package dev.isochrone.zone.transaction.protocol;
+package dev.isochrone.model.request;
 
 import java.time.Duration;
 
@@ -22,6 +22,24 @@ public final class TransactionLimits {
   public static final Duration AGE_MAX = Duration.ofMinutes(5);
 
   public static final int SAVEPOINTS_MAX = 4_096;
+
+  /**
+   * SQL passes its savepoints on when the transaction first uses a table. Until then it may have so
+   * many.
+   */
+  public static final int PENDING_SAVEPOINTS_MAX = 100_000;
+
+  /**
+   * SQL turns a transaction that fills empty tables into a load before it reaches {@link
+   * #ROWS_MAX}.
+   */
+  public static final int ROWS_BEFORE_LOAD_MAX = 120_000;
+
+  /** The same for {@link #BYTES_MAX}. */
+  public static final long BYTES_BEFORE_LOAD_MAX = 28L << 20;
+
+  /** A larger TRUNCATE is a load. A deleted row counts twice, because it is also validated. */
+  public static final int TRUNCATED_ROWS_MAX = 50_000;
 
   private TransactionLimits() {}
 }

@@ -1,0 +1,44 @@
+package dev.isochrone.zone.sql.fragment;
+
+import com.google.common.collect.AbstractIterator;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.sql.store.Computation;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outputs of a fragment, for the thread of a connection. It stops the fragment at their end,
+ * and after an error.
+ */
+public final class FragmentPages extends AbstractIterator<Bytes> implements Computation.Pages {
+  private final Gather gather;
+  private final Supplier<List<Bytes>> awaitNext;
+  private final Deque<Bytes> ready = new ArrayDeque<>();
+
+  /** The supplier blocks until {@link Gather#next} has ended. */
+  public FragmentPages(Gather gather, Supplier<List<Bytes>> awaitNext) {
+    this.gather = gather;
+    this.awaitNext = awaitNext;
+  }
+
+  @Override
+  protected @Nullable Bytes computeNext() {
+    boolean hasNext = false;
+    try {
+      hasNext = !ready.isEmpty() || ready.addAll(awaitNext.get());
+      return hasNext ? ready.remove() : endOfData();
+    } finally {
+      if (!hasNext) {
+        close();
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    gather.close();
+  }
+}
