@@ -34,7 +34,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The commit of one transaction that has written or locked. Never blocks.
+ * The commit of one transaction that has written or locked. The overview of {@link
+ * dev.isochrone.zone.transaction} explains the roles, and why these steps are safe. Never blocks.
  *
  * <p>What fits into one partition's WRITE takes one entry. Everything else takes two phases:
  *
@@ -48,7 +49,7 @@ import java.util.stream.Stream;
  *   DECIDE at the rest        repeat; then the transaction is committed, but not applied
  *   FORGET                    recovery repeats it; with a deputy, only that sends it
  *
- *   (1) like the intents, only over regions and without a waiver: docs/adr/0077
+ *   (1) like the intents, only over regions and without a waiver
  * </pre>
  *
  * When COMMIT applies, all reads are current and locked. That moment orders the transaction. The
