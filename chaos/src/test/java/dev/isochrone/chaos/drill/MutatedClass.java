@@ -250,7 +250,7 @@ public enum MutatedClass {
 
   /** A continuous view subtracts a row as it was before its last change, not its first. */
   OLD_ROWS_OVERWRITTEN(
-      "view/Step",
+      "ViewStep",
       "before.putIfAbsent(change.key(), change.before());",
       "before.put(change.key(), change.before());"),
 

@@ -7,7 +7,7 @@ import dev.isochrone.sql.optimize.Planner;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Scalar;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
@@ -107,13 +107,13 @@ public final class Binding {
     return slotCount;
   }
 
-  public Slot slot(Type type, String relation, String name) {
+  public ValueSlot slot(Type type, String relation, String name) {
     countPart();
-    return new Slot(slotCount++, type, relation, name);
+    return new ValueSlot(slotCount++, type, relation, name);
   }
 
   /** A slot for a computed value. */
-  Slot slot(Type type, String name) {
+  ValueSlot slot(Type type, String name) {
     return slot(type, "", name);
   }
 

@@ -1,6 +1,6 @@
 package dev.isochrone.sql.bind;
 
-import dev.isochrone.sql.bind.Calls.Kind;
+import dev.isochrone.sql.bind.SelectCalls.Kind;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.AggregateCall;
@@ -10,7 +10,7 @@ import dev.isochrone.sql.operator.WindowFunction;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
@@ -173,7 +173,7 @@ record CallBinder(ExprBinder exprs) {
     }
     AggregateCall bound =
         new AggregateCall(resolved, call.isDistinct(), order, filter(call, inner));
-    Set<Slot> slots = Scalars.slots(bound.scalars());
+    Set<ValueSlot> slots = Scalars.slots(bound.scalars());
     if (!slots.isEmpty() && Collections.disjoint(slots, exprs.scope().ownSlots())) {
       throw SqlException.notSupported("an aggregate of only the columns of an outer query");
     }

@@ -9,8 +9,8 @@ import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalar.Constant;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
@@ -31,16 +31,16 @@ import java.util.function.UnaryOperator;
  * @param allowed the kinds of these calls that the clause may have
  */
 public record ExprBinder(
-    Binding binding, Scope scope, String clause, Calls calls, Set<Calls.Kind> allowed) {
+    Binding binding, Scope scope, String clause, SelectCalls calls, Set<SelectCalls.Kind> allowed) {
   private static final Set<String> COLLATIONS = Set.of("C", "POSIX", "default", "ucs_basic");
   private static final int REPEATED_PARTS_MAX = 64;
 
   /** For a clause without aggregates, window functions and functions that return rows. */
   public ExprBinder(Binding binding, Scope scope, String clause) {
-    this(binding, scope, clause, Calls.NONE, Set.of());
+    this(binding, scope, clause, SelectCalls.NONE, Set.of());
   }
 
-  ExprBinder in(String other, Calls.Kind... kinds) {
+  ExprBinder in(String other, SelectCalls.Kind... kinds) {
     return new ExprBinder(binding, scope, other, calls, Sets.intersection(allowed, Set.of(kinds)));
   }
 
@@ -273,7 +273,7 @@ public record ExprBinder(
         && !Scalars.hasSubquery(value)) {
       return body.apply(value);
     }
-    Slot slot = binding.slot(value.type(), "shared");
+    ValueSlot slot = binding.slot(value.type(), "shared");
     return new Scalar.Let(slot, value, body.apply(slot));
   }
 }

@@ -6,7 +6,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
@@ -27,7 +27,7 @@ public final class Expressions {
       Type wanted,
       String clause) {
     Binding binding = new Binding(new Resolver(library, context), List.of(), Set.of());
-    List<Slot> slots =
+    List<ValueSlot> slots =
         columns.stream()
             .map(column -> binding.slot(column.type(), tableName, column.name()))
             .toList();

@@ -5,12 +5,12 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.CatalogScan;
 import dev.isochrone.sql.operator.Expand;
 import dev.isochrone.sql.operator.Join;
-import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.SystemTable;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
@@ -155,16 +155,16 @@ public record FromBinder(Binding binding, Scope outer) {
           .error("permission denied for table %s", table.name())
           .withHint("Ask an administrator for a grant on it.");
     }
-    List<Slot> slots = new ArrayList<>();
+    List<ValueSlot> slots = new ArrayList<>();
     List<NamedValue> columns = new ArrayList<>();
     for (Column column : table.columns()) {
-      Slot slot = binding.slot(column.type(), alias.name(), column.name());
+      ValueSlot slot = binding.slot(column.type(), alias.name(), column.name());
       slots.add(slot);
       columns.add(new NamedValue(column.name(), slot, table.oid(), column.number()));
     }
-    Slot key = binding.slot(Types.BOOL, alias.name(), "");
+    ValueSlot key = binding.slot(Types.BOOL, alias.name(), "");
     slots.add(key);
-    Scan scan = new Scan(table, slots);
+    TableScan scan = new TableScan(table, slots);
     List<NamedValue> visible =
         new Rows(scan, columns.subList(0, width)).rename(alias.name(), alias.columns()).columns();
     return new Source(
@@ -173,7 +173,7 @@ public record FromBinder(Binding binding, Scope outer) {
   }
 
   private Rows catalog(SystemTable table) {
-    List<Slot> slots =
+    List<ValueSlot> slots =
         table.columns().stream()
             .map(column -> binding.slot(column.type(), table.name(), column.name()))
             .toList();
@@ -214,9 +214,9 @@ public record FromBinder(Binding binding, Scope outer) {
                 .<Scalar>map(array -> binder.resolve(name, List.of(array)))
                 .toList()
             : List.of(binder.inFrom(call));
-    List<Slot> results = calls.stream().map(each -> binding.slot(each.type(), name)).toList();
+    List<ValueSlot> results = calls.stream().map(each -> binding.slot(each.type(), name)).toList();
     List<NamedValue> columns = new ArrayList<>();
-    for (Slot result : results) {
+    for (ValueSlot result : results) {
       if (result.type().fields().isEmpty()) {
         columns.add(
             new NamedValue(
@@ -233,7 +233,7 @@ public record FromBinder(Binding binding, Scope outer) {
                   columns.add(
                       new NamedValue(field.name(), Composites.field(result, field.name()))));
     }
-    Slot ordinality = binding.slot(Types.INT8, "ordinality");
+    ValueSlot ordinality = binding.slot(Types.INT8, "ordinality");
     if (function.hasOrdinality()) {
       columns.add(new NamedValue("ordinality", ordinality));
     }

@@ -3,11 +3,11 @@ package dev.isochrone.sql.bind;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.Aggregate;
 import dev.isochrone.sql.operator.AggregateCall;
-import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -23,15 +23,15 @@ import java.util.stream.Stream;
  */
 final class Grouping {
   private final Node input;
-  private final Set<Slot> inputs;
+  private final Set<ValueSlot> inputs;
 
   /** A key that is a column stays in its slot, where subqueries look for it. */
-  private final Map<Scalar, Slot> keys = new LinkedHashMap<>();
+  private final Map<Scalar, ValueSlot> keys = new LinkedHashMap<>();
 
   /** The columns of the tables whose primary keys are among the keys. */
-  private final Set<Slot> determined = new HashSet<>();
+  private final Set<ValueSlot> determined = new HashSet<>();
 
-  private final Set<Slot> dependents = new LinkedHashSet<>();
+  private final Set<ValueSlot> dependents = new LinkedHashSet<>();
 
   Grouping(Binding binding, Node input, List<Scalar> keyValues, List<Range> ranges) {
     this.input = input;
@@ -40,7 +40,7 @@ final class Grouping {
         key ->
             keys.put(
                 key,
-                key instanceof Slot slot && inputs.contains(slot)
+                key instanceof ValueSlot slot && inputs.contains(slot)
                     ? slot
                     : binding.slot(key.type(), "key")));
     for (Range range : ranges) {
@@ -48,7 +48,7 @@ final class Grouping {
     }
   }
 
-  private boolean hasKeyOf(Scan scan) {
+  private boolean hasKeyOf(TableScan scan) {
     List<Integer> primary = scan.table().primary().columns();
     return !primary.isEmpty()
         && primary.stream().map(scan.outputs()::get).allMatch(keys::containsKey);
@@ -56,7 +56,7 @@ final class Grouping {
 
   Scalar over(Scalar scalar) {
     Scalar grouped = Scalars.replace(scalar, keys);
-    for (Slot slot : Scalars.slots(grouped)) {
+    for (ValueSlot slot : Scalars.slots(grouped)) {
       if (inputs.contains(slot) && !keys.containsKey(slot)) {
         if (!determined.contains(slot)) {
           throw SqlState.GROUPING_ERROR.error(
@@ -70,7 +70,7 @@ final class Grouping {
   }
 
   /** The node, once all expressions are rewritten. */
-  Node node(Map<AggregateCall, Slot> aggregates) {
+  Node node(Map<AggregateCall, ValueSlot> aggregates) {
     return new Aggregate(
         input,
         List.copyOf(keys.keySet()),

@@ -4,7 +4,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.Lock;
-import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
@@ -42,7 +42,7 @@ public final class Locks {
   }
 
   /** Locks the rows of one table. */
-  public Node of(Node input, Scan scan) {
+  public Node of(Node input, TableScan scan) {
     return new Lock(input, scan, conditions, BATCH_ROWS_MAX);
   }
 
@@ -53,7 +53,7 @@ public final class Locks {
   Node ofAll(Node input, boolean isLimited) {
     Node node = input;
     for (Node each : inputs) {
-      if (each instanceof Scan scan) {
+      if (each instanceof TableScan scan) {
         node = new Lock(node, scan, conditions, isLimited ? 1 : BATCH_ROWS_MAX);
       } else if (!(each instanceof Values)) {
         throw SqlException.notSupported(

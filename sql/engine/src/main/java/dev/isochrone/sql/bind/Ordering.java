@@ -12,7 +12,7 @@ import dev.isochrone.sql.operator.SortKey;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Types;
@@ -147,11 +147,12 @@ record Ordering(
   private Rows sort(Rows rows, boolean willLock) {
     List<Scalar> volatileKeys =
         SortKey.values(keys).stream().filter(Scalar::isVolatile).distinct().toList();
-    Map<Scalar, Slot> computed = Maps.toMap(volatileKeys, key -> binding.slot(key.type(), "key"));
+    Map<Scalar, ValueSlot> computed =
+        Maps.toMap(volatileKeys, key -> binding.slot(key.type(), "key"));
     UnaryOperator<Scalar> once = value -> computed.containsKey(value) ? computed.get(value) : value;
     List<Scalar> values = rows.values().stream().map(once).toList();
-    Set<Slot> read = Sets.union(Scalars.slots(values), Scalars.slots(distinctOn));
-    List<Slot> kept =
+    Set<ValueSlot> read = Sets.union(Scalars.slots(values), Scalars.slots(distinctOn));
+    List<ValueSlot> kept =
         Stream.concat(rows.node().outputs().stream(), computed.values().stream())
             .filter(slot -> willLock || read.contains(slot))
             .toList();

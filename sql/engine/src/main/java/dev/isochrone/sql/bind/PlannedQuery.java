@@ -4,8 +4,8 @@ import com.google.common.collect.AbstractIterator;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Project;
-import dev.isochrone.sql.operator.Scan;
 import dev.isochrone.sql.operator.Scans;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
@@ -51,7 +51,7 @@ public record PlannedQuery(
     while (last instanceof Project || last instanceof Filter || last instanceof Limit) {
       last = last.inputs().get(0);
     }
-    return reads.size() == 1 && last instanceof Scan scan && scan.isOneRow() && !isWrite;
+    return reads.size() == 1 && last instanceof TableScan scan && scan.isOneRow() && !isWrite;
   }
 
   @Override

@@ -13,7 +13,7 @@ import dev.isochrone.sql.operator.Union;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -75,8 +75,8 @@ public record QueryBinder(Binding binding, Scope outer) {
   }
 
   /** A node with new slots for the columns of other rows. */
-  private Rows alike(Rows model, Function<List<Slot>, Node> node) {
-    List<Slot> slots =
+  private Rows alike(Rows model, Function<List<ValueSlot>, Node> node) {
+    List<ValueSlot> slots =
         model.columns().stream()
             .map(column -> binding.slot(column.value().type(), column.name()))
             .toList();
@@ -91,7 +91,7 @@ public record QueryBinder(Binding binding, Scope outer) {
       return bind(query);
     }
     Rows seed = bind(union.left()).rename(table.name(), table.columns()).project(binding, "");
-    Slot work = binding.slot(Types.VOID, table.name());
+    ValueSlot work = binding.slot(Types.VOID, table.name());
     List<Rows> uses = new ArrayList<>();
     Rows step =
         new QueryBinder(
@@ -157,7 +157,7 @@ public record QueryBinder(Binding binding, Scope outer) {
     if (rows.stream().anyMatch(row -> row.size() != width)) {
       throw SqlState.SYNTAX_ERROR.error("VALUES lists must all be the same length");
     }
-    List<Slot> slots =
+    List<ValueSlot> slots =
         IntStream.range(0, width)
             .mapToObj(
                 column ->
@@ -165,7 +165,7 @@ public record QueryBinder(Binding binding, Scope outer) {
                         Coercions.common("VALUES", Lists.transform(rows, row -> row.get(column))),
                         "column" + (column + 1)))
             .toList();
-    List<Type> types = Lists.transform(slots, Slot::type);
+    List<Type> types = Lists.transform(slots, ValueSlot::type);
     return new Rows(
         new Values(slots, rows.stream().map(row -> convert(row, types)).toList()),
         slots.stream().map(slot -> new NamedValue(slot.name(), slot)).toList());
@@ -175,7 +175,7 @@ public record QueryBinder(Binding binding, Scope outer) {
     List<Type> types = commonTypes(operation, leftRows, rightRows);
     Rows left = convert(leftRows, types);
     Node right = convert(rightRows, types).node();
-    List<Slot> slots =
+    List<ValueSlot> slots =
         Streams.zip(
                 left.columns().stream(),
                 types.stream(),

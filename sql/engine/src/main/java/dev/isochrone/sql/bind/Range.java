@@ -1,7 +1,7 @@
 package dev.isochrone.sql.bind;
 
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.type.Type;
@@ -18,7 +18,11 @@ import java.util.Optional;
  *     because the join has their columns
  */
 public record Range(
-    String name, List<NamedValue> columns, Scalar presence, Optional<Scan> scan, boolean isOpen) {
+    String name,
+    List<NamedValue> columns,
+    Scalar presence,
+    Optional<TableScan> scan,
+    boolean isOpen) {
   Range closed() {
     return new Range(name, columns, presence, scan, /* isOpen= */ false);
   }

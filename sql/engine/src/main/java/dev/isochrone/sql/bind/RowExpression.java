@@ -5,7 +5,7 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.type.Environment;
 import java.util.List;
 import java.util.SortedSet;
@@ -18,12 +18,12 @@ public final class RowExpression {
   private static final Object[] NO_PARAMETERS = {};
 
   private final Scalar scalar;
-  private final List<Slot> slots;
+  private final List<ValueSlot> slots;
   private final int slotCount;
   private final String text;
   private final String prettyText;
 
-  RowExpression(Scalar scalar, List<Slot> slots, int slotCount, Environment environment) {
+  RowExpression(Scalar scalar, List<ValueSlot> slots, int slotCount, Environment environment) {
     this.scalar = scalar;
     this.slots = slots;
     this.slotCount = slotCount;

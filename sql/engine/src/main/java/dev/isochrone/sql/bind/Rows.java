@@ -5,7 +5,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,7 +26,7 @@ public record Rows(Node node, List<NamedValue> columns) {
   /** Computes the columns into new slots, which are the only outputs. */
   Rows project(Binding binding, String relation) {
     List<Scalar> values = values().stream().map(binding.coercions()::typed).toList();
-    List<Slot> slots =
+    List<ValueSlot> slots =
         Streams.zip(
                 columns.stream(),
                 values.stream(),

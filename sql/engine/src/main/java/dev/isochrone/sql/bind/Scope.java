@@ -2,9 +2,9 @@ package dev.isochrone.sql.bind;
 
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ public record Scope(
   }
 
   /** The slots behind the names of the innermost query. */
-  Set<Slot> ownSlots() {
+  Set<ValueSlot> ownSlots() {
     return Scalars.slots(ranges.stream().map(Range::wholeRow).toList());
   }
 
@@ -92,7 +92,7 @@ public record Scope(
   /** A range by its name, which may follow that of its table's schema. */
   Range range(List<String> qualifier) {
     String name = qualifier.get(qualifier.size() - 1);
-    Predicate<Scan> isInSchema =
+    Predicate<TableScan> isInSchema =
         scan ->
             qualifier.size() == 1
                 || scan.table().schema().equals(qualifier.get(qualifier.size() - 2));

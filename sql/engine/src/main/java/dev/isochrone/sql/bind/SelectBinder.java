@@ -12,7 +12,7 @@ import dev.isochrone.sql.operator.Windowing;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Types;
@@ -31,7 +31,7 @@ final class SelectBinder {
   private final Query query;
   private final Query.Select select;
   private final Scope scope;
-  private final Calls calls;
+  private final SelectCalls calls;
   private final ExprBinder exprs;
 
   /** The plan so far. */
@@ -43,8 +43,8 @@ final class SelectBinder {
     this.query = query;
     this.select = select;
     this.scope = outer.with(from.ranges());
-    this.calls = new Calls(from.node(), select.windows());
-    this.exprs = new ExprBinder(binding, scope, "SELECT", calls, Set.of(Calls.Kind.values()));
+    this.calls = new SelectCalls(from.node(), select.windows());
+    this.exprs = new ExprBinder(binding, scope, "SELECT", calls, Set.of(SelectCalls.Kind.values()));
     this.node = from.node();
   }
 
@@ -53,7 +53,10 @@ final class SelectBinder {
     node = Filter.of(node, select.where().map(exprs.in("WHERE")::conditions).orElse(List.of()));
     Node from = node;
     List<Scalar> having =
-        select.having().map(exprs.in("HAVING", Calls.Kind.AGGREGATE)::conditions).orElse(List.of());
+        select
+            .having()
+            .map(exprs.in("HAVING", SelectCalls.Kind.AGGREGATE)::conditions)
+            .orElse(List.of());
     Ordering ordering = Ordering.bind(query, select.distinctOn(), columns, exprs);
     List<Scalar> keys =
         select.groupBy().stream().map(key -> groupKey(key, columns)).distinct().toList();
@@ -100,11 +103,11 @@ final class SelectBinder {
             && scope.ownColumn(name.parts().get(0)).isPresent();
     Scalar value =
         (isInput ? Optional.<Scalar>empty() : Ordering.findColumn(key, columns, "GROUP BY"))
-            .orElseGet(() -> exprs.in("GROUP BY", Calls.Kind.GENERATOR).bind(key));
+            .orElseGet(() -> exprs.in("GROUP BY", SelectCalls.Kind.GENERATOR).bind(key));
     if (Scalars.readsAny(value, calls.aggregates().values())) {
-      throw Calls.Kind.AGGREGATE.misplacedIn("GROUP BY").at(key.at());
+      throw SelectCalls.Kind.AGGREGATE.misplacedIn("GROUP BY").at(key.at());
     } else if (Scalars.readsAny(value, calls.windowCalls().values())) {
-      throw Calls.Kind.WINDOW.misplacedIn("GROUP BY").at(key.at());
+      throw SelectCalls.Kind.WINDOW.misplacedIn("GROUP BY").at(key.at());
     }
     return binding.coercions().ordered(value);
   }
@@ -121,9 +124,9 @@ final class SelectBinder {
    * of others come first.
    */
   private void expand(List<? extends Scalar> users, UnaryOperator<Scalar> rewrite) {
-    Map<Scalar, Slot> waiting = calls.generators();
+    Map<Scalar, ValueSlot> waiting = calls.generators();
     while (true) {
-      Set<Slot> needed = Scalars.slots(users);
+      Set<ValueSlot> needed = Scalars.slots(users);
       Lists.reverse(List.copyOf(waiting.keySet())).stream()
           .filter(call -> needed.contains(waiting.get(call)))
           .forEachOrdered(call -> needed.addAll(Scalars.slots(call)));

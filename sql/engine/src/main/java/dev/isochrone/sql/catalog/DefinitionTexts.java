@@ -3,7 +3,7 @@ package dev.isochrone.sql.catalog;
 import static java.util.stream.Collectors.joining;
 
 import dev.isochrone.sql.bind.Expressions;
-import dev.isochrone.sql.function.Call;
+import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
@@ -53,7 +53,7 @@ final class DefinitionTexts {
     }
   }
 
-  private String expression(Call call) {
+  private String expression(FunctionCall call) {
     Visible visible = Visible.of(call);
     String text = call.text(0);
     Optional<Table> table = visible.relation(call.integer(1), Table.class);
@@ -82,7 +82,7 @@ final class DefinitionTexts {
         .text(/* isPretty= */ true);
   }
 
-  private @Nullable String constraint(Call call, boolean isPretty) {
+  private @Nullable String constraint(FunctionCall call, boolean isPretty) {
     Visible visible = Visible.of(call);
     long oid = call.integer(0);
     Table table = visible.tableOfPart(oid).orElse(null);
@@ -135,7 +135,7 @@ final class DefinitionTexts {
   }
 
   /** The whole definition for 0, and else the name of that column. */
-  private static @Nullable String index(Call call, long column, boolean isPretty) {
+  private static @Nullable String index(FunctionCall call, long column, boolean isPretty) {
     Visible visible = Visible.of(call);
     Index index = visible.relation(call.integer(0), Index.class).orElse(null);
     if (index == null) {
@@ -175,7 +175,7 @@ final class DefinitionTexts {
     };
   }
 
-  private static @Nullable String view(Call call) {
+  private static @Nullable String view(FunctionCall call) {
     Visible visible = Visible.of(call);
     long oid =
         call.type(0).is(Types.TEXT)

@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.math.LongMath;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.function.Call;
+import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Table;
@@ -103,12 +103,12 @@ final class ObjectFunctions {
                 Visible.of(call), Optional.of("pg_class"), call.integer(0), call.integer(1)));
   }
 
-  private static ObjectNames names(Call call) {
+  private static ObjectNames names(FunctionCall call) {
     return new ObjectNames(Visible.of(call));
   }
 
   /** Drivers probe for types with this function, so a type that we lack is just absent. */
-  private static @Nullable Long findType(Call call) {
+  private static @Nullable Long findType(FunctionCall call) {
     TypeName name = ObjectNames.typeName(call.text(0));
     try {
       return names(call).type(name).map(type -> (long) type.oid()).orElse(null);
@@ -117,7 +117,7 @@ final class ObjectFunctions {
     }
   }
 
-  private static @Nullable String formatType(Call call) {
+  private static @Nullable String formatType(FunctionCall call) {
     if (call.orNull(0) == null) {
       return null;
     }
@@ -132,7 +132,7 @@ final class ObjectFunctions {
     return names(call).typeName(type, printed);
   }
 
-  private static @Nullable String serialSequence(Call call) {
+  private static @Nullable String serialSequence(FunctionCall call) {
     Visible visible = Visible.of(call);
     long oid = names(call).oidOf(Types.REGCLASS.oid(), call.text(0));
     Table table = visible.relation(oid, Table.class).orElse(null);
@@ -153,7 +153,7 @@ final class ObjectFunctions {
         .orElse(null);
   }
 
-  private static Iterator<List<@Nullable Object>> expand(Call call) {
+  private static Iterator<List<@Nullable Object>> expand(FunctionCall call) {
     List<@Nullable Object> elements = call.<SqlArray>get(0).elements();
     return IntStream.range(0, elements.size())
         .mapToObj(i -> Arrays.<@Nullable Object>asList(elements.get(i), i + 1L))

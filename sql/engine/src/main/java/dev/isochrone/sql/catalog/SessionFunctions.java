@@ -3,7 +3,7 @@ package dev.isochrone.sql.catalog;
 import com.google.common.base.Ascii;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.function.Call;
+import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.syntax.Keywords;
@@ -58,16 +58,16 @@ final class SessionFunctions {
         call -> Keywords.CATEGORIES.entrySet().stream().map(SessionFunctions::keyword).iterator());
   }
 
-  private static Context context(Call call) {
+  private static Context context(FunctionCall call) {
     return (Context) call.environment();
   }
 
   /** Clients look for the word PostgreSQL, and the number after it. */
-  private static String version(Call call) {
+  private static String version(FunctionCall call) {
     return "PostgreSQL " + setting(call, "server_version") + " on Isochrone";
   }
 
-  private static String setting(Call call, String name) {
+  private static String setting(FunctionCall call, String name) {
     return context(call)
         .setting(name)
         .orElseThrow(
@@ -76,7 +76,7 @@ final class SessionFunctions {
                     "unrecognized configuration parameter \"%s\"", name));
   }
 
-  private static String set(Call call) {
+  private static String set(FunctionCall call) {
     if (call.orNull(0) == null || call.orNull(1) == null) {
       throw SqlException.notSupported("set_config with NULL").withHint("Use RESET.");
     }

@@ -2,7 +2,7 @@ package dev.isochrone.sql.catalog;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
-import dev.isochrone.sql.function.Call;
+import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Relation;
@@ -30,7 +30,7 @@ record Visible(Context context) {
       Maps.uniqueIndex(
           Declaration.ALL.values().stream().map(RelationEntry::of).toList(), RelationEntry::oid);
 
-  static Visible of(Call call) {
+  static Visible of(FunctionCall call) {
     return new Visible((Context) call.environment());
   }
 

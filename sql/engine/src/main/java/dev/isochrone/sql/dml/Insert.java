@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param isReadingTarget whether the source must end before the first write
  */
 record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConflict> onConflict)
-    implements Change {
+    implements Modification {
   private static final int BATCH_ROWS_MAX = 2_000;
   private static final int BATCH_BYTES_MAX = 2 << 20;
 

@@ -2,10 +2,10 @@ package dev.isochrone.sql.dml;
 
 import dev.isochrone.model.key.Key;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Scalar;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 record OnConflict(
     List<Index> arbiters,
-    Scan target,
-    List<Slot> excluded,
+    TableScan target,
+    List<ValueSlot> excluded,
     Optional<List<Scalar>> values,
     List<Scalar> conditions) {
   Stream<Scalar> scalars() {

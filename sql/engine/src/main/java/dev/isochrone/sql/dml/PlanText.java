@@ -11,14 +11,14 @@ import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.ReadAhead;
 import dev.isochrone.sql.operator.Recursion;
-import dev.isochrone.sql.operator.Scan;
 import dev.isochrone.sql.operator.Scans;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
@@ -163,7 +163,7 @@ final class PlanText {
 
   private void addOther(Node node, Place place) {
     String line = node.describe(scalars);
-    if (node instanceof Scan scan) {
+    if (node instanceof TableScan scan) {
       line += "  at " + names(homes(scan));
       int trips = count(scan, /* isAtOnce= */ place.chain().isPresent());
       needsSurvey |= trips > 0 && scan.isWhole() && place.chain().isPresent();
@@ -200,7 +200,7 @@ final class PlanText {
   }
 
   /** The scans of a plan that fill the slots of a table. */
-  private static Stream<Scan> scansOf(Node plan, Scan table) {
+  private static Stream<TableScan> scansOf(Node plan, TableScan table) {
     return Scans.of(plan).all().stream().filter(scan -> scan.outputs().equals(table.outputs()));
   }
 
@@ -209,7 +209,7 @@ final class PlanText {
    *
    * @param isAtOnce whether it asks its homes together
    */
-  private int count(Scan scan, boolean isAtOnce) {
+  private int count(TableScan scan, boolean isAtOnce) {
     regions.addAll(homes(scan));
     int remote = scan.isGet() || isAtOnce ? Math.min(1, remoteCount(scan)) : remoteCount(scan);
     return remote > 0 && scan.path().filter(path -> !path.index().isKey()).isPresent()
@@ -217,12 +217,12 @@ final class PlanText {
         : remote;
   }
 
-  private int remoteCount(Scan scan) {
+  private int remoteCount(TableScan scan) {
     return Sets.difference(homes(scan), Set.of(store.region())).size();
   }
 
   /** Values that are known without reading a row can narrow the homes. */
-  private SortedSet<Region> homes(Scan scan) {
+  private SortedSet<Region> homes(TableScan scan) {
     if (run.context().transaction().readsCopy(scan.table().spec(), store)) {
       return new TreeSet<>(Set.of(store.region()));
     }
@@ -232,7 +232,8 @@ final class PlanText {
                 value ->
                     !value.isVolatile()
                         && Scalars.parts(value)
-                            .noneMatch(part -> part instanceof Subquery || part instanceof Slot));
+                            .noneMatch(
+                                part -> part instanceof Subquery || part instanceof ValueSlot));
     return scan.path()
         .filter(any -> isKnown)
         .map(path -> TableReader.homes(store, path.evaluate(run)))

@@ -2,8 +2,8 @@ package dev.isochrone.sql.dml;
 
 import com.google.common.collect.Lists;
 import dev.isochrone.sql.bind.NamedValue;
-import dev.isochrone.sql.operator.Scan;
 import dev.isochrone.sql.operator.Scans;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 record PlannedWrite(
     Library library,
-    Scan target,
-    Change change,
+    TableScan target,
+    Modification change,
     Scans scans,
     List<NamedValue> returning,
     List<Type> parameterTypes,

@@ -7,7 +7,7 @@ import dev.isochrone.sql.bind.FromBinder;
 import dev.isochrone.sql.bind.Scope;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Relation;
@@ -44,8 +44,8 @@ record Target(Binding binding, FromBinder.Source source) {
         binding, new FromBinder(binding, Scope.EMPTY).table(table, table.columns().size(), alias));
   }
 
-  Scan scan() {
-    return (Scan) source.node();
+  TableScan scan() {
+    return (TableScan) source.node();
   }
 
   Table table() {

@@ -1,7 +1,7 @@
 package dev.isochrone.sql.dml;
 
 import dev.isochrone.model.key.Key;
-import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param values one for each slot of the target
  */
-record Update(Node source, Scan target, Optional<List<Scalar>> values) implements Change {
+record Update(Node source, TableScan target, Optional<List<Scalar>> values)
+    implements Modification {
   @Override
   public String verb() {
     return values.isPresent() ? "UPDATE" : "DELETE";

@@ -17,7 +17,7 @@ import dev.isochrone.sql.operator.Scans;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.From;
@@ -52,7 +52,7 @@ final class WriteBinder {
             : write instanceof Write.Delete delete ? delete.using() : List.of();
     FromBinder.Source from = new FromBinder(binding, outer).bind(target.source(), others);
     Scope scope = outer.with(from.ranges());
-    Change change;
+    Modification change;
     if (write instanceof Write.Update update) {
       change = update(from, update.where(), update.assignments());
     } else if (write instanceof Write.Delete delete) {
@@ -79,7 +79,7 @@ final class WriteBinder {
         binding.slotCount());
   }
 
-  private Change update(
+  private Modification update(
       FromBinder.Source from, Optional<Expr> where, List<Write.Assignment> assignments) {
     Scope scope = outer.with(from.ranges());
     Node found = Filter.of(from.node(), conditions(where, scope));
@@ -99,7 +99,7 @@ final class WriteBinder {
         : Optional.of(target.updated(assignments, new ExprBinder(binding, scope, "UPDATE")));
   }
 
-  private Change insert(Write.Insert insert) {
+  private Modification insert(Write.Insert insert) {
     Node source = binding.planner().plan(source(insert));
 
     return new Insert(
@@ -111,7 +111,7 @@ final class WriteBinder {
 
   /** The whole rows to insert. */
   private Node source(Write.Insert insert) {
-    List<Slot> slots =
+    List<ValueSlot> slots =
         newSlots(IntStream.range(0, target.scan().outputs().size()).boxed().toList());
     if (insert.source().isEmpty()) {
       return new Values(slots, List.of(row(List.of(), List.of())));
@@ -124,7 +124,7 @@ final class WriteBinder {
       if (rows.size() == 1) { // Its values can use currval() of the defaults before them.
         return new Values(slots, List.of(row(positions, rows.get(0))));
       }
-      List<Slot> given = newSlots(positions);
+      List<ValueSlot> given = newSlots(positions);
       return new Project(new Values(given, rows), slots, row(positions, given));
     }
     Rows rows = new QueryBinder(binding, outer).bind(query);
@@ -138,7 +138,7 @@ final class WriteBinder {
     return new Project(rows.node(), slots, row(positions, given));
   }
 
-  private List<Slot> newSlots(List<Integer> positions) {
+  private List<ValueSlot> newSlots(List<Integer> positions) {
     return positions.stream()
         .map(target.scan().outputs()::get)
         .map(slot -> binding.slot(slot.type(), "", slot.name()))

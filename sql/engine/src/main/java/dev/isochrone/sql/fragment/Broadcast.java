@@ -6,7 +6,7 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Node.Cursor;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.List;
 
 /** The right side of a join, whose rows have come with the fragment. */
@@ -17,7 +17,7 @@ record Broadcast(HashTable table, List<Scalar> scalars) implements Node {
   }
 
   @Override
-  public List<Slot> outputs() {
+  public List<ValueSlot> outputs() {
     return table.slots();
   }
 

@@ -3,11 +3,11 @@ package dev.isochrone.sql.fragment;
 import dev.isochrone.sql.operator.IndexPath;
 import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.KeyLookup;
-import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.type.Types;
@@ -22,9 +22,9 @@ import java.util.stream.IntStream;
  *
  * @param positions in that key, for the slots that hold one of its values
  */
-public record Colocation(Table table, Map<Slot, Integer> positions) {
+public record Colocation(Table table, Map<ValueSlot, Integer> positions) {
   public static Colocation of(Node chain) {
-    if (chain instanceof Scan scan) {
+    if (chain instanceof TableScan scan) {
       return new Colocation(scan.table(), Map.of()).with(scan);
     }
     Colocation below = of(chain.inputs().get(0));
@@ -35,8 +35,8 @@ public record Colocation(Table table, Map<Slot, Integer> positions) {
         : below;
   }
 
-  private Colocation with(Scan scan) {
-    Map<Slot, Integer> more = new HashMap<>(positions);
+  private Colocation with(TableScan scan) {
+    Map<ValueSlot, Integer> more = new HashMap<>(positions);
     List<Integer> key = scan.table().primary().columns();
     for (int i = 0; i < Math.min(key.size(), table.spec().partitionKeyColumns()); i++) {
       more.put(scan.outputs().get(key.get(i)), i);

@@ -9,8 +9,8 @@ import dev.isochrone.sql.operator.Given;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.type.Types;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -46,11 +46,12 @@ public final class Fragment {
 
   private final Node rows;
   private final Optional<Stage> reduction;
-  private final List<Slot> outputs;
+  private final List<ValueSlot> outputs;
   private final int slotCount;
   private final Surroundings session;
 
-  Fragment(Node top, boolean isReduced, List<Slot> outputs, int slotCount, Surroundings session) {
+  Fragment(
+      Node top, boolean isReduced, List<ValueSlot> outputs, int slotCount, Surroundings session) {
     this.rows = isReduced ? top.inputs().get(0) : top;
     this.reduction = isReduced ? Optional.of((Stage) top) : Optional.empty();
     this.outputs = outputs;
@@ -60,8 +61,10 @@ public final class Fragment {
 
   public static Fragment decode(Bytes bytes) throws FormatException {
     if (bytes.equals(ALL_ROWS)) {
-      List<Slot> both =
-          List.of(new Slot(0, Types.BYTEA, "", "key"), new Slot(1, Types.BYTEA, "", "document"));
+      List<ValueSlot> both =
+          List.of(
+              new ValueSlot(0, Types.BYTEA, "", "key"),
+              new ValueSlot(1, Types.BYTEA, "", "document"));
       return new Fragment(
           new LocalRead.Encoded(both),
           /* isReduced= */ false,

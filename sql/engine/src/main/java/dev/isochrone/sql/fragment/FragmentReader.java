@@ -29,8 +29,8 @@ import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.ColumnReader;
 import dev.isochrone.sql.spill.ValueCodec;
 import dev.isochrone.sql.type.Cast;
@@ -53,7 +53,7 @@ final class FragmentReader {
   private final ByteReader in;
 
   /** Slots get new numbers, without gaps. */
-  private final Map<Long, Slot> slots = new HashMap<>();
+  private final Map<Long, ValueSlot> slots = new HashMap<>();
 
   private final ZoneId timeZone;
   private final Instant transactionStart;
@@ -68,7 +68,7 @@ final class FragmentReader {
   Fragment read() throws FormatException {
     boolean isReduced = flag();
     Node top = node();
-    List<Slot> outputs = slots();
+    List<ValueSlot> outputs = slots();
     in.checkEnd("fragment");
     return new Fragment(top, isReduced, outputs, slots.size(), environment());
   }
@@ -125,7 +125,7 @@ final class FragmentReader {
   }
 
   private Node broadcast() throws FormatException {
-    List<Slot> columns = slots();
+    List<ValueSlot> columns = slots();
     List<Scalar> keys = scalars();
     List<Scalar> values = scalars();
     Iterator<@Nullable Object[]> rows =
@@ -179,9 +179,9 @@ final class FragmentReader {
     return new Type.Field(name, type);
   }
 
-  private Slot slot() throws FormatException {
+  private ValueSlot slot() throws FormatException {
     long id = in.varint();
-    Slot next = new Slot(slots.size(), type(), "", "");
+    ValueSlot next = new ValueSlot(slots.size(), type(), "", "");
     return slots.computeIfAbsent(id, any -> next);
   }
 
@@ -189,7 +189,7 @@ final class FragmentReader {
     return in.list(1, same -> type());
   }
 
-  private List<Slot> slots() throws FormatException {
+  private List<ValueSlot> slots() throws FormatException {
     return in.list(1, same -> slot());
   }
 

@@ -24,8 +24,8 @@ import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.operator.ReadAhead;
-import dev.isochrone.sql.operator.Scan;
 import dev.isochrone.sql.operator.Sort;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
@@ -33,9 +33,9 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.ColumnReader;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.ValueCodec;
@@ -65,14 +65,14 @@ final class FragmentWriter {
   }
 
   private final Execution run;
-  private final Scan source;
+  private final TableScan source;
   private final Colocation colocation;
-  private final Set<Slot> read;
+  private final Set<ValueSlot> read;
   private final ByteWriter out = new ByteWriter(256);
-  private final Set<Slot> filled = new HashSet<>();
+  private final Set<ValueSlot> filled = new HashSet<>();
   private final Set<TableSpec> colocated = new LinkedHashSet<>();
 
-  private FragmentWriter(Node top, List<Slot> outputs, Execution run) {
+  private FragmentWriter(Node top, List<ValueSlot> outputs, Execution run) {
     this.run = run;
     this.source = Remote.source(top);
     this.colocation = Colocation.of(top);
@@ -95,7 +95,8 @@ final class FragmentWriter {
    * Empty if the fragment is too large, or if computing its parts fails. The plan may never need
    * such a part, so the error is left to its ordinary run.
    */
-  static Optional<Computation> write(Node top, List<Slot> outputs, long rowsMax, Execution run) {
+  static Optional<Computation> write(
+      Node top, List<ValueSlot> outputs, long rowsMax, Execution run) {
     FragmentWriter writer = new FragmentWriter(top, outputs, run);
     List<ScanRange> ranges = writer.source.ranges(run);
     try {
@@ -117,7 +118,7 @@ final class FragmentWriter {
             rowsMax));
   }
 
-  private void fragment(Node top, List<Slot> outputs) {
+  private void fragment(Node top, List<ValueSlot> outputs) {
     out.u8(Tags.FORMAT).string(run.environment().timeZone().getId());
     ValueCodec.write(out, run.environment().transactionStart());
     boolean isReduced = Reduction.of(top).isPresent() && !(top instanceof Limit);
@@ -133,7 +134,7 @@ final class FragmentWriter {
   }
 
   private void node(Node node) {
-    if (node instanceof Scan scan) {
+    if (node instanceof TableScan scan) {
       tag(OfNode.SCAN).columns(scan);
     } else if (node instanceof KeyLookup lookup) {
       lookup(lookup);
@@ -216,8 +217,8 @@ final class FragmentWriter {
     node(lookup.byHash());
   }
 
-  private void columns(Scan scan) {
-    List<Slot> wanted = scan.outputs().stream().filter(read::contains).toList();
+  private void columns(TableScan scan) {
+    List<ValueSlot> wanted = scan.outputs().stream().filter(read::contains).toList();
     filled.addAll(scan.outputs());
     slots(wanted)
         .list(
@@ -264,7 +265,7 @@ final class FragmentWriter {
       tag(OfScalar.CONSTANT).type(scalar.type());
       ValueCodec.write(out, scalar.evaluate(run));
       checkSize();
-    } else if (scalar instanceof Slot slot) {
+    } else if (scalar instanceof ValueSlot slot) {
       tag(OfScalar.SLOT).slot(slot);
     } else if (scalar instanceof Scalar.Call call) {
       tag(OfScalar.CALL).routine(call.routine()).scalars(call.operands());
@@ -314,13 +315,13 @@ final class FragmentWriter {
   }
 
   @CanIgnoreReturnValue
-  private FragmentWriter slot(Slot slot) {
+  private FragmentWriter slot(ValueSlot slot) {
     out.varint(slot.id());
     return type(slot.type());
   }
 
   @CanIgnoreReturnValue
-  private FragmentWriter slots(List<Slot> slots) {
+  private FragmentWriter slots(List<ValueSlot> slots) {
     return list(slots, this::slot);
   }
 

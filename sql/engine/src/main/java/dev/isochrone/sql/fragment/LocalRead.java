@@ -12,7 +12,7 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Node.Cursor;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.ColumnReader;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.type.Type;
@@ -63,7 +63,7 @@ sealed interface LocalRead extends Node {
   }
 
   /** Some columns of the rows of the scan. */
-  record Scanned(List<Slot> outputs, ColumnReader columns) implements LocalRead {
+  record Scanned(List<ValueSlot> outputs, ColumnReader columns) implements LocalRead {
     @Override
     public @Nullable Object[] decode(Partition.Row row) throws FormatException {
       return columns.read(row.key(), row.document());
@@ -71,7 +71,7 @@ sealed interface LocalRead extends Node {
   }
 
   /** The rows of the scan as they are stored. */
-  record Encoded(List<Slot> outputs) implements LocalRead {
+  record Encoded(List<ValueSlot> outputs) implements LocalRead {
     @Override
     public @Nullable Object[] decode(Partition.Row row) {
       return new Object[] {row.key(), row.document()};
@@ -85,7 +85,11 @@ sealed interface LocalRead extends Node {
    * @param types those of the key's columns
    */
   record Found(
-      List<Slot> outputs, ColumnReader columns, int tableId, List<Scalar> scalars, List<Type> types)
+      List<ValueSlot> outputs,
+      ColumnReader columns,
+      int tableId,
+      List<Scalar> scalars,
+      List<Type> types)
       implements LocalRead {
     @Override
     public @Nullable Object[] decode(Partition.Row row) throws FormatException {

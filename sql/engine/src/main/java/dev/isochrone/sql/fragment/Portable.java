@@ -6,8 +6,8 @@ import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
@@ -52,7 +52,7 @@ public final class Portable {
             ? is(call.routine())
             : scalar instanceof Quantified each
                 ? is(each.operator())
-                : scalar instanceof Slot
+                : scalar instanceof ValueSlot
                     || scalar instanceof Scalar.Constant
                     || scalar instanceof Scalar.Conversion
                     || scalar instanceof Scalar.Special
@@ -64,7 +64,7 @@ public final class Portable {
   /**
    * Whether the gateway computes a scalar once, because it reads no slot that the fragment fills.
    */
-  public static boolean isFolded(Scalar scalar, Set<Slot> filled) {
+  public static boolean isFolded(Scalar scalar, Set<ValueSlot> filled) {
     return !scalar.isVolatile() && !Scalars.readsAny(scalar, filled);
   }
 }

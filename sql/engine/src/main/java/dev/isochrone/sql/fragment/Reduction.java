@@ -6,8 +6,8 @@ import dev.isochrone.sql.operator.Distinct;
 import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Sort;
 import dev.isochrone.sql.plan.Node;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,8 +27,8 @@ public record Reduction(Stage node) {
   }
 
   /** The slots that the parts return, given those that later nodes read. */
-  List<Slot> shipped(Set<Slot> needed) {
-    Set<Slot> read = Sets.union(needed, node.readSlots());
+  List<ValueSlot> shipped(Set<ValueSlot> needed) {
+    Set<ValueSlot> read = Sets.union(needed, node.readSlots());
     return node instanceof Aggregate
         ? node.outputs()
         : node.input().outputs().stream().filter(read::contains).toList();

@@ -5,14 +5,14 @@ import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Given;
 import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.ReadAhead;
-import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Node.Cursor;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.store.Computation;
 import java.util.List;
 import java.util.Optional;
@@ -20,16 +20,16 @@ import java.util.Set;
 
 /**
  * Runs its input at the partitions of the table that it scans, and merges their outputs. The input
- * is a chain of filters, projections and joins above a {@link Scan}, with at most one {@link
+ * is a chain of filters, projections and joins above a {@link TableScan}, with at most one {@link
  * Reduction} on top. If the whole chain can't travel at this moment, a shorter one does, and the
  * gateway runs the rest.
  *
  * @param needed the slots that later nodes read; it leaves the others unset
  */
-public record Remote(Node input, Set<Slot> needed) implements Stage {
+public record Remote(Node input, Set<ValueSlot> needed) implements Stage {
   /** The scan at the bottom of a chain. */
-  public static Scan source(Node chain) {
-    return chain instanceof Scan scan ? scan : source(chain.inputs().get(0));
+  public static TableScan source(Node chain) {
+    return chain instanceof TableScan scan ? scan : source(chain.inputs().get(0));
   }
 
   /** Whether partitions can do any of its work. */
@@ -44,7 +44,7 @@ public record Remote(Node input, Set<Slot> needed) implements Stage {
     }
     long rowsMax = input instanceof Limit limit ? limit.bounds().end(run) : Long.MAX_VALUE;
     Optional<Reduction> reduction = Reduction.of(input);
-    List<Slot> shipped =
+    List<ValueSlot> shipped =
         reduction
             .map(each -> each.shipped(needed))
             .orElseGet(() -> input.outputs().stream().filter(needed::contains).toList());
@@ -60,13 +60,13 @@ public record Remote(Node input, Set<Slot> needed) implements Stage {
   }
 
   private Node shorter() {
-    return input instanceof Scan
+    return input instanceof TableScan
         ? input
         : input.withFirstInput(
             new Remote(input.inputs().get(0), Sets.union(needed, input.readSlots())));
   }
 
-  private Cursor read(Computation computation, List<Slot> shipped, Execution run) {
+  private Cursor read(Computation computation, List<ValueSlot> shipped, Execution run) {
     Computation.Pages pages = run.context().transaction().compute(computation);
     run.memory().open(source(input)).onClear(pages::close);
     return Cursors.over(Outputs.read(pages, shipped.size()), shipped, run);

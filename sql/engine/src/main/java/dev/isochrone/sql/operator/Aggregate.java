@@ -6,8 +6,8 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.type.Environment;
 import java.util.List;
 import java.util.Set;
@@ -24,18 +24,18 @@ import java.util.Set;
 public record Aggregate(
     Node input,
     List<Scalar> keys,
-    List<Slot> dependents,
+    List<ValueSlot> dependents,
     List<AggregateCall> calls,
-    List<Slot> outputs,
+    List<ValueSlot> outputs,
     boolean readsStates,
     boolean givesStates)
     implements Stage {
   public Aggregate(
       Node input,
       List<Scalar> keys,
-      List<Slot> dependents,
+      List<ValueSlot> dependents,
       List<AggregateCall> calls,
-      List<Slot> outputs) {
+      List<ValueSlot> outputs) {
     this(
         input,
         keys,
@@ -69,7 +69,7 @@ public record Aggregate(
   }
 
   /** The outputs for the calls. */
-  public List<Slot> results() {
+  public List<ValueSlot> results() {
     return outputs.subList(outputs.size() - calls.size(), outputs.size());
   }
 
@@ -87,7 +87,7 @@ public record Aggregate(
   }
 
   @Override
-  public Set<Slot> readSlots() {
+  public Set<ValueSlot> readSlots() {
     return Scalars.slots(Cursors.concat(scalars(), dependents));
   }
 

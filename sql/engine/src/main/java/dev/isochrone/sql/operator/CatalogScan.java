@@ -4,12 +4,12 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.SystemTable;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.List;
 
 /** The rows of a table of the catalog. */
-public record CatalogScan(SystemTable table, List<Slot> outputs) implements Node {
+public record CatalogScan(SystemTable table, List<ValueSlot> outputs) implements Node {
   @Override
   public Cursor open(Execution run) {
     return Cursors.over(

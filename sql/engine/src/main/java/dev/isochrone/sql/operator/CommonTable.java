@@ -5,7 +5,7 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommonTable {
   private final String name;
-  private final List<Slot> outerSlots;
+  private final List<ValueSlot> outerSlots;
   private Node plan;
   private int uses;
   private boolean hasAllUses;
@@ -34,7 +34,7 @@ public final class CommonTable {
     return plan;
   }
 
-  public Node use(List<Slot> outputs) {
+  public Node use(List<ValueSlot> outputs) {
     uses++;
     return new Use(this, outputs);
   }
@@ -55,14 +55,14 @@ public final class CommonTable {
   }
 
   /** One mention of the table's name. */
-  public record Use(CommonTable table, List<Slot> outputs) implements Node {
+  public record Use(CommonTable table, List<ValueSlot> outputs) implements Node {
     @Override
     public Cursor open(Execution run) {
       return run.once(table, () -> table.new Rows(run)).read(outputs);
     }
 
     @Override
-    public List<Slot> scalars() {
+    public List<ValueSlot> scalars() {
       return table.outerSlots;
     }
 
@@ -75,7 +75,7 @@ public final class CommonTable {
   /** The rows for the current values of the outer slots. */
   private final class Rows {
     private final Execution run;
-    private final List<Slot> slots = plan.outputs();
+    private final List<ValueSlot> slots = plan.outputs();
     private final List<@Nullable Object[]> rows = new ArrayList<>();
     private @Nullable List<@Nullable Object> outerValues;
     private Node.Cursor rest = () -> false;
@@ -84,7 +84,7 @@ public final class CommonTable {
       this.run = run;
     }
 
-    Node.Cursor read(List<Slot> outputs) {
+    Node.Cursor read(List<ValueSlot> outputs) {
       List<@Nullable Object> current = Arrays.asList(run.evaluate(outerSlots));
       if (!current.equals(outerValues)) {
         outerValues = current;

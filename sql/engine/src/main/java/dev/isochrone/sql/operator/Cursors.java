@@ -7,7 +7,7 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Node.Cursor;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +23,8 @@ public final class Cursors {
   private Cursors() {}
 
   /** Loads rows that are in memory, or are produced on demand. */
-  public static Cursor over(Iterator<@Nullable Object[]> rows, List<Slot> slots, Execution run) {
+  public static Cursor over(
+      Iterator<@Nullable Object[]> rows, List<ValueSlot> slots, Execution run) {
     return () -> {
       run.environment().checkCancelled();
       if (!rows.hasNext()) {
@@ -36,7 +37,10 @@ public final class Cursors {
 
   /** The same for rows whose memory is free after the last one. */
   static Cursor over(
-      Iterator<@Nullable Object[]> rows, List<Slot> slots, Execution run, Memory.Account memory) {
+      Iterator<@Nullable Object[]> rows,
+      List<ValueSlot> slots,
+      Execution run,
+      Memory.Account memory) {
     return chain(
         over(rows, slots, run),
         () -> {
@@ -79,7 +83,7 @@ public final class Cursors {
 
   /** Takes all rows of a node into memory. */
   static List<@Nullable Object[]> collect(Node node, Execution run, Memory.Account memory) {
-    List<Slot> slots = node.outputs();
+    List<ValueSlot> slots = node.outputs();
     List<@Nullable Object[]> rows = new ArrayList<>();
     for (Cursor cursor = node.open(run); cursor.next(); ) {
       rows.add(memory.hold(run.evaluate(slots)));

@@ -8,8 +8,8 @@ import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ public record Distinct(Node input, List<? extends Scalar> scalars) implements St
   }
 
   private Cursor sortRest(Cursor rows, SeenRows seen, Memory.Account memory, Execution run) {
-    List<Slot> slots = outputs();
+    List<ValueSlot> slots = outputs();
     int position = slots.size() + scalars.size();
     Comparator<@Nullable Object[]> order =
         SortKey.order(SortKey.ascending(scalars), slots.size(), run);

@@ -8,8 +8,8 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param results one for each function
  * @param ordinality counts the rows of each call from 1
  */
-public record Expand(Node input, List<Scalar> scalars, List<Slot> results, Slot ordinality)
+public record Expand(
+    Node input, List<Scalar> scalars, List<ValueSlot> results, ValueSlot ordinality)
     implements Stage {
   @Override
   public Cursor open(Execution run) {
@@ -58,7 +59,7 @@ public record Expand(Node input, List<Scalar> scalars, List<Slot> results, Slot 
   }
 
   @Override
-  public List<Slot> outputs() {
+  public List<ValueSlot> outputs() {
     return Cursors.concat(input.outputs(), Cursors.concat(results, List.of(ordinality)));
   }
 

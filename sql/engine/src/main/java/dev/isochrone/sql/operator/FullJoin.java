@@ -8,7 +8,7 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.BitSet;
 import java.util.List;
 import java.util.PrimitiveIterator;
@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
  * @param scalars the conditions
  * @param position numbers the right rows, of which it notes those with a partner
  */
-public record FullJoin(Node left, Probe right, List<Scalar> scalars, Slot position)
+public record FullJoin(Node left, Probe right, List<Scalar> scalars, ValueSlot position)
     implements Node {
   @Override
   public Cursor open(Execution run) {
@@ -34,7 +34,7 @@ public record FullJoin(Node left, Probe right, List<Scalar> scalars, Slot positi
                 lefts.next()
                     ? Join.orNulls(partners(table, matched, run), table.slots(), run)
                     : null);
-    List<Slot> leftSlots = left.outputs();
+    List<ValueSlot> leftSlots = left.outputs();
     return Cursors.chain(
         joined,
         () ->
@@ -77,12 +77,12 @@ public record FullJoin(Node left, Probe right, List<Scalar> scalars, Slot positi
   }
 
   @Override
-  public List<Slot> outputs() {
+  public List<ValueSlot> outputs() {
     return Cursors.concat(left.outputs(), right.outputs());
   }
 
   @Override
-  public Set<Slot> readSlots() {
+  public Set<ValueSlot> readSlots() {
     return Scalars.slots(scalars());
   }
 

@@ -8,7 +8,7 @@ import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -32,7 +32,7 @@ final class Groups {
   private final Aggregate node;
   private final Execution run;
   private final Memory.Account memory;
-  private final List<Slot> results;
+  private final List<ValueSlot> results;
   private final Comparator<@Nullable Object[]> order;
 
   Groups(Aggregate node, Execution run, Memory.Account memory) {
@@ -84,7 +84,7 @@ final class Groups {
   }
 
   private Iterator<@Nullable Object[]> bySort(Node.Cursor rows) {
-    List<Slot> read =
+    List<ValueSlot> read =
         List.copyOf(
             Scalars.slots(
                 Cursors.concat(
@@ -100,7 +100,7 @@ final class Groups {
 
   /** Aggregates rows that have their keys, and then the values of these slots. */
   private Iterator<@Nullable Object[]> ofSorted(
-      Sorter sorter, List<Slot> slots, boolean areStates) {
+      Sorter sorter, List<ValueSlot> slots, boolean areStates) {
     PeekingIterator<@Nullable Object[]> rows = Iterators.peekingIterator(sorter.sorted());
     int width = node.keys().size();
     return Iterators.transform(

@@ -9,7 +9,7 @@ import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.spill.ValueCodec;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keys read only these slots
  */
-public record HashTable(RowIndex rows, List<Slot> slots, List<Scalar> keys) {
+public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys) {
   /** Spreads the hash codes of small numbers: 2^32 divided by the golden ratio. */
   private static final int SPREAD = 0x9E3779B9;
 
   /** Takes all rows of a cursor. */
   public static HashTable build(
       Node.Cursor input,
-      List<Slot> slots,
+      List<ValueSlot> slots,
       List<Scalar> keys,
       Execution run,
       Memory.Account memory) {

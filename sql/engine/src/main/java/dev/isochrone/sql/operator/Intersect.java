@@ -8,7 +8,7 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,21 +18,21 @@ public record Intersect(Node left, Node right, boolean isExcept) implements Node
   public Cursor open(Execution run) {
     Memory.Account memory = run.memory().open(this);
     Multiset<List<@Nullable Object>> unpaired = HashMultiset.create();
-    List<Slot> rightSlots = right.outputs();
+    List<ValueSlot> rightSlots = right.outputs();
     for (Cursor rows = right.open(run); rows.next(); ) {
       List<@Nullable Object> key = Scalars.hashKey(rightSlots, run.evaluate(rightSlots));
       if (unpaired.add(key, 1) == 0) {
         memory.add(SeenRows.ENTRY_BYTES + Memory.sizeOf(key));
       }
     }
-    List<Slot> slots = outputs();
+    List<ValueSlot> slots = outputs();
     return Cursors.where(
         left.open(run),
         () -> unpaired.remove(Scalars.hashKey(slots, run.evaluate(slots))) != isExcept);
   }
 
   @Override
-  public List<Slot> outputs() {
+  public List<ValueSlot> outputs() {
     return left.outputs();
   }
 

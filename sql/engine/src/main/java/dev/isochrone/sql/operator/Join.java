@@ -4,7 +4,7 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.List;
 import java.util.Set;
 
@@ -18,7 +18,7 @@ public record Join(Node left, Node right, boolean isOuter) implements Node {
   @Override
   public Cursor open(Execution run) {
     Cursor lefts = left.open(run);
-    List<Slot> nullable = isOuter ? right.outputs() : List.of();
+    List<ValueSlot> nullable = isOuter ? right.outputs() : List.of();
     return Cursors.flatten(
         () ->
             !lefts.next()
@@ -26,7 +26,7 @@ public record Join(Node left, Node right, boolean isOuter) implements Node {
                 : isOuter ? orNulls(right.open(run), nullable, run) : right.open(run));
   }
 
-  static Cursor orNulls(Cursor partners, List<Slot> slots, Execution run) {
+  static Cursor orNulls(Cursor partners, List<ValueSlot> slots, Execution run) {
     boolean hasPartner = partners.next();
     if (!hasPartner) {
       run.clear(slots);
@@ -44,7 +44,7 @@ public record Join(Node left, Node right, boolean isOuter) implements Node {
   }
 
   @Override
-  public List<Slot> outputs() {
+  public List<ValueSlot> outputs() {
     return Cursors.concat(left.outputs(), right.outputs());
   }
 
@@ -54,7 +54,7 @@ public record Join(Node left, Node right, boolean isOuter) implements Node {
   }
 
   @Override
-  public Set<Slot> readSlots() {
+  public Set<ValueSlot> readSlots() {
     return right.outerSlots();
   }
 

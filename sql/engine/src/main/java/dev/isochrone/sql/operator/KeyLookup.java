@@ -12,7 +12,7 @@ import dev.isochrone.sql.plan.Node.Cursor;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.TableReader;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param conditions all that the rows must meet
  * @param byHash gives the same rows from a hash table
  */
-public record KeyLookup(Scan scan, List<Scalar> conditions, Node byHash)
+public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
     implements Node, Prefetcher {
   private static final int FIRST_BATCH_ROWS = 125;
 
@@ -52,7 +52,7 @@ public record KeyLookup(Scan scan, List<Scalar> conditions, Node byHash)
   }
 
   /** Whether a scan depends on outer rows, and only by plain equalities. */
-  public static boolean canRun(Scan scan) {
+  public static boolean canRun(TableScan scan) {
     return !scan.outerSlots().isEmpty()
         && scan.path().stream()
             .flatMap(
@@ -114,7 +114,7 @@ public record KeyLookup(Scan scan, List<Scalar> conditions, Node byHash)
     lookup.prefixes().forEach(prefix -> fetched.put(hashKey(prefix), new ArrayList<>(1)));
     progress.fetched = Map.of();
     Cursor rows = scan.open(lookup, run);
-    List<Slot> columns = keyColumns();
+    List<ValueSlot> columns = keyColumns();
     for (int count = 0; rows.next(); count++) {
       if (count == FETCHED_ROWS_MAX || memory.isFull()) {
         memory.clear();
@@ -163,7 +163,7 @@ public record KeyLookup(Scan scan, List<Scalar> conditions, Node byHash)
     return scan.path().orElseThrow();
   }
 
-  private List<Slot> keyColumns() {
+  private List<ValueSlot> keyColumns() {
     return Lists.transform(
         path().index().columns().subList(0, path().equalities().size()), outputs()::get);
   }
@@ -173,7 +173,7 @@ public record KeyLookup(Scan scan, List<Scalar> conditions, Node byHash)
   }
 
   @Override
-  public List<Slot> outputs() {
+  public List<ValueSlot> outputs() {
     return scan.outputs();
   }
 
@@ -183,7 +183,7 @@ public record KeyLookup(Scan scan, List<Scalar> conditions, Node byHash)
   }
 
   @Override
-  public Set<Slot> readSlots() {
+  public Set<ValueSlot> readSlots() {
     return Scalars.slots(scalars());
   }
 

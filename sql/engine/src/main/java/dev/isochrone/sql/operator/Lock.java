@@ -6,8 +6,8 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.TableReader;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,11 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param scalars the conditions
  * @param batchRowsMax how many rows it locks in one request
  */
-public record Lock(Node input, Scan scan, List<Scalar> scalars, int batchRowsMax) implements Stage {
+public record Lock(Node input, TableScan scan, List<Scalar> scalars, int batchRowsMax)
+    implements Stage {
   @Override
   public Cursor open(Execution run) {
     Cursor rows = input.open(run);
-    List<Slot> slots = input.outputs();
+    List<ValueSlot> slots = input.outputs();
     List<@Nullable Object[]> batch = new ArrayList<>();
     return Cursors.flatten(
         () -> {
@@ -49,7 +50,7 @@ public record Lock(Node input, Scan scan, List<Scalar> scalars, int batchRowsMax
   private Cursor lock(
       List<@Nullable Object[]> batch,
       List<@Nullable Object[]> found,
-      List<Slot> slots,
+      List<ValueSlot> slots,
       Execution run) {
     Iterator<Optional<@Nullable Object[]>> newest =
         new TableReader(run.context().transaction(), run.context())
@@ -67,7 +68,7 @@ public record Lock(Node input, Scan scan, List<Scalar> scalars, int batchRowsMax
   }
 
   @Override
-  public Set<Slot> readSlots() {
+  public Set<ValueSlot> readSlots() {
     return Scalars.slots(Cursors.concat(scalars, scan.outputs()));
   }
 

@@ -10,8 +10,8 @@ import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param canNarrow whether the keys may become a filter on the scan at the bottom of the input
  */
 public record Probe(
-    Node input, List<Scalar> keys, List<Scalar> values, List<Slot> outputs, boolean canNarrow)
+    Node input, List<Scalar> keys, List<Scalar> values, List<ValueSlot> outputs, boolean canNarrow)
     implements Stage, Prefetcher {
   /** The tables of one run. */
   private static final class Tables {
@@ -111,7 +111,7 @@ public record Probe(
   }
 
   private static Node filtered(Node node, List<Scalar> conditions) {
-    if (node instanceof Scan) {
+    if (node instanceof TableScan) {
       return new Filter(node, conditions);
     }
     return node.withFirstInput(filtered(node.inputs().get(0), conditions));

@@ -4,12 +4,12 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.List;
 
 /** Computes slots from each row. */
-public record Project(Node input, List<Slot> outputs, List<Scalar> scalars) implements Stage {
+public record Project(Node input, List<ValueSlot> outputs, List<Scalar> scalars) implements Stage {
   @Override
   public Cursor open(Execution run) {
     Cursor rows = input.open(run);

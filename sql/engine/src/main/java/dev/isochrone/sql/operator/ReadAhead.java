@@ -7,8 +7,8 @@ import dev.isochrone.sql.plan.Node.Cursor;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,9 @@ public record ReadAhead(Node input, Node inner) implements Stage {
         outer
                 .allNodes()
                 .allMatch(
-                    node -> node instanceof Stage || (node instanceof Scan scan && scan.isOneRow()))
+                    node ->
+                        node instanceof Stage
+                            || (node instanceof TableScan scan && scan.isOneRow()))
             && leaf instanceof KeyLookup;
     return gains && !isOneRow && !outer.isVolatile() ? new ReadAhead(outer, inner) : outer;
   }
@@ -57,7 +59,7 @@ public record ReadAhead(Node input, Node inner) implements Stage {
   private final class Batches implements Cursor {
     private final Execution run;
     private final Prefetcher prefetcher = (Prefetcher) prefetcher();
-    private final List<Slot> slots = input.outputs();
+    private final List<ValueSlot> slots = input.outputs();
     private final Cursor source;
     private final List<@Nullable Object[]> batch = new ArrayList<>();
     private Cursor replay = () -> false;

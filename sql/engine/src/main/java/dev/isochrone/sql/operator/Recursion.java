@@ -7,7 +7,7 @@ import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param work holds the rows of the round before, for the step's {@link WorkScan}
  * @param isAll whether rows may repeat
  */
-public record Recursion(Node seed, Node step, Slot work, boolean isAll, List<Slot> outputs)
-    implements Node {
+public record Recursion(
+    Node seed, Node step, ValueSlot work, boolean isAll, List<ValueSlot> outputs) implements Node {
   /** Reads the rows of the round before. */
-  public record WorkScan(Slot work, List<Slot> outputs) implements Node {
+  public record WorkScan(ValueSlot work, List<ValueSlot> outputs) implements Node {
     @Override
     public Cursor open(Execution run) {
       return Cursors.over(
@@ -30,7 +30,7 @@ public record Recursion(Node seed, Node step, Slot work, boolean isAll, List<Slo
     }
 
     @Override
-    public List<Slot> scalars() {
+    public List<ValueSlot> scalars() {
       return List.of(work);
     }
 
@@ -68,7 +68,7 @@ public record Recursion(Node seed, Node step, Slot work, boolean isAll, List<Slo
       List<@Nullable Object[]> found,
       Memory.Account memory,
       Execution run) {
-    List<Slot> slots = source.outputs();
+    List<ValueSlot> slots = source.outputs();
     return Cursors.where(
         source.open(run),
         () -> {
@@ -83,7 +83,7 @@ public record Recursion(Node seed, Node step, Slot work, boolean isAll, List<Slo
   }
 
   @Override
-  public List<Slot> filledSlots() {
+  public List<ValueSlot> filledSlots() {
     return Cursors.concat(outputs, List.of(work));
   }
 

@@ -14,17 +14,17 @@ import java.util.Map;
 import java.util.Set;
 
 /** All scans of a plan, also those of its subqueries and {@code WITH} queries. */
-public record Scans(List<Scan> all) {
+public record Scans(List<TableScan> all) {
   public static Scans of(Node plan) {
-    List<Scan> all = new ArrayList<>();
+    List<TableScan> all = new ArrayList<>();
     add(plan, Sets.newIdentityHashSet(), all);
     return new Scans(all);
   }
 
-  private static void add(Node node, Set<Node> seen, List<Scan> all) {
+  private static void add(Node node, Set<Node> seen, List<TableScan> all) {
     if (!seen.add(node)) {
       return;
-    } else if (node instanceof Scan scan) {
+    } else if (node instanceof TableScan scan) {
       all.add(scan);
     } else if (node instanceof KeyLookup lookup) {
       all.add(lookup.scan());
@@ -46,11 +46,11 @@ public record Scans(List<Scan> all) {
       return;
     }
     StoreTransaction transaction = run.context().transaction();
-    if (transaction.isStrong() && all.stream().noneMatch(Scan::isWhole)) {
+    if (transaction.isStrong() && all.stream().noneMatch(TableScan::isWhole)) {
       return;
     }
     Map<TableSpec, List<ScanRange>> reads = new HashMap<>();
-    for (Scan scan : all) {
+    for (TableScan scan : all) {
       if (!transaction.isStrong() || scan.isWhole() || scan.homes(run).size() == 1) {
         reads
             .computeIfAbsent(scan.table().spec(), any -> new ArrayList<>())

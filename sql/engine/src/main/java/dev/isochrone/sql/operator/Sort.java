@@ -5,8 +5,8 @@ import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,7 +16,8 @@ import java.util.Optional;
  * @param outputs the slots that later nodes read
  * @param top the limit that follows; rows beyond it are dropped early
  */
-public record Sort(Node input, List<SortKey> keys, List<Slot> outputs, Optional<Limit.Bounds> top)
+public record Sort(
+    Node input, List<SortKey> keys, List<ValueSlot> outputs, Optional<Limit.Bounds> top)
     implements Stage {
   @Override
   public Cursor open(Execution run) {

@@ -4,7 +4,7 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.Iterator;
 import java.util.List;
 
@@ -12,7 +12,7 @@ import java.util.List;
  * The rows of one input after those of the other. Each input has its own slots, of the same types
  * as the outputs.
  */
-public record Union(List<Node> inputs, List<Slot> outputs) implements Node {
+public record Union(List<Node> inputs, List<ValueSlot> outputs) implements Node {
   @Override
   public Cursor open(Execution run) {
     Iterator<Node> parts = inputs.iterator();

@@ -5,11 +5,11 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.List;
 
 /** Rows that the statement spells out. */
-public record Values(List<Slot> outputs, List<List<Scalar>> rows) implements Node {
+public record Values(List<ValueSlot> outputs, List<List<Scalar>> rows) implements Node {
   /** The input of a query without {@code FROM}. */
   public static Values oneRow() {
     return new Values(List.of(), List.of(List.of()));

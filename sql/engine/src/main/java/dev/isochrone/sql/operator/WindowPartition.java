@@ -5,7 +5,7 @@ import dev.isochrone.sql.function.Accumulator;
 import dev.isochrone.sql.function.Routine;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Scalar;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Window;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class WindowPartition {
   private final WindowCall call;
   private final List<@Nullable Object[]> rows;
-  private final List<Slot> slots;
+  private final List<ValueSlot> slots;
   private final Execution run;
   private final int[] groups;
 
@@ -35,7 +35,7 @@ final class WindowPartition {
   WindowPartition(
       WindowCall call,
       List<@Nullable Object[]> rows,
-      List<Slot> slots,
+      List<ValueSlot> slots,
       Comparator<@Nullable Object[]> order,
       Execution run) {
     this.call = call;

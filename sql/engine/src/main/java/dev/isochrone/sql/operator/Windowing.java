@@ -6,20 +6,21 @@ import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Adds the results of window functions to all rows. They leave in the order of the last window. */
-public record Windowing(Node input, List<WindowCall> calls, List<Slot> results) implements Stage {
+public record Windowing(Node input, List<WindowCall> calls, List<ValueSlot> results)
+    implements Stage {
   @Override
   public Cursor open(Execution run) {
     Memory.Account memory = run.memory().open(this);
     List<@Nullable Object[]> rows = Cursors.collect(input, run, memory);
-    List<Slot> slots = input.outputs();
+    List<ValueSlot> slots = input.outputs();
     for (int i = 0; i < calls.size(); i++) {
       add(calls.get(i), slots.size() + i, rows, slots, run, memory);
     }
@@ -33,7 +34,7 @@ public record Windowing(Node input, List<WindowCall> calls, List<Slot> results) 
       WindowCall call,
       int column,
       List<@Nullable Object[]> rows,
-      List<Slot> slots,
+      List<ValueSlot> slots,
       Execution run,
       Memory.Account memory) {
     List<SortKey> partitionKeys = SortKey.ascending(call.partitionBy());
@@ -66,7 +67,7 @@ public record Windowing(Node input, List<WindowCall> calls, List<Slot> results) 
   }
 
   @Override
-  public List<Slot> outputs() {
+  public List<ValueSlot> outputs() {
     return Cursors.concat(input.outputs(), results);
   }
 

@@ -4,7 +4,7 @@ import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +27,7 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
   /** A lookup reads all combinations of its lists, so long ones cost more than they save. */
   private static final int ALTERNATIVES_MAX = 30;
 
-  static Optional<Comparison> of(Scalar condition, Collection<Slot> slots) {
+  static Optional<Comparison> of(Scalar condition, Collection<ValueSlot> slots) {
     boolean isAny =
         condition instanceof Quantified each && !each.isAll() && each.operator().name().equals("=");
     String symbol =
@@ -52,7 +52,7 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
    * The condition itself, or for {@code OR} the lists that it amounts to: {@code a IN (1, 2)} for
    * {@code a = 1 OR (a = 2 AND b > 0)}.
    */
-  static Stream<Comparison> impliedBy(Scalar condition, Collection<Slot> slots) {
+  static Stream<Comparison> impliedBy(Scalar condition, Collection<ValueSlot> slots) {
     if (!(condition instanceof Scalar.Special or)
         || or.form() != Form.OR
         || or.operands().size() > ALTERNATIVES_MAX) {
@@ -92,7 +92,7 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
    * Whether the own value is this column, compared as its index compares it. Only {@code char}
    * ignores trailing spaces.
    */
-  boolean isOf(Slot column) {
+  boolean isOf(ValueSlot column) {
     return Scalars.withoutRelabels(own).equals(column)
         && own.type().is(Types.BPCHAR) == column.type().is(Types.BPCHAR);
   }

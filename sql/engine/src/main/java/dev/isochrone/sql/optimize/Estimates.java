@@ -11,7 +11,7 @@ import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
-import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
@@ -21,8 +21,8 @@ import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Type;
 import java.util.BitSet;
@@ -46,12 +46,12 @@ final class Estimates {
   private static final double UNKNOWN_SELECTIVITY = 1.0 / 3;
 
   /** A column of a scan. */
-  private record Origin(Scan scan, int position) {}
+  private record Origin(TableScan scan, int position) {}
 
   private final Context context;
-  private final Map<Slot, Origin> origins = new HashMap<>();
+  private final Map<ValueSlot, Origin> origins = new HashMap<>();
   private final Map<Table, Sample> samples = new HashMap<>();
-  private final Map<Slot, Double> distinct = new HashMap<>();
+  private final Map<ValueSlot, Double> distinct = new HashMap<>();
   private final IdentityHashMap<Scalar, Optional<BitSet>> matches = new IdentityHashMap<>();
   private final IdentityHashMap<Node, Double> rows = new IdentityHashMap<>();
 
@@ -80,7 +80,7 @@ final class Estimates {
 
   private double compute(Node node) {
     List<Double> inputs = node.inputs().stream().map(this::rows).toList();
-    if (node instanceof Scan scan) {
+    if (node instanceof TableScan scan) {
       IntStream.range(0, scan.table().columns().size())
           .forEach(i -> origins.put(scan.outputs().get(i), new Origin(scan, i)));
       return tableRows(scan.table());
@@ -115,7 +115,7 @@ final class Estimates {
 
   /** The share of rows that meet all conditions. */
   double selectivity(List<Scalar> conditions) {
-    IdentityHashMap<Scan, BitSet> matching = new IdentityHashMap<>();
+    IdentityHashMap<TableScan, BitSet> matching = new IdentityHashMap<>();
     Map<Set<Table>, Double> joins = new HashMap<>();
     double others = 1;
     for (Scalar condition : conditions) {
@@ -176,8 +176,8 @@ final class Estimates {
   }
 
   /** The scan whose slots are all that a condition reads. */
-  private Optional<Scan> scanOf(Scalar condition) {
-    Set<Slot> read = Scalars.slots(condition);
+  private Optional<TableScan> scanOf(Scalar condition) {
+    Set<ValueSlot> read = Scalars.slots(condition);
     return read.stream()
         .findAny()
         .flatMap(this::origin)
@@ -187,7 +187,7 @@ final class Estimates {
 
   /** The rows of a sample that meet a condition; empty if that can't be known yet. */
   private Optional<BitSet> test(Scalar condition) {
-    Scan scan = scanOf(condition).orElse(null);
+    TableScan scan = scanOf(condition).orElse(null);
     if (scan == null
         || sample(scan.table()).rows().isEmpty()
         || condition.isVolatile()

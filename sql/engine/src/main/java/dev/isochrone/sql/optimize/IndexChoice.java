@@ -1,11 +1,11 @@
 package dev.isochrone.sql.optimize;
 
 import dev.isochrone.sql.operator.IndexPath;
-import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Table;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class IndexChoice {
   }
 
   /** The scan with the best index, and without the homes that the conditions rule out. */
-  Scan apply(Scan scan, List<Scalar> conditions) {
+  TableScan apply(TableScan scan, List<Scalar> conditions) {
     Optional<IndexPath.Equality> homes =
         scan.table().homeColumn().stream()
             .mapToObj(scan.outputs()::get)
@@ -50,7 +50,7 @@ final class IndexChoice {
     return scan.through(choose(scan, conditions), homes);
   }
 
-  Optional<IndexPath> choose(Scan scan, List<Scalar> conditions) {
+  Optional<IndexPath> choose(TableScan scan, List<Scalar> conditions) {
     List<Comparison> usable = new ArrayList<>();
     for (Scalar condition : conditions) {
       Comparison.impliedBy(condition, scan.outputs())
@@ -82,10 +82,12 @@ final class IndexChoice {
   }
 
   static boolean isFreeOfRows(Scalar value) {
-    return Scalars.parts(value).noneMatch(part -> part instanceof Slot || part instanceof Subquery);
+    return Scalars.parts(value)
+        .noneMatch(part -> part instanceof ValueSlot || part instanceof Subquery);
   }
 
-  private static Optional<IndexPath> path(Scan scan, Index index, List<Comparison> comparisons) {
+  private static Optional<IndexPath> path(
+      TableScan scan, Index index, List<Comparison> comparisons) {
     List<IndexPath.Equality> equalities = new ArrayList<>();
     List<Comparison> bounds = List.of();
     for (int position : index.columns()) {

@@ -2,12 +2,12 @@ package dev.isochrone.sql.optimize;
 
 import com.google.common.collect.Comparators;
 import dev.isochrone.sql.operator.Join;
-import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.optimize.IndexChoice.Reach;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,9 +26,9 @@ final class JoinOrder {
   /** An input, and the conditions that can be tested once it is joined. */
   record Step(Node input, List<Scalar> conditions, boolean isByKey) {}
 
-  private record Input(Node node, Set<Slot> outputs, Set<Slot> needs) {}
+  private record Input(Node node, Set<ValueSlot> outputs, Set<ValueSlot> needs) {}
 
-  private record Condition(Scalar scalar, Set<Slot> needs) {}
+  private record Condition(Scalar scalar, Set<ValueSlot> needs) {}
 
   private final IndexChoice indexes;
   private final Environment environment;
@@ -36,9 +36,9 @@ final class JoinOrder {
   private final List<Condition> conditions = new ArrayList<>();
 
   /** The outputs of the inputs that are not joined yet. */
-  private final Set<Slot> missing = new HashSet<>();
+  private final Set<ValueSlot> missing = new HashSet<>();
 
-  private final Set<Slot> joined = new HashSet<>();
+  private final Set<ValueSlot> joined = new HashSet<>();
 
   JoinOrder(IndexChoice indexes, Environment environment, List<Node> nodes, List<Scalar> scalars) {
     this.indexes = indexes;
@@ -106,7 +106,7 @@ final class JoinOrder {
     if (node instanceof Join outer) {
       return reach(outer.left(), usable);
     }
-    List<Slot> outputs = node.outputs();
+    List<ValueSlot> outputs = node.outputs();
     List<Scalar> own =
         usable.stream()
             .filter(condition -> !Collections.disjoint(condition.needs(), outputs))
@@ -120,7 +120,7 @@ final class JoinOrder {
                         .filter(found -> found.symbol().equals("="))
                         .isPresent());
     Reach plain = hasEquality ? Reach.EQUAL : own.isEmpty() ? Reach.ALL : Reach.FILTERED;
-    return node instanceof Scan scan
+    return node instanceof TableScan scan
         ? indexes
             .choose(scan, own)
             .map(path -> Comparators.max(plain, IndexChoice.reach(scan.table(), path)))

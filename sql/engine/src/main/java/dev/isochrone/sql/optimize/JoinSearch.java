@@ -5,13 +5,13 @@ import com.google.common.collect.Iterables;
 import dev.isochrone.sql.fragment.Colocation;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.KeyLookup;
-import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Costs;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.store.Store;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -47,7 +47,7 @@ final class JoinSearch {
     }
   }
 
-  private record Condition(Scalar scalar, Set<Slot> needs) {}
+  private record Condition(Scalar scalar, Set<ValueSlot> needs) {}
 
   private final Context context;
   private final IndexChoice indexes;
@@ -70,7 +70,7 @@ final class JoinSearch {
             .flatMap(Node::allNodes)
             .noneMatch(
                 node ->
-                    node instanceof Scan scan
+                    node instanceof TableScan scan
                         && estimates.tableRows(scan.table()) >= TABLE_ROWS_MIN)) {
       return Optional.empty();
     }
@@ -109,8 +109,8 @@ final class JoinSearch {
   }
 
   private Order extend(Order order, Node input) {
-    Set<Slot> own = Set.copyOf(input.outputs());
-    Set<Slot> all = new HashSet<>(own);
+    Set<ValueSlot> own = Set.copyOf(input.outputs());
+    Set<ValueSlot> all = new HashSet<>(own);
     order.inputs().forEach(each -> all.addAll(each.outputs()));
     List<Scalar> local = new ArrayList<>();
     List<Scalar> joining = new ArrayList<>();
@@ -146,7 +146,7 @@ final class JoinSearch {
 
   /** The cost of reading an input once. */
   private double readCost(Node input, List<Scalar> local, double filtered) {
-    if (!(input instanceof Scan scan)) {
+    if (!(input instanceof TableScan scan)) {
       return estimates.rows(input) * Costs.HASHED_ROW;
     }
     double whole = estimates.rows(scan) * Costs.ROW;
@@ -155,21 +155,21 @@ final class JoinSearch {
   }
 
   private double lookupCost(Order order, Node input, List<Scalar> usable, List<Scalar> joining) {
-    if (!(input instanceof Scan plain) || !KeyLookup.canRun(indexes.apply(plain, usable))) {
+    if (!(input instanceof TableScan plain) || !KeyLookup.canRun(indexes.apply(plain, usable))) {
       return Double.MAX_VALUE;
     }
-    Scan scan = indexes.apply(plain, usable);
+    TableScan scan = indexes.apply(plain, usable);
     double outer = order.lastRows();
     double found = outer * estimates.rows(plain) * estimates.selectivity(joining) * Costs.ROW;
     boolean isColocated =
-        order.inputs().get(0) instanceof Scan first
+        order.inputs().get(0) instanceof TableScan first
             && Colocation.of(first).holdsFor(new KeyLookup(scan, usable, plain), context.store());
     return isColocated
         ? outer * Costs.COLOCATED_KEY + found
         : outer * Costs.KEY + found * Costs.HASHED_ROW + Math.ceil(outer / 1_000) * roundTrip(scan);
   }
 
-  private double roundTrip(Scan scan) {
+  private double roundTrip(TableScan scan) {
     Store store = context.store();
     return store.homes(scan.table().spec(), Optional.empty()).equals(Set.of(store.region()))
         ? Costs.REQUEST

@@ -12,16 +12,16 @@ import dev.isochrone.sql.operator.KeyLookup;
 import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
-import dev.isochrone.sql.operator.Scan;
 import dev.isochrone.sql.operator.Sort;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Union;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -98,15 +98,15 @@ public final class Planner {
       Node inner = use.table().plan();
       return plan(
           new Project(inner, use.outputs(), List.copyOf(inner.outputs())), conditions, isRepeated);
-    } else if (node instanceof Scan scan) {
+    } else if (node instanceof TableScan scan) {
       return scan(scan, conditions, isRepeated);
     }
     List<Scalar> rest = new ArrayList<>(conditions);
     return leaf(Unnesting.aggregate(planInputs(narrow(node, rest)), context), rest, isRepeated);
   }
 
-  private Node scan(Scan scan, List<Scalar> conditions, boolean isRepeated) {
-    Scan chosen = indexes.apply(scan, conditions);
+  private Node scan(TableScan scan, List<Scalar> conditions, boolean isRepeated) {
+    TableScan chosen = indexes.apply(scan, conditions);
     if (!isRepeated || !KeyLookup.canRun(chosen)) {
       return leaf(chosen, conditions, isRepeated);
     }
@@ -145,7 +145,7 @@ public final class Planner {
       List<Scalar> moved = take(conditions, condition -> isPlainOver(union.outputs(), condition));
       List<Node> parts = new ArrayList<>();
       for (Node part : union.inputs()) {
-        Map<Slot, Scalar> renamed = pair(union.outputs(), part.outputs());
+        Map<ValueSlot, Scalar> renamed = pair(union.outputs(), part.outputs());
         parts.add(
             Filter.of(part, moved.stream().map(each -> Scalars.replace(each, renamed)).toList()));
       }
@@ -163,8 +163,8 @@ public final class Planner {
     return slots.containsAll(Scalars.slots(condition)) && !Scalars.hasSubquery(condition);
   }
 
-  private static Map<Slot, Scalar> pair(List<Slot> slots, List<? extends Scalar> values) {
-    Map<Slot, Scalar> pairs = new HashMap<>();
+  private static Map<ValueSlot, Scalar> pair(List<ValueSlot> slots, List<? extends Scalar> values) {
+    Map<ValueSlot, Scalar> pairs = new HashMap<>();
     for (int i = 0; i < slots.size(); i++) {
       pairs.put(slots.get(i), values.get(i));
     }
@@ -197,7 +197,9 @@ public final class Planner {
 
   /** A get by the whole key takes its lock in the same request. */
   private static Node lock(Lock lock, Node input) {
-    return input instanceof Filter filter && filter.input() instanceof Scan scan && scan.isOneRow()
+    return input instanceof Filter filter
+            && filter.input() instanceof TableScan scan
+            && scan.isOneRow()
         ? filter.withInput(scan.locking())
         : lock.withInput(input);
   }
@@ -209,7 +211,7 @@ public final class Planner {
     if (!isRepeated || !node.outerSlots().isEmpty()) {
       return Filter.of(node, conditions);
     }
-    Set<Slot> own = Set.copyOf(node.outputs());
+    Set<ValueSlot> own = Set.copyOf(node.outputs());
     List<Scalar> rest = new ArrayList<>(conditions);
     List<Scalar> local = take(rest, condition -> own.containsAll(Scalars.slots(condition)));
     Probe probe = probe(Filter.of(node, local), rest, own);
@@ -217,7 +219,7 @@ public final class Planner {
   }
 
   /** Takes the equalities between own and outer values as keys. */
-  private static Probe probe(Node input, List<Scalar> conditions, Collection<Slot> own) {
+  private static Probe probe(Node input, List<Scalar> conditions, Collection<ValueSlot> own) {
     List<Scalar> keys = new ArrayList<>();
     List<Scalar> values = new ArrayList<>();
     conditions.removeIf(
@@ -237,7 +239,7 @@ public final class Planner {
   }
 
   private Node project(Project project, List<Scalar> conditions, boolean isRepeated) {
-    Map<Slot, Scalar> definitions = pair(project.outputs(), project.scalars());
+    Map<ValueSlot, Scalar> definitions = pair(project.outputs(), project.scalars());
     List<Scalar> below = new ArrayList<>();
     List<Scalar> above = new ArrayList<>();
     for (Scalar condition : conditions) {
@@ -256,14 +258,14 @@ public final class Planner {
   }
 
   /** Whether a condition fails if these slots are all null, which makes an outer join inner. */
-  private static boolean rejectNulls(List<Scalar> conditions, List<Slot> slots) {
+  private static boolean rejectNulls(List<Scalar> conditions, List<ValueSlot> slots) {
     return conditions.stream()
         .flatMap(condition -> Comparison.of(condition, slots).stream())
         .anyMatch(found -> slots.stream().anyMatch(found::isOf));
   }
 
   private Node outerJoin(Join join, List<Scalar> conditions, boolean isRepeated) {
-    Set<Slot> nullable = Set.copyOf(join.right().outputs());
+    Set<ValueSlot> nullable = Set.copyOf(join.right().outputs());
     List<Scalar> above = new ArrayList<>(conditions);
     List<Scalar> left = take(above, condition -> !Scalars.readsAny(condition, nullable));
     return Filter.of(
@@ -301,7 +303,7 @@ public final class Planner {
   private Node inOrder(JoinSearch.Order order, List<Scalar> early, List<Scalar> costly) {
     List<JoinOrder.Step> steps =
         new JoinOrder(indexes, context, order.inputs(), early).stepsAsGiven();
-    Set<Slot> missing = new HashSet<>();
+    Set<ValueSlot> missing = new HashSet<>();
     order.inputs().forEach(input -> missing.addAll(input.outputs()));
     Node joined = null;
     for (int i = 0; i < steps.size(); i++) {

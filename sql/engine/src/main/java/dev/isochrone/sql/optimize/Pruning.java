@@ -9,14 +9,14 @@ import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.operator.ReadAhead;
-import dev.isochrone.sql.operator.Scan;
 import dev.isochrone.sql.operator.Sort;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,9 +31,9 @@ record Pruning(IndexChoice indexes) {
     return prune(plan, Set.copyOf(plan.outputs()));
   }
 
-  private Node prune(Node node, Set<Slot> needed) {
+  private Node prune(Node node, Set<ValueSlot> needed) {
     Node own = node instanceof Project project ? withoutUnread(project, needed) : node;
-    Set<Slot> read = new HashSet<>(needed);
+    Set<ValueSlot> read = new HashSet<>(needed);
     read.addAll(own.readSlots());
     List<Node> inputs = own.inputs().stream().map(input -> prune(input, read)).toList();
     if (own instanceof Remote) {
@@ -61,11 +61,11 @@ record Pruning(IndexChoice indexes) {
     return own.withInputs(inputs);
   }
 
-  private static List<Slot> among(List<Slot> slots, Set<Slot> wanted) {
+  private static List<ValueSlot> among(List<ValueSlot> slots, Set<ValueSlot> wanted) {
     return slots.stream().filter(wanted::contains).toList();
   }
 
-  private static Project withoutUnread(Project project, Set<Slot> needed) {
+  private static Project withoutUnread(Project project, Set<ValueSlot> needed) {
     return new Project(
         project.input(),
         project.outputs(),
@@ -95,7 +95,7 @@ record Pruning(IndexChoice indexes) {
     if (!(probe.input() instanceof Remote remote) || probe.keys().isEmpty()) {
       return false;
     }
-    Scan scan = Remote.source(remote.input());
+    TableScan scan = Remote.source(remote.input());
     boolean isOpen =
         remote.input().allNodes().noneMatch(node -> node instanceof Limit || node instanceof Sort);
     return isOpen

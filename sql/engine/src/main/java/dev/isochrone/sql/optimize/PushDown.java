@@ -16,16 +16,16 @@ import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.operator.ReadAhead;
-import dev.isochrone.sql.operator.Scan;
 import dev.isochrone.sql.operator.Sort;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Costs;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.ValueSlot;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +62,7 @@ final class PushDown {
 
   /** Returns a {@link Remote} as long as the chain is open. */
   private Node grow(Node node) {
-    if (node instanceof Scan scan) {
+    if (node instanceof TableScan scan) {
       boolean isRange =
           scan.outerSlots().isEmpty()
               && !scan.isGet()
@@ -142,7 +142,7 @@ final class PushDown {
   /** Whether a chain only reads by a key. An ordinary scan then does the same with less delay. */
   private static boolean isPlainLookup(Node top) {
     Node bottom = top instanceof Filter filter ? filter.input() : top;
-    return bottom instanceof Scan scan
+    return bottom instanceof TableScan scan
         && !scan.isWhole()
         && top.scalars().size() <= scan.scalars().size();
   }
@@ -169,7 +169,7 @@ final class PushDown {
   private final class Chain {
     private final Node top;
     private final boolean isDistant;
-    private final Set<Slot> filled = new HashSet<>();
+    private final Set<ValueSlot> filled = new HashSet<>();
 
     Chain(Node top) {
       this.top = top;

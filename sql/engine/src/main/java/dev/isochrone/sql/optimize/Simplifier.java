@@ -5,7 +5,7 @@ import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalar.Constant;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.type.Types;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -77,10 +77,10 @@ final class Simplifier {
             .flatMap(Scalars::parts)
             .allMatch(
                 part ->
-                    part instanceof Slot
+                    part instanceof ValueSlot
                         || part instanceof Constant
                         || part instanceof Scalar.Special
-                        || Scalars.withoutRelabels(part) instanceof Slot);
+                        || Scalars.withoutRelabels(part) instanceof ValueSlot);
   }
 
   private static Scalar nullAsFalse(Scalar condition) {
@@ -118,7 +118,7 @@ final class Simplifier {
     return rest.isEmpty() ? neutral : rest.get(0);
   }
 
-  private static Scalar let(Slot slot, Scalar value, Scalar body) {
+  private static Scalar let(ValueSlot slot, Scalar value, Scalar body) {
     return body instanceof Constant ? body : new Scalar.Let(slot, value, body);
   }
 

@@ -11,8 +11,8 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
@@ -38,7 +38,7 @@ final class Unnesting {
         || !aggregate.isMergeable(environment)) {
       return node;
     }
-    List<Slot> own = probe.outputs();
+    List<ValueSlot> own = probe.outputs();
     // Anything but a column could fail for a row that the query never asks for.
     boolean isPlain =
         Stream.concat(aggregate.scalars().stream(), probe.keys().stream())
@@ -52,7 +52,7 @@ final class Unnesting {
                         != key.type().is(Types.BPCHAR))) {
       return node;
     }
-    List<Slot> keys = List.copyOf(Scalars.slots(probe.keys()));
+    List<ValueSlot> keys = List.copyOf(Scalars.slots(probe.keys()));
     Aggregate grouped =
         new Aggregate(
             probe.input(),

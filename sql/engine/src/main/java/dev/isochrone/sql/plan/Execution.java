@@ -44,22 +44,22 @@ public final class Execution {
     return parameters[index];
   }
 
-  @Nullable Object get(Slot slot) {
+  @Nullable Object get(ValueSlot slot) {
     return slots[slot.id()];
   }
 
-  public void set(Slot slot, @Nullable Object value) {
+  public void set(ValueSlot slot, @Nullable Object value) {
     slots[slot.id()] = value;
   }
 
   /** Puts the first values of a row into slots. */
-  public void load(List<Slot> targets, @Nullable Object[] row) {
+  public void load(List<ValueSlot> targets, @Nullable Object[] row) {
     for (int i = 0; i < targets.size(); i++) {
       set(targets.get(i), row[i]);
     }
   }
 
-  public void clear(List<Slot> targets) {
+  public void clear(List<ValueSlot> targets) {
     targets.forEach(slot -> set(slot, null));
   }
 

@@ -21,10 +21,10 @@ public interface Node {
   Cursor open(Execution run);
 
   /** The slots that hold its row. */
-  List<Slot> outputs();
+  List<ValueSlot> outputs();
 
   /** Its outputs, and the slots that it fills for its inputs. */
-  default List<Slot> filledSlots() {
+  default List<ValueSlot> filledSlots() {
     return outputs();
   }
 
@@ -47,9 +47,9 @@ public interface Node {
    * The slots that it reads and something else fills: those of an outer query, or of the other side
    * of a join.
    */
-  default Set<Slot> outerSlots() {
-    Set<Slot> read = new HashSet<>();
-    List<Slot> filled = new ArrayList<>();
+  default Set<ValueSlot> outerSlots() {
+    Set<ValueSlot> read = new HashSet<>();
+    List<ValueSlot> filled = new ArrayList<>();
     allNodes()
         .forEach(
             node -> {
@@ -78,8 +78,8 @@ public interface Node {
   }
 
   /** The slots that it reads of its inputs' rows, besides those that it passes on. */
-  default Set<Slot> readSlots() {
-    Set<Slot> read = Scalars.slots(scalars());
+  default Set<ValueSlot> readSlots() {
+    Set<ValueSlot> read = Scalars.slots(scalars());
     inputs().forEach(input -> read.addAll(input.outputs()));
     return read;
   }

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.plan;
 
-import dev.isochrone.sql.function.Call;
 import dev.isochrone.sql.function.Routine;
 import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.Type;

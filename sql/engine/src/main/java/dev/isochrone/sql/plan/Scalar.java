@@ -138,7 +138,7 @@ public interface Scalar {
   }
 
   /** Computes a value once, for a body that reads it from the slot several times. */
-  record Let(Slot slot, Scalar value, Scalar body) implements Scalar {
+  record Let(ValueSlot slot, Scalar value, Scalar body) implements Scalar {
     @Override
     public Type type() {
       return body.type();

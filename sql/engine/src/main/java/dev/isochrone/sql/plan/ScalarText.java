@@ -59,7 +59,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
   }
 
   private String print(Scalar scalar, Level around) {
-    if (scalar instanceof Slot slot) {
+    if (scalar instanceof ValueSlot slot) {
       return (isQualified && !slot.relation().isEmpty() ? Names.quote(slot.relation()) + "." : "")
           + Names.quote(slot.name());
     } else if (scalar instanceof Scalar.Constant constant) {
@@ -163,7 +163,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
               + Names.quote(fieldName(operands.get(0).type(), (Scalar.Constant) operands.get(1)));
       case SUBSCRIPT, SLICE -> {
         String array = print(operands.get(0), Level.OR);
-        yield (operands.get(0) instanceof Slot ? array : "(" + array + ")")
+        yield (operands.get(0) instanceof ValueSlot ? array : "(" + array + ")")
             + "["
             + of(operands.subList(1, operands.size()), ":")
             + "]";

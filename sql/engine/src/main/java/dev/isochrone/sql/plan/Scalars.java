@@ -17,19 +17,19 @@ public final class Scalars {
   private Scalars() {}
 
   /** The slots that scalars read, also in their subqueries. */
-  public static Set<Slot> slots(Collection<? extends Scalar> scalars) {
-    Set<Slot> slots = new LinkedHashSet<>();
+  public static Set<ValueSlot> slots(Collection<? extends Scalar> scalars) {
+    Set<ValueSlot> slots = new LinkedHashSet<>();
     scalars.forEach(scalar -> addSlots(scalar, slots));
     return slots;
   }
 
-  public static Set<Slot> slots(Scalar scalar) {
+  public static Set<ValueSlot> slots(Scalar scalar) {
     return slots(List.of(scalar));
   }
 
-  private static void addSlots(Scalar scalar, Set<Slot> slots) {
+  private static void addSlots(Scalar scalar, Set<ValueSlot> slots) {
     scalar.operands().forEach(operand -> addSlots(operand, slots));
-    if (scalar instanceof Slot slot) {
+    if (scalar instanceof ValueSlot slot) {
       slots.add(slot);
     } else if (scalar instanceof Subquery subquery) {
       slots.addAll(subquery.outerSlots());
@@ -38,7 +38,7 @@ public final class Scalars {
     }
   }
 
-  public static boolean readsAny(Scalar scalar, Collection<Slot> slots) {
+  public static boolean readsAny(Scalar scalar, Collection<ValueSlot> slots) {
     return slots(scalar).stream().anyMatch(slots::contains);
   }
 

@@ -20,12 +20,12 @@ public interface Stage extends Node {
   }
 
   @Override
-  default Set<Slot> readSlots() {
+  default Set<ValueSlot> readSlots() {
     return Scalars.slots(scalars());
   }
 
   @Override
-  default List<Slot> outputs() {
+  default List<ValueSlot> outputs() {
     return input().outputs();
   }
 }

@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value the only column of the plan
  */
-public record Subquery(Kind kind, Node plan, Slot value, Set<Slot> outerSlots, boolean isVolatile)
+public record Subquery(
+    Kind kind, Node plan, ValueSlot value, Set<ValueSlot> outerSlots, boolean isVolatile)
     implements Scalar {
-  public static Subquery of(Kind kind, Node plan, Slot value) {
-    Set<Slot> outerSlots = plan.outerSlots();
+  public static Subquery of(Kind kind, Node plan, ValueSlot value) {
+    Set<ValueSlot> outerSlots = plan.outerSlots();
     return new Subquery(kind, plan, value, outerSlots, !outerSlots.isEmpty() && plan.isVolatile());
   }
 

@@ -13,7 +13,7 @@ final class Portals {
   /**
    * An open portal.
    *
-   * @param mark see {@link Transactions#mark}
+   * @param mark see {@link TransactionBlocks#mark}
    * @param isHeld whether it outlives a commit
    * @param bytes the size of its name, text and parameters
    */

@@ -31,7 +31,7 @@ record Runner(
     SessionContext context,
     Client client,
     Settings settings,
-    Transactions transactions,
+    TransactionBlocks transactions,
     PreparedStatements statements,
     Portals portals) {
 
@@ -244,7 +244,7 @@ record Runner(
   private Output declare(
       Control.Declare declare, Prepared prepared, @Nullable Object[] parameters) {
     if (transactions.isAlone() && !declare.isWithHold()) {
-      throw Transactions.outsideBlock("DECLARE CURSOR");
+      throw TransactionBlocks.outsideBlock("DECLARE CURSOR");
     }
     Formats formats = declare.isBinary() ? Formats.BINARY : Formats.TEXT;
     Portal cursor = new Portal(prepared, parameters, formats, prepared.command().columns());
@@ -276,7 +276,7 @@ record Runner(
 
   private void warnIfAlone(boolean needsBlock, String what) {
     if (needsBlock && transactions.isAlone()) {
-      context.warn(Transactions.outsideBlock(what));
+      context.warn(TransactionBlocks.outsideBlock(what));
     }
   }
 

@@ -39,7 +39,7 @@ public final class Session implements AutoCloseable {
   private final Settings settings;
   private final SessionContext context;
   private final Portals portals;
-  private final Transactions transactions;
+  private final TransactionBlocks transactions;
   private final PreparedStatements statements;
   private final Runner runner;
 
@@ -66,7 +66,7 @@ public final class Session implements AutoCloseable {
     this.context =
         new SessionContext(store, engine, settings, pid, this::storeTransaction, client::notice);
     this.portals = new Portals(Memory.BYTES_MAX);
-    this.transactions = new Transactions(context, settings, portals);
+    this.transactions = new TransactionBlocks(context, settings, portals);
     this.statements = new PreparedStatements(context, portals);
     this.runner = new Runner(context, client, settings, transactions, statements, portals);
   }
@@ -89,7 +89,7 @@ public final class Session implements AutoCloseable {
     context.forgetCancel();
     context.onStatementReceived();
     statements.beginRequest();
-    isRepeatable = transactions.state() == Transactions.State.IDLE;
+    isRepeatable = transactions.state() == TransactionBlocks.State.IDLE;
     repeats = 0;
   }
 
@@ -261,7 +261,7 @@ public final class Session implements AutoCloseable {
     }
     if (statement.isEmpty() || isExit(statement.get())) {
       return;
-    } else if (transactions.state() == Transactions.State.FAILED) {
+    } else if (transactions.state() == TransactionBlocks.State.FAILED) {
       throw SqlState.IN_FAILED_SQL_TRANSACTION.error(
           "current transaction is aborted, commands ignored until end of transaction block");
     }
@@ -276,7 +276,7 @@ public final class Session implements AutoCloseable {
 
   /** Commits an implicit transaction. */
   public void sync() {
-    if (transactions.state() == Transactions.State.IMPLICIT) {
+    if (transactions.state() == TransactionBlocks.State.IMPLICIT) {
       transactions.commit();
       isRepeatable = false;
     }
@@ -325,7 +325,7 @@ public final class Session implements AutoCloseable {
             new SessionActivity.Now(
                 settings.get("application_name"),
                 state,
-                transactions.state() == Transactions.State.IDLE
+                transactions.state() == TransactionBlocks.State.IDLE
                     ? Optional.empty()
                     : Optional.of(context.transactionStart()),
                 statementStart,

@@ -17,8 +17,8 @@ import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Given;
 import dev.isochrone.sql.operator.Project;
-import dev.isochrone.sql.operator.Scan;
 import dev.isochrone.sql.operator.Scans;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Library;
@@ -26,8 +26,8 @@ import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.Table;
@@ -65,7 +65,7 @@ public final class Incremental {
   private final Context context;
   private final Context withClock;
   private final Node query;
-  private final Scan scan;
+  private final TableScan scan;
   private final Optional<Aggregate> grouping;
 
   /** Gives the keys and then the values of shares. */
@@ -93,7 +93,8 @@ public final class Incremental {
         top instanceof Aggregate groups
             ? Optional.of(withCount(groups, binding))
             : Optional.empty();
-    if (!(grouping.map(groups -> belowFilter(groups.input())).orElse(top) instanceof Scan source)) {
+    if (!(grouping.map(groups -> belowFilter(groups.input())).orElse(top)
+        instanceof TableScan source)) {
       throw refusal("more than one table, filters, projections and groups");
     }
     root.allNodes()
@@ -191,7 +192,7 @@ public final class Incremental {
     return shares(
         replace(
             shares,
-            Scan.class,
+            TableScan.class,
             new Given(scan.outputs(), () -> Cursors.over(rows, scan.outputs(), run))),
         run);
   }
@@ -238,7 +239,7 @@ public final class Incremental {
       return Optional.of(sum.values().toArray());
     }
     Execution run = new Execution(context, Memory.withoutFile(), new Object[0], slotCount);
-    List<Slot> slots = shares.outputs();
+    List<ValueSlot> slots = shares.outputs();
     @Nullable Object[] states = Stream.concat(sum.keys().stream(), sum.values().stream()).toArray();
     Node given =
         new Given(slots, () -> Cursors.over(Iterators.singletonIterator(states), slots, run));

@@ -1,7 +1,7 @@
 package dev.isochrone.sql.view;
 
 import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.sql.function.Call;
+import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Table;
@@ -22,7 +22,7 @@ public final class ViewFunctions {
         call -> moment(call).map(moment -> age(call, moment)).orElse(null));
   }
 
-  private static Optional<HlcTimestamp> moment(Call call) {
+  private static Optional<HlcTimestamp> moment(FunctionCall call) {
     Context context = (Context) call.environment();
     return context
         .schema()
@@ -32,7 +32,7 @@ public final class ViewFunctions {
         .map(Progress::moment);
   }
 
-  private static Interval age(Call call, HlcTimestamp moment) {
+  private static Interval age(FunctionCall call, HlcTimestamp moment) {
     return new Interval(
         0, 0, 1_000 * Math.max(0, call.environment().now().toEpochMilli() - moment.millis()));
   }

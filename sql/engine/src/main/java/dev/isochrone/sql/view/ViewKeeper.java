@@ -45,22 +45,22 @@ public final class ViewKeeper {
   }
 
   /** Advances the view once, or throws {@code SqlException}. */
-  public Step.Result advance(Table view) {
-    Step.Result result;
+  public ViewStep.Result advance(Table view) {
+    ViewStep.Result result;
     try {
-      result = inTransaction(context -> Step.run(library, context, view));
+      result = inTransaction(context -> ViewStep.run(library, context, view));
     } catch (SqlException e) {
       if (!isLasting(e)) {
         throw e;
       }
-      result = Step.Result.NEEDS_REFRESH; // The row that caused the error may be gone by now.
+      result = ViewStep.Result.NEEDS_REFRESH; // The row that caused the error may be gone by now.
     }
-    if (result != Step.Result.NEEDS_REFRESH || !nextRefresh.isExpired()) {
+    if (result != ViewStep.Result.NEEDS_REFRESH || !nextRefresh.isExpired()) {
       return result;
     }
     try {
       long unused = inTransaction(context -> Refresh.run(library, context, view));
-      return Step.Result.APPLIED;
+      return ViewStep.Result.APPLIED;
     } finally {
       nextRefresh = TimeLimit.in(REFRESH_PAUSE, ticker);
     }

@@ -73,12 +73,12 @@ public final class DocumentWriter {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "the key has trailing spaces or more precision than the columns of \"%s\"", table.name());
     }
-    writer.apply(table, List.of(new Change(lock(table, key).orElse(null), row)));
+    writer.apply(table, List.of(new RowEdit(lock(table, key).orElse(null), row)));
   }
 
   public void delete(TableSpec spec, Key key) {
     Table table = table(spec);
-    lock(table, key).ifPresent(row -> writer.apply(table, List.of(new Change(row, null))));
+    lock(table, key).ifPresent(row -> writer.apply(table, List.of(new RowEdit(row, null))));
   }
 
   /** See {@link RowWriter#finish}. */

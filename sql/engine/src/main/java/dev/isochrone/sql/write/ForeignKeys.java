@@ -37,7 +37,7 @@ final class ForeignKeys {
   private final Defaults defaults;
   private final RowWriter writer;
   private final Map<Reference, List<@Nullable Object[]>> newChildren = new LinkedHashMap<>();
-  private final Map<Reference, List<Change>> removedParents = new LinkedHashMap<>();
+  private final Map<Reference, List<RowEdit>> removedParents = new LinkedHashMap<>();
 
   ForeignKeys(Context context, Schema schema, Defaults defaults, RowWriter writer) {
     this.schema = schema;
@@ -46,10 +46,10 @@ final class ForeignKeys {
     this.writer = writer;
   }
 
-  void onChanges(Table table, List<Change> changes) {
+  void onChanges(Table table, List<RowEdit> changes) {
     for (Reference reference : schema.referencesTo(table)) {
       List<Integer> columns = reference.parentColumns();
-      for (Change change : changes) {
+      for (RowEdit change : changes) {
         if (change.before() != null
             && change.affects(columns)
             && !RowCodec.values(change.before(), columns).contains(null)) {
@@ -61,7 +61,7 @@ final class ForeignKeys {
       List<Integer> columns = reference.childColumns();
       List<@Nullable Object[]> children =
           newChildren.computeIfAbsent(reference, same -> new ArrayList<>());
-      for (Change change : changes) {
+      for (RowEdit change : changes) {
         if (change.after() != null && change.affects(columns)) {
           children.add(change.after());
         }
@@ -77,7 +77,7 @@ final class ForeignKeys {
   void finish() {
     while (!removedParents.isEmpty()) {
       Reference reference = removedParents.keySet().iterator().next();
-      Map<Boolean, List<Change>> byDeletion =
+      Map<Boolean, List<RowEdit>> byDeletion =
           requireNonNull(removedParents.remove(reference)).stream()
               .collect(Collectors.partitioningBy(change -> change.after() == null));
       act(reference, reference.key().onDelete(), byDeletion.getOrDefault(true, List.of()));
@@ -109,23 +109,23 @@ final class ForeignKeys {
     return now.isPresent() && references.ofChild(now.get()).equals(references.ofChild(child));
   }
 
-  private void act(Reference reference, Action action, List<Change> changes) {
+  private void act(Reference reference, Action action, List<RowEdit> changes) {
     if (changes.isEmpty()) {
       return;
     }
     ReferenceReader references = new ReferenceReader(reference);
     List<@Nullable Object[]> parents =
         changes.stream().map(change -> requireNonNull(change.before())).toList();
-    Map<List<Object>, Change> byValues = new HashMap<>();
+    Map<List<Object>, RowEdit> byValues = new HashMap<>();
     changes.forEach(
         change -> byValues.put(references.ofParent(requireNonNull(change.before())), change));
     if (action != Action.NO_ACTION && action != Action.RESTRICT) {
-      List<Change> cascade = new ArrayList<>();
+      List<RowEdit> cascade = new ArrayList<>();
       for (var locked :
           reader()
               .lock(
                   reference.child(), Lists.newArrayList(references.children(parents, reader())))) {
-        Change cause = locked.map(child -> byValues.get(references.ofChild(child))).orElse(null);
+        RowEdit cause = locked.map(child -> byValues.get(references.ofChild(child))).orElse(null);
         if (cause != null) {
           cascade.add(follow(reference, action, locked.orElseThrow(), cause));
         }
@@ -138,17 +138,17 @@ final class ForeignKeys {
           references.children(
               action == Action.RESTRICT ? parents : references.gone(parents, reader()), reader());
       if (children.hasNext()) {
-        Change cause = requireNonNull(byValues.get(references.ofChild(children.next())));
+        RowEdit cause = requireNonNull(byValues.get(references.ofChild(children.next())));
         throw Violations.stillReferenced(reference, requireNonNull(cause.before()), context);
       }
     }
   }
 
-  private Change follow(
-      Reference reference, Action action, @Nullable Object[] child, Change cause) {
+  private RowEdit follow(
+      Reference reference, Action action, @Nullable Object[] child, RowEdit cause) {
     @Nullable Object[] parent = cause.after();
     if (action == Action.CASCADE && parent == null) {
-      return new Change(child, null);
+      return new RowEdit(child, null);
     }
     @Nullable Object[] changed = child.clone();
     List<Integer> columns = reference.childColumns();

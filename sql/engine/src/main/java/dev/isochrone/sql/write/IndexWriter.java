@@ -45,14 +45,14 @@ public final class IndexWriter {
    */
   public void fill(List<@Nullable Object[]> rows) {
     Optional<@Nullable Object[]> duplicate =
-        write(rows.stream().map(row -> new Change(null, row)).toList());
+        write(rows.stream().map(row -> new RowEdit(null, row)).toList());
     if (duplicate.isPresent()) {
       throw Violations.existingDuplicate(index, duplicate.get(), environment);
     }
   }
 
   /** Follows changes that the transaction has written to the table. */
-  void apply(List<Change> changes) {
+  void apply(List<RowEdit> changes) {
     Optional<@Nullable Object[]> duplicate =
         write(
             changes.stream()
@@ -80,11 +80,11 @@ public final class IndexWriter {
   }
 
   /** Returns a new row whose unique values another row has. */
-  private Optional<@Nullable Object[]> write(List<Change> changes) {
+  private Optional<@Nullable Object[]> write(List<RowEdit> changes) {
     List<Row> removed = new ArrayList<>();
     List<Row> added = new ArrayList<>();
     List<@Nullable Object[]> addedRows = new ArrayList<>();
-    for (Change change : changes) {
+    for (RowEdit change : changes) {
       if (change.before() != null) {
         // A row that is too large for an index under construction has no entry.
         index

@@ -61,7 +61,7 @@ public final class RowChecks {
         throw Violations.notNull(table, table.columns().get(i), row, context);
       }
     }
-    Change change = new Change(before, row);
+    RowEdit change = new RowEdit(before, row);
     for (Bound bound : checks) {
       if (change.affects(bound.positions())
           && Boolean.FALSE.equals(bound.condition().evaluate(row, context))) {

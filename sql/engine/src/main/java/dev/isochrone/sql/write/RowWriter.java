@@ -74,7 +74,7 @@ public final class RowWriter {
     Table table = writable(planned);
     for (List<@Nullable Object[]> batch : Lists.partition(keyed, BATCH_ROWS_MAX)) {
       context.checkCancelled();
-      List<Change> changes = batch.stream().map(row -> new Change(null, row)).toList();
+      List<RowEdit> changes = batch.stream().map(row -> new RowEdit(null, row)).toList();
       Optional<TableLoad> load =
           context.transaction() instanceof SessionTransaction session
               ? session.loadFor(schema, table, batch.size())
@@ -92,7 +92,7 @@ public final class RowWriter {
   @CanIgnoreReturnValue
   public List<@Nullable Object[]> update(
       Table table, List<@Nullable Object[]> lockedRows, List<@Nullable Object[]> newRows) {
-    List<Change> changes = new ArrayList<>(lockedRows.size());
+    List<RowEdit> changes = new ArrayList<>(lockedRows.size());
     for (int i = 0; i < lockedRows.size(); i++) {
       changes.add(replace(table, lockedRows.get(i), newRows.get(i)));
     }
@@ -101,7 +101,7 @@ public final class RowWriter {
   }
 
   public void delete(Table table, List<@Nullable Object[]> lockedRows) {
-    apply(table, lockedRows.stream().map(row -> new Change(row, null)).toList());
+    apply(table, lockedRows.stream().map(row -> new RowEdit(row, null)).toList());
   }
 
   /**
@@ -143,19 +143,19 @@ public final class RowWriter {
   }
 
   /** Checks the next version of a row, which keeps its hidden key. */
-  Change replace(Table table, @Nullable Object[] before, @Nullable Object[] after) {
+  RowEdit replace(Table table, @Nullable Object[] before, @Nullable Object[] after) {
     RowChecks.of(library, context, table).check(before, after, context);
-    return new Change(
+    return new RowEdit(
         before, table.codec().withKey(after, () -> KeyValues.last(RowCodec.keyOf(before))));
   }
 
   /** Writes rows that have passed their {@link RowChecks}. */
-  void apply(Table planned, List<Change> changes) {
+  void apply(Table planned, List<RowEdit> changes) {
     Table table = writable(planned);
     StoreTransaction transaction = context.transaction();
     WriteBatcher batcher = new WriteBatcher(transaction, table.spec());
     List<@Nullable Object[]> arriving = new ArrayList<>();
-    for (Change change : changes) {
+    for (RowEdit change : changes) {
       if (change.before() != null && change.affectsKey()) {
         batcher.delete(RowCodec.keyOf(change.before()));
       }
@@ -165,7 +165,7 @@ public final class RowWriter {
     }
     batcher.flush();
     claimKeys(table, arriving);
-    for (Change change : changes) {
+    for (RowEdit change : changes) {
       if (change.after() != null) {
         batcher.put(table.codec().encode(change.after()));
       }

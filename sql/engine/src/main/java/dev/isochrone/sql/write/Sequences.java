@@ -10,7 +10,7 @@ import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.function.Call;
+import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Draft;
@@ -78,7 +78,7 @@ public final class Sequences {
         call -> set(context(call), call.integer(0), call.integer(1), call.<Boolean>get(2)));
   }
 
-  private static Context context(Call call) {
+  private static Context context(FunctionCall call) {
     return (Context) call.environment();
   }
 

@@ -41,12 +41,12 @@ class ContinuousViewTest {
     return new ViewKeeper(engine.library(), engine::context, store, nanos::get, () -> {});
   }
 
-  private Step.Result advance(ViewKeeper by) {
+  private ViewStep.Result advance(ViewKeeper by) {
     return by.advance(engine.schemaOf(store.tables()).continuousViews().get(0));
   }
 
   private void catchUp() {
-    while (advance(keeper) == Step.Result.APPLIED) {}
+    while (advance(keeper) == ViewStep.Result.APPLIED) {}
   }
 
   private void endPause() {
@@ -71,7 +71,7 @@ class ContinuousViewTest {
     store.interleave(
         () -> {
           if (random.nextInt(4) == 0) {
-            assertThat(advance(rival)).isNotEqualTo(Step.Result.NEEDS_REFRESH);
+            assertThat(advance(rival)).isNotEqualTo(ViewStep.Result.NEEDS_REFRESH);
           }
         });
     NavigableMap<Long, List<String>> results = new TreeMap<>(Map.of(0L, session.run(query)));
@@ -79,7 +79,7 @@ class ContinuousViewTest {
       session.run(randomWrite(random));
       results.put(store.lastCommitOf("sales"), session.run(query));
       if (random.nextInt(3) == 0) {
-        assertThat(advance(keeper)).isNotEqualTo(Step.Result.NEEDS_REFRESH);
+        assertThat(advance(keeper)).isNotEqualTo(ViewStep.Result.NEEDS_REFRESH);
         session.run("BEGIN ISOLATION LEVEL SERIALIZABLE");
         long moment =
             Long.parseLong(session.run("SELECT split_part(view_moment('v'), '.', 2)").get(0));
@@ -109,7 +109,7 @@ class ContinuousViewTest {
   void view_whoseQueryFailsOnARow_keepsItsRows_untilThatRowIsGone() {
     session.run(
         CREATE + "SELECT sum(90 / units) FROM sales; INSERT INTO sales (id, units) VALUES (10, 0)");
-    assertThat(advance(keeper)).isEqualTo(Step.Result.NEEDS_REFRESH);
+    assertThat(advance(keeper)).isEqualTo(ViewStep.Result.NEEDS_REFRESH);
     endPause();
     assertThatThrownBy(() -> advance(keeper)).hasMessage("division by zero");
     assertThat(session.run("TABLE v")).containsExactly("253");
@@ -125,13 +125,13 @@ class ContinuousViewTest {
     session.run(
         CREATE
             + "SELECT count(*) FROM sales; ALTER TABLE sales ALTER units TYPE text; DELETE FROM sales WHERE id = 1");
-    assertThat(advance(keeper)).isEqualTo(Step.Result.NEEDS_REFRESH);
+    assertThat(advance(keeper)).isEqualTo(ViewStep.Result.NEEDS_REFRESH);
     endPause();
     catchUp();
     assertThat(session.run("TABLE v")).containsExactly("8");
 
     store.failOver();
-    assertThat(advance(keeper)).isEqualTo(Step.Result.NEEDS_REFRESH);
+    assertThat(advance(keeper)).isEqualTo(ViewStep.Result.NEEDS_REFRESH);
   }
 
   @Test

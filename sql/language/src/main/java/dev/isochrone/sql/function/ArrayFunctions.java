@@ -97,7 +97,7 @@ final class ArrayFunctions {
     return array.lowerBound() - 1L + array.size();
   }
 
-  private static Iterator<Long> subscripts(Call call) {
+  private static Iterator<Long> subscripts(FunctionCall call) {
     SqlArray array = array(call, 0);
     boolean isReversed = call.size() > 2 && call.<Boolean>get(2);
     return LongStream.range(0, call.integer(1) == 1 ? array.size() : 0)
@@ -106,7 +106,7 @@ final class ArrayFunctions {
   }
 
   /** Takes NULL as the empty array. */
-  private static SqlArray array(Call call, int index) {
+  private static SqlArray array(FunctionCall call, int index) {
     return call.orNull(index) instanceof SqlArray array ? array : SqlArray.EMPTY;
   }
 
@@ -122,13 +122,13 @@ final class ArrayFunctions {
   }
 
   private static @Nullable SqlArray change(
-      Call call, UnaryOperator<Stream<@Nullable Object>> change) {
+      FunctionCall call, UnaryOperator<Stream<@Nullable Object>> change) {
     return call.orNull(0) instanceof SqlArray array
         ? new SqlArray(change.apply(array.elements().stream()).toList(), array.lowerBound())
         : null;
   }
 
-  private static Type comparableElement(Call call) {
+  private static Type comparableElement(FunctionCall call) {
     Type element = call.type(0).element().orElseThrow();
     if (!element.isOrdered()) {
       throw SqlState.UNDEFINED_FUNCTION.error(
@@ -138,14 +138,14 @@ final class ArrayFunctions {
   }
 
   /** Tests whether an element equals the SQL call's second argument. NULL matches NULL. */
-  private static Predicate<@Nullable Object> isSought(Call call) {
+  private static Predicate<@Nullable Object> isSought(FunctionCall call) {
     Type type = comparableElement(call);
     Object sought = call.orNull(1);
     return e ->
         (e == null || sought == null) ? Objects.equals(e, sought) : type.compare(e, sought) == 0;
   }
 
-  private static Stream<Long> positions(Call call) {
+  private static Stream<Long> positions(FunctionCall call) {
     SqlArray array = array(call, 0);
     Predicate<@Nullable Object> isSought = isSought(call);
     return IntStream.range(0, array.size())
@@ -153,7 +153,7 @@ final class ArrayFunctions {
         .mapToObj(i -> (long) array.lowerBound() + i);
   }
 
-  private static @Nullable Long position(Call call) {
+  private static @Nullable Long position(FunctionCall call) {
     if (call.size() > 2 && call.orNull(2) == null && array(call, 0).size() > 0) {
       throw SqlState.NULL_VALUE_NOT_ALLOWED.error("initial position must not be null");
     }
@@ -164,14 +164,14 @@ final class ArrayFunctions {
   }
 
   /** Tells for each element of one array whether the other contains it. NULL never matches. */
-  private static Stream<Boolean> areIn(Call call, int index, int otherIndex) {
+  private static Stream<Boolean> areIn(FunctionCall call, int index, int otherIndex) {
     Type type = comparableElement(call);
     Set<Object> others = new TreeSet<>(type::compare);
     array(call, otherIndex).elements().stream().filter(Objects::nonNull).forEach(others::add);
     return array(call, index).elements().stream().map(e -> e != null && others.contains(e));
   }
 
-  private static @Nullable String toText(Call call) {
+  private static @Nullable String toText(FunctionCall call) {
     if (call.orNull(0) == null || call.orNull(1) == null) {
       return null;
     }

@@ -85,7 +85,7 @@ final class ByteaFunctions {
     return Bytes.wrap(text.getBytes(ISO_8859_1));
   }
 
-  private static Bytes overlay(Call call, long count) {
+  private static Bytes overlay(FunctionCall call, long count) {
     return bytes(
         TextFunctions.overlay(text(call.get(0)), text(call.get(1)), call.integer(2), count));
   }
@@ -113,7 +113,7 @@ final class ByteaFunctions {
   }
 
   /** The binary form of {@code text} is UTF-8, the only encoding that we convert. */
-  private static Type inUtf8(Call call) {
+  private static Type inUtf8(FunctionCall call) {
     if (!List.of("utf8", "utf-8", "unicode").contains(Ascii.toLowerCase(call.text(1)))) {
       throw SqlException.notSupported("encodings other than UTF8");
     }

@@ -76,7 +76,7 @@ final class Extraction {
                     "unit \"%s\" not recognized for type %s", lower, type));
   }
 
-  private static @Nullable Object apply(Call call, boolean isExact) {
+  private static @Nullable Object apply(FunctionCall call, boolean isExact) {
     boolean isDateAsTimestamp = !isExact && call.type(1).is(Types.DATE);
     Extraction extraction =
         new Extraction(call.text(0), isDateAsTimestamp ? Types.TIMESTAMP : call.type(1));

@@ -91,7 +91,7 @@ final class IntervalFunctions {
         days / Interval.MONTH_DAYS, days % Interval.MONTH_DAYS, parts[1].longValue());
   }
 
-  private static Interval make(Call call) {
+  private static Interval make(FunctionCall call) {
     long[] parts = new long[6];
     Arrays.setAll(parts, i -> i < call.size() ? call.integer(i) : 0);
     double seconds = call.size() > parts.length ? call.<Double>get(parts.length) : 0;

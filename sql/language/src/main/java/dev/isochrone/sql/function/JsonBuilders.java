@@ -109,17 +109,17 @@ final class JsonBuilders {
     return "{" + Texts.join(separator, members) + "}";
   }
 
-  private static String argument(Call call, int index) {
+  private static String argument(FunctionCall call, int index) {
     return value(call.type(index), call.orNull(index), call.environment());
   }
 
-  private static String buildArray(Call call) {
+  private static String buildArray(FunctionCall call) {
     return "["
         + Texts.join(", ", IntStream.range(0, call.size()).mapToObj(i -> argument(call, i)))
         + "]";
   }
 
-  private static String buildObject(Call call, Type type) {
+  private static String buildObject(FunctionCall call, Type type) {
     if (call.size() % 2 != 0) {
       throw SqlState.INVALID_PARAMETER_VALUE
           .error("argument list must have even number of elements")

@@ -44,7 +44,7 @@ final class LikeFunctions {
    * After a mismatch only the last {@code %} takes another character, so the time is at most the
    * product of the lengths.
    */
-  private static boolean matches(Call call, Function<Object, String> toText) {
+  private static boolean matches(FunctionCall call, Function<Object, String> toText) {
     String text = toText.apply(call.get(0));
     String pattern = toText.apply(call.get(1));
     int t = 0;

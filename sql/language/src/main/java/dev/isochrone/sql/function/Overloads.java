@@ -56,24 +56,25 @@ public final class Overloads {
   }
 
   /** Defines a function that needs more: types, NULLs, the environment or further arguments. */
-  public void scalar(String signature, Unary<Call> body) {
+  public void scalar(String signature, Unary<FunctionCall> body) {
     define(
         signature,
         Overload.Kind.SCALAR,
         types ->
             (Routine.Scalar)
-                (arguments, environment) -> body.apply(new Call(types, arguments, environment)));
+                (arguments, environment) ->
+                    body.apply(new FunctionCall(types, arguments, environment)));
   }
 
   public void generator(
-      String signature, Function<Call, Iterator<? extends @Nullable Object>> body) {
+      String signature, Function<FunctionCall, Iterator<? extends @Nullable Object>> body) {
     define(
         signature,
         Overload.Kind.GENERATOR,
         types ->
             (Routine.Generator)
                 (arguments, environment) ->
-                    widen(body.apply(new Call(types, arguments, environment))));
+                    widen(body.apply(new FunctionCall(types, arguments, environment))));
   }
 
   /** Defines an aggregate. The body gets the resolved types of the arguments. */

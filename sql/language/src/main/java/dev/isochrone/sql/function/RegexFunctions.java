@@ -81,11 +81,11 @@ final class RegexFunctions {
         .toList();
   }
 
-  private static String flags(Call call, int index) {
+  private static String flags(FunctionCall call, int index) {
     return index < call.size() ? call.text(index) : "";
   }
 
-  private static int number(Call call, int index, int byDefault, int min) {
+  private static int number(FunctionCall call, int index, int byDefault, int min) {
     long value = index < call.size() ? call.integer(index) : byDefault;
     if (value < min) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
@@ -95,13 +95,13 @@ final class RegexFunctions {
   }
 
   /** The index at which a search starts. It may be past the end. */
-  private static int start(Call call, int index) {
+  private static int start(FunctionCall call, int index) {
     String text = call.text(0);
     int skipped = number(call, index, 1, 1) - 1;
     return skipped > Texts.length(text) ? text.length() + 1 : Texts.offset(text, skipped);
   }
 
-  private Regex compile(Call call, String flags) {
+  private Regex compile(FunctionCall call, String flags) {
     Source source = new Source(call.text(1), flags);
     Regex regex = cache.getIfPresent(source);
     if (regex == null) {
@@ -111,20 +111,20 @@ final class RegexFunctions {
     return regex;
   }
 
-  private Regex.Search search(Call call, String flags, int from) {
+  private Regex.Search search(FunctionCall call, String flags, int from) {
     return compile(call, flags).search(call.text(0), from, call.environment());
   }
 
-  private boolean isFound(Call call, String flags) {
+  private boolean isFound(FunctionCall call, String flags) {
     return compile(call, flags).isFoundIn(call.text(0), call.environment());
   }
 
-  private @Nullable String substring(Call call) {
+  private @Nullable String substring(FunctionCall call) {
     Regex.Search search = search(call, "", 0);
     return search.next() ? search.group(Math.min(1, compile(call, "").groupCount())) : null;
   }
 
-  private long count(Call call) {
+  private long count(FunctionCall call) {
     Regex.Search search = search(call, flags(call, 3), start(call, 2));
     long count = 0;
     while (search.next()) {
@@ -133,7 +133,7 @@ final class RegexFunctions {
     return count;
   }
 
-  private @Nullable String nth(Call call) {
+  private @Nullable String nth(FunctionCall call) {
     int group = number(call, 5, 0, 0);
     boolean isWholeMatch = group == 1 && compile(call, flags(call, 4)).groupCount() == 0;
     Regex.Search search = search(call, flags(call, 4), start(call, 2));
@@ -146,7 +146,7 @@ final class RegexFunctions {
   }
 
   /** The groups of each match, or the whole match if the pattern has no groups. */
-  private List<SqlArray> matches(Call call, String flags, boolean isGlobal) {
+  private List<SqlArray> matches(FunctionCall call, String flags, boolean isGlobal) {
     int count = compile(call, flags).groupCount();
     Regex.Search search = search(call, flags, 0);
     List<SqlArray> matches = new ArrayList<>();
@@ -160,7 +160,7 @@ final class RegexFunctions {
   }
 
   /** An empty match does not split at either end, or directly after another match. */
-  private List<String> split(Call call) {
+  private List<String> split(FunctionCall call) {
     String text = call.text(0);
     Regex.Search search = search(call, flags(call, 2), 0);
     List<String> parts = new ArrayList<>();
@@ -177,7 +177,7 @@ final class RegexFunctions {
   }
 
   /** Replaces the match with the given number, or all matches if that is 0. */
-  private String replace(Call call, int from, int wanted, String flags) {
+  private String replace(FunctionCall call, int from, int wanted, String flags) {
     String text = call.text(0);
     Regex.Search search = search(call, flags.replace("g", ""), from);
     StringBuilder out = new StringBuilder();

@@ -33,18 +33,18 @@ final class Series {
     }
   }
 
-  private static Iterator<?> integers(Call call, long step) {
+  private static Iterator<?> integers(FunctionCall call, long step) {
     return series(
         call,
         Long.signum(step),
         (Long value) -> LongMath.saturatedAdd(value, step) - step == value ? value + step : null);
   }
 
-  private static Iterator<?> numerics(Call call, BigDecimal step) {
+  private static Iterator<?> numerics(FunctionCall call, BigDecimal step) {
     return series(call, step.signum(), (BigDecimal value) -> value.add(step));
   }
 
-  private static Iterator<?> timestamps(Call call) {
+  private static Iterator<?> timestamps(FunctionCall call) {
     Interval step = call.get(2);
     ZoneId zone = call.environment().timeZone();
     return series(
@@ -53,7 +53,7 @@ final class Series {
 
   /** Counts from the first argument to the second. A successor of null ends the series. */
   private static <T> Iterator<T> series(
-      Call call, int direction, Function<T, @Nullable T> successor) {
+      FunctionCall call, int direction, Function<T, @Nullable T> successor) {
     if (direction == 0) {
       throw SqlState.INVALID_PARAMETER_VALUE.error("step size cannot equal zero");
     }

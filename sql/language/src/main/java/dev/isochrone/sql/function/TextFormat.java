@@ -15,14 +15,14 @@ final class TextFormat {
           "%%|%(?:(?<position>\\d++)\\$)?(?<left>-*+)"
               + "(?:(?<width>\\d++)|(?<star>\\*)(?:(?<starPosition>\\d++)\\$)?)?(?<type>.?)");
 
-  private final Call call;
+  private final FunctionCall call;
   private int lastArgument;
 
-  private TextFormat(Call call) {
+  private TextFormat(FunctionCall call) {
     this.call = call;
   }
 
-  static @Nullable String format(Call call) {
+  static @Nullable String format(FunctionCall call) {
     if (!(call.orNull(0) instanceof String template)) {
       return null;
     }

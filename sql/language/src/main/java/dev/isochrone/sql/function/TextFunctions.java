@@ -151,12 +151,12 @@ final class TextFunctions {
     return text.substring(start, end);
   }
 
-  private static String cast(Call call, int index) {
+  private static String cast(FunctionCall call, int index) {
     Cast cast = Casts.find(call.type(index), Types.TEXT, Casts.Use.EXPLICIT).orElseThrow();
     return (String) cast.apply(call.get(index), call.environment());
   }
 
-  private static String join(Call call, String separator, int first) {
+  private static String join(FunctionCall call, String separator, int first) {
     return Texts.join(
         separator,
         IntStream.range(first, call.size())
@@ -193,7 +193,7 @@ final class TextFunctions {
         : Texts.slice(repeat(fill, length / Texts.length(fill) + 1), 0, length);
   }
 
-  private static String replace(Call call) {
+  private static String replace(FunctionCall call) {
     return Texts.join(
         call.text(2), Texts.split(call.text(0), call.text(1), call.environment()).stream());
   }
@@ -224,7 +224,7 @@ final class TextFunctions {
     return Character.toString((int) code);
   }
 
-  private static String splitPart(Call call) {
+  private static String splitPart(FunctionCall call) {
     long number = call.integer(2);
     if (number == 0) {
       throw SqlState.INVALID_PARAMETER_VALUE.error("field position must not be zero");
@@ -235,7 +235,7 @@ final class TextFunctions {
   }
 
   /** A NULL separator splits into characters. The third argument is the text that means NULL. */
-  private static List<@Nullable String> fields(Call call) {
+  private static List<@Nullable String> fields(FunctionCall call) {
     List<@Nullable String> fields = new ArrayList<>();
     if (call.orNull(0) instanceof String text && !text.isEmpty()) {
       if (call.orNull(1) instanceof String separator) {

@@ -149,7 +149,7 @@ final class TimeArithmetic {
         : Times.isFinite((LocalDateTime) timestamp);
   }
 
-  private static LocalDateTime local(Object timestamp, Call call) {
+  private static LocalDateTime local(Object timestamp, FunctionCall call) {
     requireFinite(isFinite(timestamp));
     return TimeFunctions.zoned(timestamp, call.environment().timeZone()).toLocalDateTime();
   }

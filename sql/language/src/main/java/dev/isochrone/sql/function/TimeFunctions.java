@@ -56,7 +56,7 @@ final class TimeFunctions {
         call -> Times.toInstant(makeTimestamp(call), Zones.inValue(call.text(6))));
   }
 
-  static LocalDateTime localNow(Call call) {
+  static LocalDateTime localNow(FunctionCall call) {
     return Times.toLocal(
         inMicros(call.environment().transactionStart()), call.environment().timeZone());
   }
@@ -90,7 +90,7 @@ final class TimeFunctions {
     return Times.instant((long) micros);
   }
 
-  private static LocalDate makeDate(Call call) {
+  private static LocalDate makeDate(FunctionCall call) {
     long year = call.integer(0);
     if (year == 0) {
       throw Times.outOfRange("date field value");
@@ -107,7 +107,7 @@ final class TimeFunctions {
     }
   }
 
-  private static long makeMicros(Call call, int first) {
+  private static long makeMicros(FunctionCall call, int first) {
     long hour = call.integer(first);
     long minute = call.integer(first + 1);
     double micros = Math.rint(call.<Double>get(first + 2) * Times.SECOND);
@@ -122,7 +122,7 @@ final class TimeFunctions {
     return total;
   }
 
-  private static LocalDateTime makeTimestamp(Call call) {
+  private static LocalDateTime makeTimestamp(FunctionCall call) {
     return makeDate(call).atStartOfDay().plus(makeMicros(call, 3), ChronoUnit.MICROS);
   }
 }

@@ -13,8 +13,8 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.view.Progress;
-import dev.isochrone.sql.view.Step;
 import dev.isochrone.sql.view.ViewKeeper;
+import dev.isochrone.sql.view.ViewStep;
 import dev.isochrone.zone.feature.NodeTasks;
 import java.util.HashMap;
 import java.util.List;
@@ -111,9 +111,9 @@ public final class ContinuousViews implements AutoCloseable {
       boolean isBehind = false;
       try {
         TimeLimit tick = TimeLimit.in(NodeTasks.TICK, engine.ticker());
-        Step.Result result = keeper.advance(view);
-        isBehind = result == Step.Result.APPLIED && tick.isExpired();
-        if (result != Step.Result.NEEDS_REFRESH) {
+        ViewStep.Result result = keeper.advance(view);
+        isBehind = result == ViewStep.Result.APPLIED && tick.isExpired();
+        if (result != ViewStep.Result.NEEDS_REFRESH) {
           stalls.clear(work);
         }
       } catch (SqlException e) {

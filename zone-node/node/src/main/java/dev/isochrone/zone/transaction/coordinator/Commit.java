@@ -60,7 +60,7 @@ record Commit(
     TransactionId id,
     Calls calls,
     RoundTrips trips,
-    Locks locks,
+    HeldLocks locks,
     WriteSessions sessions,
     boolean waivesStandbys,
     TimeLimit deadline) {

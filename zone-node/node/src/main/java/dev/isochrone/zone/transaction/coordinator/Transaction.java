@@ -139,7 +139,7 @@ public final class Transaction {
   private final boolean isReadCommitted;
   private final boolean waivesStandbys;
   private final RoundTrips trips;
-  private final Locks locks;
+  private final HeldLocks locks;
   private final Reads reads;
   private final WriteBuffer writes = new WriteBuffer();
   private final Statements statements;
@@ -163,7 +163,7 @@ public final class Transaction {
     this.isReadCommitted = options.isReadCommitted();
     this.waivesStandbys = options.waivesStandbys();
     this.trips = new RoundTrips(node.calls());
-    this.locks = new Locks(id, node.calls(), trips);
+    this.locks = new HeldLocks(id, node.calls(), trips);
     this.reads = new Reads(node.calls(), trips, node.latestSeen());
     this.statements =
         new Statements(

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * waits: it asks the coordinator of the holder what that transaction waits for, and so on. The
  * youngest transaction of a cycle gives up. Thread-safe.
  */
-final class Locks {
+final class HeldLocks {
 
   /** The members of a longer cycle wait until one of their statements is out of time. */
   private static final int CYCLE_MAX = 64;
@@ -49,7 +49,7 @@ final class Locks {
   private volatile boolean isReleased;
   private final AtomicLong count = new AtomicLong();
 
-  Locks(TransactionId id, Calls calls, RoundTrips trips) {
+  HeldLocks(TransactionId id, Calls calls, RoundTrips trips) {
     this.id = id;
     this.calls = calls;
     this.trips = trips;

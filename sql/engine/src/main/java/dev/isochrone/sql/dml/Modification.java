@@ -5,7 +5,7 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.write.RowWriter;
 
 /** What an insert, update or delete does to its table. */
-interface Change {
+interface Modification {
   /** The command tag without its count. */
   String verb();
 

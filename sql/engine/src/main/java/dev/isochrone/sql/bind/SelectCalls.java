@@ -7,7 +7,7 @@ import dev.isochrone.sql.operator.WindowCall;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Window;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -22,13 +22,13 @@ import java.util.Set;
  * @param inputs the slots of its {@code FROM} clause
  * @param windows its {@code WINDOW} clause
  */
-public record Calls(
-    Set<Slot> inputs,
+public record SelectCalls(
+    Set<ValueSlot> inputs,
     Map<String, Window> windows,
-    Map<AggregateCall, Slot> aggregates,
-    Map<WindowCall, Slot> windowCalls,
-    Map<Scalar, Slot> generators) {
-  static final Calls NONE = new Calls(Set.of(), Map.of(), Map.of(), Map.of(), Map.of());
+    Map<AggregateCall, ValueSlot> aggregates,
+    Map<WindowCall, ValueSlot> windowCalls,
+    Map<Scalar, ValueSlot> generators) {
+  static final SelectCalls NONE = new SelectCalls(Set.of(), Map.of(), Map.of(), Map.of(), Map.of());
 
   /** The kinds of such calls. A generator is a function that returns rows. */
   public enum Kind {
@@ -49,7 +49,7 @@ public record Calls(
     }
   }
 
-  Calls(Node from, Map<String, Window> windows) {
+  SelectCalls(Node from, Map<String, Window> windows) {
     this(
         Set.copyOf(from.outputs()),
         windows,

@@ -8,12 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One call of a function, as its body sees it. */
-public final class Call {
+public final class FunctionCall {
   private final List<Type> types;
   private final @Nullable Object[] arguments;
   private final Environment environment;
 
-  Call(List<Type> types, @Nullable Object[] arguments, Environment environment) {
+  FunctionCall(List<Type> types, @Nullable Object[] arguments, Environment environment) {
     this.types = types;
     this.arguments = arguments;
     this.environment = environment;

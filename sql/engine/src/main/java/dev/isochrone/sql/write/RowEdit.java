@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** An insert, update or deletion of a row. Both versions end with their keys. */
 // No caller compares or hashes changes.
 @SuppressWarnings("ArrayRecordComponent")
-record Change(@Nullable Object @Nullable [] before, @Nullable Object @Nullable [] after) {
+record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable [] after) {
   /** Whether the row appears, disappears, or differs at one of these positions. */
   boolean affects(List<Integer> positions) {
     if (before == null || after == null) {

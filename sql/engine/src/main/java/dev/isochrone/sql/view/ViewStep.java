@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Takes a continuous view from one resolved time of its source's feed to a later one, in the
  * transaction of a context.
  */
-public final class Step {
+public final class ViewStep {
   /** Without changes, the view's time still advances this often. */
   private static final Duration IDLE_MAX = Duration.ofSeconds(1);
 
@@ -66,7 +66,7 @@ public final class Step {
 
   private final Map<Key, Optional<Document>> after = new HashMap<>();
 
-  private Step(Library library, Context context, Table table) {
+  private ViewStep(Library library, Context context, Table table) {
     this.library = library;
     this.context = context;
     this.table = table;
@@ -77,7 +77,7 @@ public final class Step {
 
   /** The transaction must be READ COMMITTED. */
   public static Result run(Library library, Context context, Table table) {
-    return new Step(library, context, table).run();
+    return new ViewStep(library, context, table).run();
   }
 
   private Result run() {

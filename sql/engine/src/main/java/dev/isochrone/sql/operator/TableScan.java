@@ -6,7 +6,7 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Table;
@@ -23,9 +23,9 @@ import java.util.TreeSet;
  * @param outputs one for each column, and one for the row's key
  * @param homeValues what the conditions say about the {@link Table#homeColumn}
  */
-public record Scan(
+public record TableScan(
     Table table,
-    List<Slot> outputs,
+    List<ValueSlot> outputs,
     Optional<IndexPath> path,
     Optional<IndexPath.Equality> homeValues,
     Guard guard)
@@ -33,7 +33,7 @@ public record Scan(
   /** Without push-down, each value of the home column costs a scan of its home. */
   private static final int HOME_VALUES_MAX = 16;
 
-  public Scan(Table table, List<Slot> outputs) {
+  public TableScan(Table table, List<ValueSlot> outputs) {
     this(table, outputs, Optional.empty(), Optional.empty(), Guard.NONE);
   }
 
@@ -92,12 +92,12 @@ public record Scan(
     return isGet() && path.orElseThrow().equalities().stream().noneMatch(IndexPath.Equality::isAny);
   }
 
-  public Scan through(Optional<IndexPath> other, Optional<IndexPath.Equality> otherHomes) {
-    return new Scan(table, outputs, other, otherHomes, guard);
+  public TableScan through(Optional<IndexPath> other, Optional<IndexPath.Equality> otherHomes) {
+    return new TableScan(table, outputs, other, otherHomes, guard);
   }
 
-  public Scan locking() {
-    return new Scan(table, outputs, path, homeValues, Guard.LOCK);
+  public TableScan locking() {
+    return new TableScan(table, outputs, path, homeValues, Guard.LOCK);
   }
 
   @Override

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param id unique in its statement
  * @param relation with the name, for messages; empty for a computed value
  */
-public record Slot(int id, Type type, String relation, String name) implements Scalar {
+public record ValueSlot(int id, Type type, String relation, String name) implements Scalar {
   @Override
   public @Nullable Object evaluate(Execution run) {
     return run.get(this);
@@ -18,7 +18,7 @@ public record Slot(int id, Type type, String relation, String name) implements S
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof Slot slot && id == slot.id;
+    return other instanceof ValueSlot slot && id == slot.id;
   }
 
   @Override

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * FAILED    25P02      25P02    IDLE, undone      BLOCK        FAILED  FAILED
  * </pre>
  */
-final class Transactions {
+final class TransactionBlocks {
   private static final Pattern MOMENT = Pattern.compile("(\\d{13})\\.(\\d{1,7})");
   private static final Set<String> STORE_SETTINGS =
       Set.of(Setting.CONSISTENCY, Setting.MAX_STALENESS, Setting.WRITE_CONCERN);
@@ -83,7 +83,7 @@ final class Transactions {
   private boolean isOneRead;
   private boolean needsSnapshot;
 
-  Transactions(SessionContext context, Settings settings, Portals portals) {
+  TransactionBlocks(SessionContext context, Settings settings, Portals portals) {
     this.context = context;
     this.settings = settings;
     this.portals = portals;
