@@ -58,7 +58,7 @@ public final class FieldLayout {
     Bytes bytes = document.cachedBytes();
     try {
       return bytes == null
-          ? names.stream().map(document.fields()::get).toArray(Value[]::new)
+          ? names.stream().map(name -> document.fields().get(name)).toArray(Value[]::new)
           : DocumentCodec.decodeSome(bytes, encodedNames);
     } catch (FormatException e) {
       throw new IllegalStateException("a document from a verified record can't be decoded", e);
@@ -66,6 +66,7 @@ public final class FieldLayout {
   }
 
   /** Shows an array as a map. Only the methods that validation and encoding don't use copy it. */
+  @SuppressWarnings("JdkObsolete") // The released signature of Document.fields has this type.
   private final class Fields extends AbstractMap<String, Value>
       implements SortedMap<String, Value> {
     private final @Nullable Value[] values;

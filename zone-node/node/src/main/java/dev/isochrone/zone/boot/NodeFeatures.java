@@ -67,6 +67,7 @@ import dev.isochrone.zone.security.grpc.AccessInterceptor;
 import dev.isochrone.zone.security.grpc.Delegations;
 import dev.isochrone.zone.security.grpc.SecurityFeature;
 import dev.isochrone.zone.transaction.TransactionMeters;
+import dev.isochrone.zone.transaction.Transactions;
 import dev.isochrone.zone.transaction.grpc.TransactionsFeature;
 import dev.isochrone.zone.transaction.grpc.TransactionsService;
 import java.io.IOException;
@@ -105,19 +106,14 @@ final class NodeFeatures {
     var comparisons = new ComparisonFeature(node, localNode, gateway, replicas, replicas::links);
     ScanManager scans = scans(localNode, gateway, replicas);
     long scanBytes = node.config().memory().scanBytes();
-    var transactions = new TransactionsFeature(node, localNode, gateway, replicas);
+    var participants = new TransactionsFeature(node, localNode, gateway, replicas);
+    Transactions transactions = participants.transactions();
     var requestIds = new RequestIdGenerator(localNode.node().name(), node.clock().now().packed());
     var feeds = new FeedsFeature(node, localNode, gateway, replicas, historyReads, requestIds);
-    this.sql =
-        sqlFactory.create(
-            new SqlLayer.Parts(
-                node,
-                gateway,
-                replicas::all,
-                transactions.transactions(),
-                scans,
-                feeds.feeds(),
-                security.access()));
+    var parts =
+        new SqlLayer.Parts(
+            node, gateway, replicas::all, transactions, scans, feeds.feeds(), security.access());
+    this.sql = sqlFactory.create(parts);
     DataFeature data = new DataFeature(node, gateway, scans, sql.writes(), requestIds);
     LinksFeature links = new LinksFeature(node, localNode, gateway, replicas);
     ConflictSettler conflicts = conflictSettler(localNode, gateway, replicas);
@@ -125,7 +121,7 @@ final class NodeFeatures {
         view(localNode, gateway, replicas, monitors(replicas, watchdog, comparisons.rounds()));
     this.metrics =
         new NodeMetrics(view::status, node.directory(), node.stats(), counts(links, replicas));
-    TransactionMeters.bind(metrics.registry(), transactions.transactions());
+    TransactionMeters.bind(metrics.registry(), transactions);
     this.historyUpkeep = new HistoryUpkeep(node, replicas, gateway::directory);
     var expiry = expiry(localNode, gateway, replicas);
     expiry.bind(metrics.registry());
@@ -134,8 +130,8 @@ final class NodeFeatures {
         List.of(
             security,
             data,
-            transactions,
-            new TransactionsService(node, gateway, transactions.transactions(), sql.statements()),
+            participants,
+            new TransactionsService(node, gateway, transactions, sql.statements()),
             sql.engine(),
             new ClocksFeature(node),
             gossip,
