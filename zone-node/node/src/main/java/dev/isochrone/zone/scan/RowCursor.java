@@ -1,5 +1,7 @@
 package dev.isochrone.zone.scan;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -49,7 +51,7 @@ public final class RowCursor {
 
   /** The current key's row, which may be a tombstone; null if it is filtered out or had none. */
   public @Nullable KeyedRow row() throws RefusedException {
-    KeyedRow newest = stored.peek();
+    KeyedRow newest = newest();
     StoredKey key = newest.key();
     HlcTimestamp at = source.at();
     if (!filter.test(key)) {
@@ -63,11 +65,11 @@ public final class RowCursor {
 
   /** The current key's newest version, regardless of time and filter. */
   KeyedRow newest() {
-    return stored.peek();
+    return requireNonNull(stored.peek());
   }
 
   public void advance() {
-    last = stored.next().key();
+    last = requireNonNull(stored.next()).key();
   }
 
   /** The last key that the cursor has passed. */
