@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * a command must do no harm if it comes late or twice.
  */
 public abstract class OperationDriver<C extends GlobalDirectoryCommand> {
-  private static final Logger LOG = LoggerFactory.getLogger(OperationDriver.class);
+  private final Logger log = LoggerFactory.getLogger(getClass());
 
   protected final ControlPlane controlPlane;
   private final Map<String, String> obstacles = new ConcurrentHashMap<>();
@@ -74,7 +74,7 @@ public abstract class OperationDriver<C extends GlobalDirectoryCommand> {
     }
     String obstacle = ((Outcome.Refused<C>) decision).refusal().message();
     if (!obstacle.equals(obstacles.put(name, obstacle))) {
-      LOG.info("{} waits for {}", name, obstacle);
+      log.info("{} waits for {}", name, obstacle);
     }
     return CompletableFuture.completedFuture(null);
   }

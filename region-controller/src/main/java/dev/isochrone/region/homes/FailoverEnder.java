@@ -81,7 +81,7 @@ final class FailoverEnder extends OperationDriver<EndFailover> {
       }
       waitsFor.put(region, obstacle.get());
     }
-    return waitFor("the return of " + versions.failovers().keySet());
+    return waitFor("the cuts and links of " + versions.failovers().keySet());
   }
 
   /**

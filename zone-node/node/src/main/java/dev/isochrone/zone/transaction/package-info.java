@@ -61,11 +61,12 @@
  *       transaction has read.
  *   <li>In step 2, it also sends each region's writes to that region's standby, as an
  *       <b>intent</b>. An intent locks nothing. After a cut, the heir writes the intents that were
- *       committed.
+ *       committed. Rows that no other region may inherit have no intent, and wait until their
+ *       region returns.
  *   <li>In step 3, the primary does not write its rows yet. A participant in another region, the
- *       <b>deputy</b>, logs the COMMIT too. If the region of one of the two is failed over, the
- *       other one decides alone. Recovery drops both verdicts when no cut can take the writes away
- *       any more.
+ *       <b>deputy</b>, logs the COMMIT too and writes its rows; the primary gets a DECIDE in step
+ *       4. If the region of one of the two is failed over, the other one decides alone. Recovery
+ *       drops both verdicts when no cut can take the writes away any more.
  * </ul>
  *
  * <h2>Invariants</h2>
@@ -73,13 +74,14 @@
  * <ol>
  *   <li>When the primary applies COMMIT, every validated read is still current and locked. So
  *       serializable transactions take effect in the order of these moments.
- *   <li>The primary prepares first, and keeps its verdict until all others have followed it. So if
- *       a prepared participant finds neither a prepare nor a verdict at the primary, the
- *       transaction is aborted. No record needs to say so.
+ *   <li>The primary prepares first, and keeps its verdict until all others have followed it or are
+ *       failed over. So if a prepared participant finds neither a prepare nor a verdict at the
+ *       primary, the transaction is aborted. No record needs to say so.
  *   <li>A PREPARE is sent again only if it certainly had no effect. Otherwise a late copy could
  *       revive a transaction that others have taken for aborted.
  *   <li>The primary's log orders COMMIT and abort, and the first one wins. So a wrong suspicion of
- *       the coordinator costs one transaction, but never tears it.
+ *       the coordinator costs one transaction, but never tears it. With a deputy, the primary's
+ *       COMMIT is final only once the deputy has logged it too, or is failed over.
  *   <li>A read at a time waits for the prepares up to that time that write its rows. So a snapshot
  *       has all writes of a transaction, or none.
  *   <li>A partition that has prepares gives no slots away, so a decision finds the rows where they

@@ -3,6 +3,7 @@ package dev.isochrone.zone.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
@@ -14,9 +15,13 @@ import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.Cut;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.zone.gateway.GatewayFixture;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.transaction.TwoBanks.Fate;
@@ -27,6 +32,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -108,16 +116,37 @@ class FailoverTracesTest extends BankFixture {
 
   @Test
   void lock_homeHasMovedSinceTheKeyWasPlaced_asksTheHeir() throws RefusedException {
-    TableSpec table = banks.directory.table(TwoBanks.ACCOUNTS).orElseThrow();
-    Key key = name(ann).key().in(table).orThrow();
-    var placed =
-        new PlacedKey(
-            banks.directory, table, key, Placement.place(banks.directory, table, key).orThrow());
+    PlacedKey placed = place(ann);
 
     loseEurope();
     Transaction reader = banks.asia.begin();
 
     assertThat(amounts(done(reader.lock(List.of(placed), banks.deadline())))).containsExactly(10L);
+    reader.rollBack();
+  }
+
+  @Test
+  void lock_rowHasLeftTheDomainSinceTheKeyWasPlaced_isRefused() throws RefusedException {
+    PlacedKey placed = place(ann);
+    loseEurope();
+    returnEurope();
+    Directory free = banks.directory;
+    SortedMap<DomainName, ResidencyDomain> domains = new TreeMap<>();
+    for (Region region : free.regions().keySet()) {
+      DomainName name = new DomainName(region.name());
+      domains.put(name, new ResidencyDomain(name, new TreeSet<>(List.of(region))));
+    }
+    TableSpec bound =
+        placed.table().with(placed.table().placement().withResidencyByHome(domains.keySet()));
+    SortedMap<TableName, TableSpec> tables = new TreeMap<>(free.tables());
+    tables.put(bound.name(), bound);
+    banks.directory =
+        new Directory(
+            free.version() + 1, free.cluster(), free.regions(), tables, domains, free.overrides());
+    Transaction reader = banks.eu.begin();
+
+    assertThat(codeOf(reader.lock(List.of(placed), banks.deadline())))
+        .isEqualTo(RefusalCode.NOT_HOME);
     reader.rollBack();
   }
 
@@ -274,6 +303,13 @@ class FailoverTracesTest extends BankFixture {
         .contains(TwoRegions.ASIA + " lacks writes of " + TwoRegions.EU);
     loseEurope();
     assertThat(inAsia(ann, bob, chen)).containsExactly(10L, 10L, 10L);
+  }
+
+  private PlacedKey place(String account) throws RefusedException {
+    TableSpec table = banks.directory.table(TwoBanks.ACCOUNTS).orElseThrow();
+    Key key = name(account).key().in(table).orThrow();
+    return new PlacedKey(
+        banks.directory, table, key, Placement.place(banks.directory, table, key).orThrow());
   }
 
   private void cutOffEurope() {

@@ -26,6 +26,7 @@ import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.routing.RowRouter;
 import dev.isochrone.zone.routing.RowSealer;
 import dev.isochrone.zone.routing.TableLookup;
@@ -76,8 +77,9 @@ record Statements(
   TableSpec current(TableSpec known) throws RefusedException {
     Directory directory = gateway.directory();
     Step.require(TableLookup.checkNotRemoved(directory, gateway.localRegion()));
-    return usable(
-        directory, directory.table(known.id()).orElseThrow(Refusals.TABLE_GONE::asException));
+    Optional<TableSpec> live =
+        directory.table(known.id()).filter(table -> table.dropped().isEmpty());
+    return usable(directory, live.orElseThrow(Refusals.TABLE_GONE::asException));
   }
 
   private TableSpec usable(Directory directory, TableSpec table) throws RefusedException {
@@ -118,14 +120,15 @@ record Statements(
    * table and home.
    */
   void admit(List<PlacedKey> keys) throws RefusedException {
-    PlacedKey checked = null;
+    Routes routes = calls.routes();
+    LocatedRow checked = null;
     for (PlacedKey key : keys) {
-      Region home = key.place().home().region();
+      LocatedRow row = routes.locate(key); // Its home may have moved during a wait for locks.
       if (checked == null
-          || checked.table().id() != key.table().id()
-          || !checked.place().home().region().equals(home)) {
-        requireResident(current(key.table()), home);
-        checked = key;
+          || checked.table().id() != row.table().id()
+          || !checked.home().equals(row.home())) {
+        requireResident(current(row.table()), row.home().region());
+        checked = row;
       }
     }
   }
