@@ -329,8 +329,8 @@ public record FailoverSurvey(
             earlierFailed(table).stream()
                 .map(
                     earlier ->
-                        "%s is failed over, too. Its writes to %s that the heir lacks are lost, and not counted"
-                            .formatted(earlier.region(), table.table())))
+                        "%s is failed over, too. Its writes to %s that the heir lacks are lost, and not counted. Its late writes that the heir has remain in their rows, unless the corrections of %s have arrived"
+                            .formatted(earlier.region(), table.table(), failed.region())))
         .toList();
   }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -101,6 +102,47 @@ class AfterRegionLossTest {
     run("region failover eu-west --isolated");
     run(forget);
 
+    assertThat(run("get notes 1")).contains("served\"");
+    assertThat(run("conflicts list notes")).contains("recorded");
+  }
+
+  @Tag("full")
+  @Test
+  void failover_nextHeirHadMoreThanTheFirst_keepsTheRowsThatTheFirstServed() {
+    sql("CREATE TABLE orders (id int PRIMARY KEY, v text UNIQUE) WITH (home = 'us-east')");
+    sql("SET isochrone.write_concern = 'all'; INSERT INTO orders VALUES (1, 'a'), (2, 'b')");
+    run("put notes 1 {\"v\":\"served\"} --write-concern all");
+    run("replication pause --from us-east --to eu-west");
+    asked = FAILED;
+    sql(
+        "UPDATE orders SET v = 'late' WHERE id = 1; DELETE FROM orders WHERE id = 2; INSERT INTO orders SELECT generate_series(10, 19)");
+    run("put notes 1 {\"v\":\"late\"} --write-concern regions=2");
+    asked = THIRD;
+    IntStream.range(10, 20)
+        .forEach(
+            id ->
+                eventually(
+                    () -> run("get orders " + id + " --consistency eventual --region " + THIRD)));
+    asked = HEIR;
+    failOver();
+    cluster.startControllers(FAILED); // For a majority without the heir.
+    String orders = "SELECT string_agg(id || v, ' ' ORDER BY id) FROM orders";
+    assertThat(sql(orders)).contains("\"1a 2b\"");
+    assertThat(run("get notes 1")).contains("served\"");
+    eventually(
+        () ->
+            assertThat(
+                    run("conflicts list orders").lines().filter(line -> line.contains("recorded")))
+                .hasSize(12));
+    sql("SET isochrone.write_concern = 'regions=2'; INSERT INTO orders VALUES (4, 'd')");
+
+    cluster.stop(HEIR);
+    asked = THIRD;
+    run("region failover eu-west --isolated");
+
+    assertThat(sql(orders)).contains("\"1a 2b 4d\"");
+    assertThat(sql("SELECT id FROM orders WHERE v = 'b'")).contains("[[2]]");
+    sql("INSERT INTO orders VALUES (5, 'late')");
     assertThat(run("get notes 1")).contains("served\"");
     assertThat(run("conflicts list notes")).contains("recorded");
   }

@@ -29,6 +29,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -115,7 +116,13 @@ class RegionFailoverTest {
       assertThat(users.get(key(1), Consistency.STRONG).document()).contains(row("replicated"));
       assertThat(users.put(key(2), row("heir")).header().home().region().name()).isEqualTo(heir);
       assertThatThrownBy(ahead::next).hasMessageContaining("the consumer has read further");
-      assertThat(nextRow(behind)).contains(row("heir"));
+      // Corrections of the late writes may come first. They repeat a row, or its absence.
+      assertThat(
+              Stream.generate(() -> nextRow(behind))
+                  .flatMap(Optional::stream)
+                  .filter(each -> !each.equals(row("replicated")))
+                  .findFirst())
+          .contains(row("heir"));
       assertThat(done(run("region failover %s", failed))).contains("was failed over before");
       assertThat(run("status").out()).contains("is failed over", "region failback " + failed);
       assertThat(run("region list").out()).contains("is failed over");

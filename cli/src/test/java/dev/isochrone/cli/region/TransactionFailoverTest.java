@@ -111,7 +111,10 @@ class TransactionFailoverTest {
     JsonNode failover = json(run("region failover %s --isolated --timeout 60 -o json", FAILED));
     assertThat(failover.path("cut")).isEqualTo(preview.at("/tables/0/complete_up_to"));
     assertThat(failover.path("lost_writes_exact").asBoolean()).isFalse();
-    assertThat(records()).isNotEmpty().hasSize(failover.path("lost_writes").asInt());
+    // The heir has recorded what it reverted, and goes on with what only the third region has.
+    assertThat(records())
+        .isNotEmpty()
+        .hasSizeBetween(failover.path("lost_writes").asInt(), lostWrites);
     assertThat(balances()).contains(new Account(FAILED, ACCOUNTS, 100));
     assertThat(total()).isZero();
 

@@ -1,5 +1,7 @@
 package dev.isochrone.chaos.sim.operator;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.isochrone.chaos.sim.SimulatedReceiver;
 import dev.isochrone.hlc.ClockReading;
 import dev.isochrone.hlc.HybridClock;
@@ -28,7 +30,9 @@ import dev.isochrone.replication.SenderEvent;
 import dev.isochrone.replication.driver.LinkListener;
 import dev.isochrone.replication.driver.LinkSet;
 import dev.isochrone.replication.driver.LinkTransport;
+import dev.isochrone.server.Stalls;
 import dev.isochrone.wire.cluster.ReplicaStatus;
+import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.zone.disk.OutboxLimits;
 import dev.isochrone.zone.links.PartitionLinks;
 import dev.isochrone.zone.partition.loss.RestorePage;
@@ -58,6 +62,7 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
 
   private final Node node;
   private final PartitionLinks links;
+  private final Stalls stalls;
 
   /** The present links, after those that have yet to stop. */
   private final Deque<LinkSet> sets = new ArrayDeque<>();
@@ -67,6 +72,7 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
 
   Links(Node node, PartitionReplica replica, LinkSource source, Supplier<List<Peer>> peers) {
     this.node = node;
+    this.stalls = new Stalls(node.id(), node.scheduler::nanos);
     this.links =
         new PartitionLinks(
             replica,
@@ -110,6 +116,8 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
 
   void tick() {
     links.tick();
+    links.correctLateWrites(task -> node.after(0, task), stalls);
+    assertThat(stalls.list()).noneMatch(Stall::isFailure);
     pollSoon();
     for (PartitionLinks.CopyTask task : links.copyTasks()) {
       if (!isCopying) {

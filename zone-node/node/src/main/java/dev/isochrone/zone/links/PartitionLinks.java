@@ -26,9 +26,11 @@ import dev.isochrone.zone.disk.OutboxLimits;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.homes.DepartureRelay;
 import dev.isochrone.zone.partition.homes.HeirsFirst;
+import dev.isochrone.zone.partition.homes.LateWriteSearch;
 import dev.isochrone.zone.partition.homes.RelocationWork;
 import dev.isochrone.zone.partition.homes.RowHandOver;
 import dev.isochrone.zone.partition.loss.LossRestorer;
+import dev.isochrone.zone.partition.loss.RowPull;
 import dev.isochrone.zone.partition.outbox.PeerCopier;
 import dev.isochrone.zone.partition.replica.LinkedOutbox;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -43,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +78,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
       LinkListener listener,
       Supplier<Optional<OutboxLimits>> outboxLimits,
       Supplier<Optional<Duration>> deletionsKept,
-      LossRestorer.Source lostRows) {}
+      RowPull.Source lostRows) {}
 
   /**
    * Work that puts rows into the outbox.
@@ -105,6 +108,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   private final RowHandOver handOver;
   private final RelocationWork relocation;
   private final LossRestorer restorer;
+  private final LateWriteSearch lateWrites;
   private final Residency residency;
   private final CopyRates rates = new CopyRates();
 
@@ -136,6 +140,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
         new LinkedOutbox(
             replica, () -> context.outboxLimits().get().isPresent(), context.deletionsKept());
     this.restorer = new LossRestorer(replica, directory, context.lostRows());
+    this.lateWrites = new LateWriteSearch(replica, directory, source.region(), context.lostRows());
     this.limitsCheckedNanos = context.ticker().nanos();
     this.directory = directory;
     this.relay = new DepartureRelay(replica);
@@ -334,6 +339,29 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
       hadWork |= takeTurn(task, stalls);
     }
     return hadWork;
+  }
+
+  /**
+   * Continues to correct the late writes that other regions have. Never blocks or throws; called by
+   * one thread.
+   *
+   * @param disk may block
+   */
+  public void correctLateWrites(Executor disk, Stalls stalls) {
+    if (context.deletionsKept().get().isEmpty()) {
+      return;
+    }
+    String work =
+        "the search of partition " + source.source().origin().partition() + " for late writes";
+    try {
+      lateWrites
+          .advance(disk)
+          .ifPresentOrElse(
+              why -> stalls.onFailure(work, Stalls.Cause.waiting("it " + why)),
+              () -> stalls.clear(work));
+    } catch (RuntimeException e) {
+      stalls.onFailure(work, e);
+    }
   }
 
   /** The tasks of {@link #copyRows}. Never blocks; called by the same thread. */

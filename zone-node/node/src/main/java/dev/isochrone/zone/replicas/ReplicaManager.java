@@ -58,6 +58,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -75,6 +76,7 @@ public final class ReplicaManager implements LocalReplicas {
   private static final long UNPURGED_ENTRIES_MAX = 2_048;
 
   private static final Duration COPY_PAUSE = Duration.ofMillis(20);
+  private static final Duration SEARCH_PAUSE = Duration.ofMillis(250);
 
   private record OpenReplica(
       PartitionReplica replica,
@@ -130,6 +132,7 @@ public final class ReplicaManager implements LocalReplicas {
     this.logs = new PartitionLogs(context, this::planned, this::onLogStopped);
     this.copies = Threads.scheduler("copies-" + context.config().node());
     Threads.every(copies, COPY_PAUSE, this::copyRows);
+    Threads.every(copies, SEARCH_PAUSE, this::correctLateWrites);
     this.retention = formatLevel.map(this::startRetention);
   }
 
@@ -549,6 +552,15 @@ public final class ReplicaManager implements LocalReplicas {
             "the cleanup after fetches",
             () -> openReplicas.values().forEach(ReplicaManager::cleanUpAfterFetches));
     quietCopies.after(hadWork);
+  }
+
+  private void correctLateWrites() {
+    Executor disk =
+        task -> {
+          copies.execute(task);
+          quietCopies.wake();
+        };
+    openReplicas.values().forEach(open -> open.links().correctLateWrites(disk, context.stalls()));
   }
 
   /** Waits for the disk, so the thread of the ticks must not call it. */

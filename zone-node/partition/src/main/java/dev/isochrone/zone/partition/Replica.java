@@ -3,9 +3,11 @@ package dev.isochrone.zone.partition;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A replica of a partition, as the background work of its leader uses it. Thread-safe. */
@@ -23,6 +25,11 @@ public interface Replica {
 
   /** Whether the partition is a child that has not copied all its rows yet. */
   boolean isAdopting();
+
+  /**
+   * Refuses to write over late writes while other regions may have rows that the disks have lost.
+   */
+  Optional<Refusal> checkVerified();
 
   /** Writes a command to the log. Completes when it is applied. */
   CompletableFuture<Outcome<ApplyResult.Acknowledged>> propose(Command command);

@@ -34,6 +34,7 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.replication.OutboxSlice;
+import dev.isochrone.zone.partition.homes.Corrections;
 import dev.isochrone.zone.partition.homes.LateChangeFinder;
 import dev.isochrone.zone.partition.homes.Ownership;
 import dev.isochrone.zone.partition.homes.OwnershipCommand;
@@ -53,6 +54,7 @@ import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
@@ -295,6 +297,21 @@ public final class FailoverHarness implements AutoCloseable {
     /** Takes all changes of the sender in one batch. */
     public ApplyResult receive(Member from) {
       return classify(from, 64 << 20).fold(this::apply, ApplyResult.Refused::new);
+    }
+
+    /** Corrects these copies of another region, as far as this leader may. */
+    void correct(List<KeyedRow> copies) {
+      new Corrections(OLD, new Ownership(region, directory, metadata()), store)
+          .next(copies)
+          .toOptional()
+          .flatMap(command -> command)
+          .ifPresent(this::apply);
+    }
+
+    List<KeyedRow> copies(int rows) {
+      return step(rows).keys().stream()
+          .flatMap(key -> store.newest(key).map(row -> new KeyedRow(key, row)).stream())
+          .toList();
     }
 
     /** Appends these rows to the outbox as for a peer that gets a copy of all rows. */

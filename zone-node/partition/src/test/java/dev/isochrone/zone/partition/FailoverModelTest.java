@@ -16,6 +16,7 @@ import dev.isochrone.testing.ForSeeds;
 import dev.isochrone.zone.partition.FailoverHarness.Member;
 import dev.isochrone.zone.partition.homes.Ownership;
 import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.store.record.KeyedRow;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -64,6 +65,25 @@ class FailoverModelTest {
     }
   }
 
+  @ForSeeds(100)
+  void failover_heirFailsAfterItsCorrections_nextHeirServesWhatTheFirstOneDid(long seed) {
+    try (FailoverHarness regions = new FailoverHarness()) {
+      new Run(seed, regions, List.of(BEFORE)).act();
+      regions.third.receive(regions.old);
+      regions.heir.follow(FAILED_OVER);
+      regions.third.follow(FAILED_OVER);
+      var served = IntStream.range(0, ROWS).mapToObj(regions.heir::document).toList();
+
+      regions.heir.correct(regions.third.copies(ROWS));
+      regions.third.receive(regions.heir);
+      regions.third.follow(FAILED_OVER_TWICE);
+      regions.old.follow(FAILED_OVER_TWICE);
+      regions.third.receive(regions.old);
+
+      assertThat(IntStream.range(0, ROWS).mapToObj(regions.third::document)).isEqualTo(served);
+    }
+  }
+
   /** An acknowledged write, with its sequence in its region's outbox. */
   private record Write(Member region, int row, long sequence) {}
 
@@ -82,17 +102,24 @@ class FailoverModelTest {
     private final Map<Member, Map<Integer, Known>> known = new HashMap<>();
     private int published = 1;
 
+    /** The answer to a search for late writes, which is on its way. */
+    private List<KeyedRow> page = List.of();
+
     Run(long seed, FailoverHarness regions, List<Directory> directories) {
       this.random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
       this.regions = regions;
       this.directories = directories;
     }
 
-    void play() {
+    void act() {
       for (int i = 0; i < STEPS; i++) {
         published = 1 + i * directories.size() / STEPS;
         step(anyRegion());
       }
+    }
+
+    void play() {
+      act();
       Directory last = directories.get(directories.size() - 1);
       regions.all.forEach(region -> follow(region, last));
       regions.converge(last);
@@ -106,7 +133,7 @@ class FailoverModelTest {
 
     private void step(Member region) {
       Member other = anyRegion();
-      switch (random.nextInt(16)) {
+      switch (random.nextInt(17)) {
         case 0 -> region.directory = directories.get(random.nextInt(published));
         case 1 -> follow(region, directories.get(random.nextInt(published)));
         case 2 -> region.directory = directories.get(published - 1);
@@ -116,6 +143,10 @@ class FailoverModelTest {
           }
         }
         case 4, 5, 6, 7, 8, 9, 10 -> deliver(other, region);
+        case 11 -> {
+          region.correct(page);
+          page = other.copies(ROWS);
+        }
         default -> write(region, random.nextInt(ROWS));
       }
       readStrongly(region);

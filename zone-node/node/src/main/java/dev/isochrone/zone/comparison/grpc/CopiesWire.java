@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -48,7 +49,12 @@ final class CopiesWire {
   }
 
   static RestoreRequest toProto(CopySubject subject, RestorePage.Query query) {
-    return RestoreRequest.newBuilder()
+    RestoreRequest.Builder request = RestoreRequest.newBuilder();
+    query
+        .filter()
+        .ifPresent(
+            only -> request.addAllTableId(only.tableIds()).setWriter(only.writer().number()));
+    return request
         .setSubject(subject)
         .setFirstSlot(query.slots().first())
         .setLastSlot(query.slots().last())
@@ -67,7 +73,13 @@ final class CopiesWire {
                     .region(),
                 new SlotRange(request.getFirstSlot(), request.getLastSlot()),
                 ProtoBytes.fromProto(request.getFrom()),
-                new HlcTimestamp(request.getSince())));
+                new HlcTimestamp(request.getSince()),
+                request.getTableIdCount() == 0
+                    ? Optional.empty()
+                    : Optional.of(
+                        new RestorePage.Filter(
+                            new Origin(request.getWriter()),
+                            Set.copyOf(request.getTableIdList())))));
   }
 
   static RestoreAnswer toProto(RestorePage page) {

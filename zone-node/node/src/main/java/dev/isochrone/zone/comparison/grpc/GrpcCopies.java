@@ -22,7 +22,7 @@ import dev.isochrone.wire.grpc.LeaderCall;
 import dev.isochrone.wire.grpc.UnaryCall;
 import dev.isochrone.zone.comparison.RowScope;
 import dev.isochrone.zone.comparison.RowSource;
-import dev.isochrone.zone.partition.loss.LossRestorer;
+import dev.isochrone.zone.partition.loss.RowPull;
 import dev.isochrone.zone.partition.retention.PartitionProgress;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
@@ -89,8 +89,8 @@ public final class GrpcCopies implements RowSource {
         .fold(CopiesWire::fromProto, Outcome::refused);
   }
 
-  /** Asks other regions for the rows that partitions of this node have lost. */
-  public static LossRestorer.Source lostRows(Supplier<Directory> directory, Channels channels) {
+  /** Asks other regions for the rows that partitions of this node lack. */
+  public static RowPull.Source lostRows(Supplier<Directory> directory, Channels channels) {
     return (region, partition, asker, query) -> {
       Directory current = directory.get();
       GrpcCopies copies =

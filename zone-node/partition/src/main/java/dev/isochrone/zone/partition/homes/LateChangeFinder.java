@@ -152,7 +152,7 @@ public record LateChangeFinder(Region region, Directory directory) {
    * A new region serves no rows of an older one before it has their first copy, so no reader has
    * missed them.
    */
-  private boolean lacksFirstCopy(Region writer, PartitionMetadata log) {
+  boolean lacksFirstCopy(Region writer, PartitionMetadata log) {
     return directory.joinedLater().contains(region)
         && directory
             .region(writer)

@@ -1,7 +1,9 @@
 package dev.isochrone.zone.partition.loss;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.Relocation;
 import dev.isochrone.model.key.Slot;
@@ -33,12 +35,14 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Rows for a region whose disks went back in time, as another region has them: docs/adr/0058.
+ * Rows as another region has them, for a region whose disks went back in time (docs/adr/0058), or
+ * for an heir (docs/adr/0119).
  *
  * @param changes copies of rows, each followed by its conflict records; their sequences mean
  *     nothing
@@ -62,12 +66,21 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
           Duration.ofMillis(100));
 
   /**
-   * Asks for the rows of all tables in some slots.
+   * Asks for the rows in some slots.
    *
    * @param from the first stored key; empty for the first page
    * @param since the asker still has the versions of all regions up to this time
+   * @param filter empty for all rows
    */
-  public record Query(Region asker, SlotRange slots, Bytes from, HlcTimestamp since) {}
+  public record Query(
+      Region asker, SlotRange slots, Bytes from, HlcTimestamp since, Optional<Filter> filter) {
+    boolean includes(int tableId) {
+      return filter.isEmpty() || filter.get().tableIds().contains(tableId);
+    }
+  }
+
+  /** Limits a query to the rows of these tables whose newest version is from this region. */
+  public record Filter(Origin writer, Set<Integer> tableIds) {}
 
   public RestorePage {
     changes = List.copyOf(changes);
@@ -108,7 +121,9 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
       long bytes = 0;
       int scanned = 0;
       for (ActiveRule rule : metadata.parts().rules().values()) {
-        if (rule.isDropped() || directory.wasDropped(rule.tableId())) {
+        if (rule.isDropped()
+            || directory.wasDropped(rule.tableId())
+            || !query.includes(rule.tableId())) {
           continue;
         }
         TableSpec table = directory.table(rule.tableId()).orElseThrow(UNKNOWN_TABLE::asException);
@@ -132,7 +147,7 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
             return Outcome.done(new RestorePage(changes, end.get(), frozen, last));
           }
           slot = row.key().slot();
-          if ((mayBeLacked(row, table, query) || store.conflicts().hasAny(row.key()))
+          if (mayBeLacked(row, table, query, store)
               && isHeld(row.key(), table, directory, query.asker())) {
             for (Change change : copies(row, records)) {
               bytes += change.bytesMax();
@@ -188,10 +203,17 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
   /**
    * In a table with fewer copies or a relocation, the asker may have been handed older rows since.
    */
-  private static boolean mayBeLacked(KeyedRow row, TableSpec table, Query query) {
-    return row.row().version().stamp().at().isAfter(query.since())
+  private static boolean mayBeLacked(
+      KeyedRow row, TableSpec table, Query query, PartitionStore store) {
+    Stamp stamp = row.row().version().stamp();
+    boolean isNew = stamp.at().isAfter(query.since());
+    if (query.filter().isPresent()) {
+      return isNew && stamp.origin().equals(query.filter().get().writer());
+    }
+    return isNew
         || !table.placement().copies().isAll()
-        || table.isRelocated();
+        || table.isRelocated()
+        || store.conflicts().hasAny(row.key());
   }
 
   private static boolean isHeld(StoredKey key, TableSpec table, Directory directory, Region asker) {

@@ -362,9 +362,9 @@ public final class PartitionReplica implements Replica, AutoCloseable {
 
   @Override
   public CompletableFuture<Outcome<ApplyResult.Acknowledged>> propose(Command command) {
-    // Lost rows need room like the changes of a peer.
+    // Lost rows and corrections need room like the changes of a peer.
     Optional<Refusal> full =
-        command instanceof LossCommand.Restore
+        command instanceof LossCommand.Restore || command instanceof TransactionCommand.Revert
             ? checkSpace(/* freesSpace= */ false)
             : Optional.empty();
     Optional<Refusal> refusal =
@@ -715,11 +715,13 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     if (changes.isEmpty()) {
       return Optional.empty();
     }
-    Optional<Refusal> doubt =
-        remote.late().candidates().isEmpty()
-            ? checkStart()
-            : checkLoss().or(() -> startCheck().flatMap(StartCheck::checkVerified));
+    Optional<Refusal> doubt = remote.late().candidates().isEmpty() ? checkStart() : checkVerified();
     return doubt.or(() -> checkSpace(changes.stream().allMatch(Change::isDeletion)));
+  }
+
+  @Override
+  public Optional<Refusal> checkVerified() {
+    return checkLoss().or(() -> startCheck().flatMap(StartCheck::checkVerified));
   }
 
   private Optional<Refusal> checkStart() {

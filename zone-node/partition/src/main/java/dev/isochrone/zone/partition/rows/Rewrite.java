@@ -9,13 +9,14 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.Cause;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * A version that an heir writes for a cut: docs/adr/0077. Its mutation has the condition that the
- * row has not changed since the leader read it.
+ * A version that an heir writes for a cut (docs/adr/0077), or over a late write (docs/adr/0119).
+ * Its mutation has the condition that the row has not changed since the leader read it.
  */
 public record Rewrite(Mutation mutation, RowVersion.CauseOf cause) {
   /**
@@ -25,14 +26,32 @@ public record Rewrite(Mutation mutation, RowVersion.CauseOf cause) {
    */
   public static Rewrite undo(
       StoredKey key, StoredRow newest, Optional<StoredRow> kept, Mutation.RoutedBy routedBy) {
+    return of(key, newest, kept, new Condition.IsVersion(newest.version()), routedBy);
+  }
+
+  /**
+   * Writes a row again as it is, so that it replaces a late version in other regions.
+   *
+   * @param own empty if there is no row
+   */
+  public static Rewrite over(KeyedRow late, Optional<StoredRow> own, Mutation.RoutedBy routedBy) {
+    return of(late.key(), late.row(), own, Condition.on(own.map(StoredRow::version)), routedBy);
+  }
+
+  private static Rewrite of(
+      StoredKey key,
+      StoredRow lost,
+      Optional<StoredRow> kept,
+      Condition unchanged,
+      Mutation.RoutedBy routedBy) {
     Optional<RowVersion> source = kept.map(row -> RepeatedVersions.decode(key, row));
     return new Rewrite(
         new Mutation(
             key,
             source.filter(row -> !row.tombstone()).map(RowVersion::payload),
-            new Condition.IsVersion(newest.version()),
+            unchanged,
             routedBy,
-            source.orElseGet(() -> RepeatedVersions.decode(key, newest)).writtenBy(),
+            source.orElseGet(() -> RepeatedVersions.decode(key, lost)).writtenBy(),
             Optional.empty()),
         RepeatedVersions.rewriteOf(kept.map(StoredRow::version)));
   }

@@ -249,7 +249,7 @@ public sealed interface TransactionCommand extends Command {
   }
 
   /**
-   * Writes inherited rows for a cut: docs/adr/0077.
+   * Writes inherited rows for a cut (docs/adr/0077), or over late writes (docs/adr/0119).
    *
    * @param lost versions that get conflict records. This command or an earlier one rewrites their
    *     rows

@@ -1,0 +1,90 @@
+package dev.isochrone.zone.partition.homes;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.Succession;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.Rewrite;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import dev.isochrone.zone.store.PartitionStore;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides which rows of another region have a late write that this heir lacks. Blocks on the disk.
+ *
+ * @param failed the region whose writes may be late
+ */
+public record Corrections(Region failed, Ownership heir, PartitionStore store) {
+
+  /**
+   * The command that rewrites the first of these rows, and records their late writes; empty if none
+   * is left. Refuses a row that the heir does not serve yet, because its value is not final.
+   */
+  public Outcome<Optional<TransactionCommand.Revert>> next(List<KeyedRow> copies) {
+    List<Rewrite> rewrites = new ArrayList<>();
+    List<KeyedRow> late = new ArrayList<>();
+    long bytes = 0;
+    for (KeyedRow copy : copies) {
+      Optional<TableSpec> table = heir.directory().table(copy.key().tableId());
+      Optional<Home> home =
+          table
+              .flatMap(spec -> Succession.locate(heir.directory(), spec, copy.key()))
+              .filter(found -> isInherited(found, copy.row().version()));
+      Optional<StoredRow> own = store.newest(copy.key());
+      if (home.isEmpty() || !isAhead(copy.row(), own)) {
+        continue;
+      }
+      Optional<Refusal> unserved = heir.check(table.orElseThrow(), home.get());
+      if (unserved.isPresent()) {
+        return Outcome.refused(unserved.get());
+      }
+      Rewrite rewrite = Rewrite.over(copy, own, routedBy(home.get()));
+      rewrites.add(rewrite);
+      late.add(copy);
+      bytes +=
+          rewrite.mutation().bytesMax()
+              + copy.key().bytes().length()
+              + copy.row().record().length();
+      if (bytes >= TransactionCommand.Part.BYTES_MAX) {
+        break;
+      }
+    }
+    return Outcome.done(
+        late.isEmpty()
+            ? Optional.empty()
+            : Optional.of(new TransactionCommand.Revert(rewrites, late)));
+  }
+
+  private boolean isInherited(Home home, Version version) {
+    int lostAt = home.former().getOrDefault(failed, 0);
+    return home.region().equals(heir.region())
+        && heir.directory().regionName(version.stamp().origin()).equals(Optional.of(failed))
+        && version.homeEpoch() < lostAt
+        && versions().isForced(failed, lostAt);
+  }
+
+  /** An heir without the row may have had the deletion, and forgotten it. */
+  private static boolean isAhead(StoredRow copy, Optional<StoredRow> own) {
+    return own.isPresent()
+        ? copy.version().compareTo(own.get().version()) > 0
+        : !RecordCodec.isTombstone(copy.record());
+  }
+
+  private Mutation.RoutedBy routedBy(Home home) {
+    return new Mutation.RoutedBy(home.ruleVersion(), home.epoch(), versions().current());
+  }
+
+  private HomeVersions versions() {
+    return heir.directory().overrides().versions();
+  }
+}
