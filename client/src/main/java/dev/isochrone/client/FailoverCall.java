@@ -13,7 +13,9 @@ import dev.isochrone.wire.grpc.UnaryCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -37,7 +39,7 @@ final class FailoverCall<Q, A, V> {
   private final TimeLimit deadline;
   private final CompletableFuture<V> result = new CompletableFuture<>();
   private boolean isRepeatable = true;
-  private boolean wasAnyBehind;
+  private final Set<RefusalCode> refusals = EnumSet.noneOf(RefusalCode.class);
 
   FailoverCall(
       Channels channels,
@@ -76,7 +78,14 @@ final class FailoverCall<Q, A, V> {
 
   /** Whether a server was not ready, or named another one. Call it after the result. */
   boolean wasAnyBehind() {
-    return wasAnyBehind;
+    return refusals.contains(RefusalCode.NOT_READY) || refusals.contains(RefusalCode.NOT_LEADER);
+  }
+
+  /** Whether a server found no leader, or a former one. Call it after the result. */
+  boolean wasLeaderMissing() {
+    return refusals.contains(RefusalCode.NO_LEADER)
+        || refusals.contains(RefusalCode.NOT_LEADER)
+        || refusals.contains(RefusalCode.NOT_CONFIRMED);
   }
 
   private void send(List<Address> servers, int next, Refusal lastRefusal) {
@@ -123,8 +132,7 @@ final class FailoverCall<Q, A, V> {
       public void onFailure(StatusRuntimeException failure, SendState sendState) {
         Refusal refusal =
             isRepeatable ? GrpcRefusals.ofRead(failure) : GrpcRefusals.ofWrite(failure, sendState);
-        wasAnyBehind |=
-            refusal.code() == RefusalCode.NOT_READY || refusal.code() == RefusalCode.NOT_LEADER;
+        refusals.add(refusal.code());
         if (refusal.kind() == RefusalKind.LATER || refusal.kind() == RefusalKind.ELSEWHERE) {
           send(servers, index + 1, withServer(servers.get(index), refusal));
         } else if (GrpcRefusals.isUnimplemented(failure)) {

@@ -85,6 +85,9 @@ import java.util.stream.Stream;
 public final class IsochroneClient implements AutoCloseable {
   private static final long POLL_MILLIS = 50;
 
+  /** Longer than {@link #POLL_MILLIS}, because nodes audit each attempt of a change. */
+  private static final Duration ELECTION_POLL = Duration.ofMillis(500);
+
   private final ClientConfig config;
   private final Channels channels;
   private final Dispatcher dispatcher;
@@ -372,25 +375,67 @@ public final class IsochroneClient implements AutoCloseable {
   /** Sends an idempotent request to the endpoints, then to all nodes, until one answers. */
   <Q, A, V> V askAnyNode(MethodDescriptor<Q, A> method, Q request, Function<A, Outcome<V>> parser)
       throws RefusedException {
-    return ask(dispatcher.directories().servers(), method, request, parser);
+    return ask(servers(), method, request, parser);
   }
 
-  /**
-   * Asks the servers in order until one answers. The call must be safe to repeat. If none does,
-   * they may have been replaced, so the client fetches the directory for its next call.
-   */
+  /** The endpoints, then all nodes. */
+  List<Address> servers() {
+    return dispatcher.directories().servers();
+  }
+
+  /** Like {@link #askNow}, but waits for an election. */
   <Q, A, V> V ask(
       List<Address> servers,
       MethodDescriptor<Q, A> method,
       Q request,
       Function<A, Outcome<V>> parser)
       throws RefusedException {
-    return ask(servers, failoverCall(method, request, parser, newDeadline()));
+    return askAcrossElection(method, request, parser, call -> call.send(servers));
   }
 
-  private <V> V ask(List<Address> servers, FailoverCall<?, ?, V> call) throws RefusedException {
+  /**
+   * Asks the servers in order until one answers. The call must be safe to repeat. Reports use it,
+   * because they must not wait for a leader to say that there is none.
+   */
+  <Q, A, V> V askNow(
+      List<Address> servers,
+      MethodDescriptor<Q, A> method,
+      Q request,
+      Function<A, Outcome<V>> parser)
+      throws RefusedException {
+    return answerOf(failoverCall(method, request, parser, newDeadline()).send(servers));
+  }
+
+  /**
+   * Repeats a call that was refused for lack of a leader, for half of the timeout. The other half
+   * is for the last attempt, whose outcome would be unknown if the deadline ended it.
+   */
+  private <Q, A, V> V askAcrossElection(
+      MethodDescriptor<Q, A> method,
+      Q request,
+      Function<A, Outcome<V>> parser,
+      Function<FailoverCall<Q, A, V>, CompletableFuture<V>> send)
+      throws RefusedException {
+    TimeLimit deadline = newDeadline();
+    TimeLimit lastAttempt = TimeLimit.in(deadline.remaining().dividedBy(2), deadline.ticker());
+    while (true) {
+      FailoverCall<Q, A, V> call = failoverCall(method, request, parser, deadline);
+      try {
+        return answerOf(send.apply(call));
+      } catch (RefusedException e) {
+        RefusalKind kind = e.refusal().kind();
+        boolean mayPass = kind == RefusalKind.LATER || kind == RefusalKind.ELSEWHERE;
+        if (!mayPass || !call.wasLeaderMissing() || !dispatcher.pause(ELECTION_POLL, lastAttempt)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** If no server answers, they may have been replaced, so this fetches the directory for later. */
+  private <V> V answerOf(CompletableFuture<V> call) throws RefusedException {
     try {
-      return join(call.send(servers));
+      return join(call);
     } catch (RefusedException e) {
       if (e.refusal().code() == RefusalCode.HOME_UNREACHABLE && !dispatcher.isClosed()) {
         ClientDirectoryCache directories = dispatcher.directories();
@@ -400,7 +445,10 @@ public final class IsochroneClient implements AutoCloseable {
     }
   }
 
-  /** The same, but asks again while a server catches up, as after its start or during a split. */
+  /**
+   * Like {@link #askNow}, but asks again while a server catches up, as after its start or during a
+   * split.
+   */
   <Q, A, V> V askUntilReady(
       List<Address> servers,
       MethodDescriptor<Q, A> method,
@@ -411,7 +459,7 @@ public final class IsochroneClient implements AutoCloseable {
     while (true) {
       FailoverCall<Q, A, V> call = failoverCall(method, request, parser, deadline);
       try {
-        return ask(servers, call);
+        return answerOf(call.send(servers));
       } catch (RefusedException e) {
         boolean mayPass = call.wasAnyBehind() && e.refusal().kind() != RefusalKind.NEVER;
         if (!mayPass || !dispatcher.pause(Duration.ofMillis(POLL_MILLIS), deadline)) {
@@ -430,9 +478,7 @@ public final class IsochroneClient implements AutoCloseable {
   /** The same for a request that must not be repeated once a node may have it. */
   <Q, A, V> V askOneNode(MethodDescriptor<Q, A> method, Q request, Function<A, Outcome<V>> parser)
       throws RefusedException {
-    return join(
-        failoverCall(method, request, parser, newDeadline())
-            .sendOnce(dispatcher.directories().servers()));
+    return askAcrossElection(method, request, parser, call -> call.sendOnce(servers()));
   }
 
   /**

@@ -69,7 +69,8 @@ public final class RegionRemovals {
    * @throws RefusedException the controllers have no leader, or can't be reached
    */
   public PendingRemovals pending() throws RefusedException {
-    return client.askAnyNode(
+    return client.askNow(
+        client.servers(),
         RegionsGrpc.getListRemovalsMethod(),
         ListRemovalsRequest.getDefaultInstance(),
         RemovalWire::fromProto);

@@ -88,8 +88,8 @@ public final class ReplicaMoves {
 
   /** The nodes of a region as its controllers see them, and what these do by themselves. */
   public NodeReport nodes(Region region) throws RefusedException {
-    return client.askRegion(
-        client.findRegion(region),
+    return client.askNow(
+        IsochroneClient.addresses(client.findRegion(region).nodes().values()),
         NodesGrpc.getListMethod(),
         NodesRequest.getDefaultInstance(),
         NodeReportWire::fromProto);

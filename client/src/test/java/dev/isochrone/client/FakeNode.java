@@ -51,6 +51,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -81,6 +82,9 @@ final class FakeNode implements AutoCloseable {
 
   /** Sends the descriptions of the cluster; a test can hold them back. */
   volatile Executor descriptions = Runnable::run;
+
+  /** The refusals of the next undrops. */
+  final Queue<Refusal> undropRefusals = new ConcurrentLinkedQueue<>();
 
   private final AtomicInteger descriptionCount = new AtomicInteger();
   private volatile int port;
@@ -306,11 +310,15 @@ final class FakeNode implements AutoCloseable {
     }
   }
 
-  /** Loses the answer to each undrop. */
-  private static final class BrokenUndrops extends TablesGrpc.TablesImplBase {
+  /** Refuses as the test says; after that, the answers to undrops get lost. */
+  private final class BrokenUndrops extends TablesGrpc.TablesImplBase {
     @Override
     public void undropTable(UndropTableRequest request, StreamObserver<TableAnswer> answers) {
-      answers.onError(Status.DEADLINE_EXCEEDED.asException());
+      Refusal refusal = undropRefusals.poll();
+      answers.onError(
+          refusal == null
+              ? Status.DEADLINE_EXCEEDED.asException()
+              : GrpcRefusals.toStatus(refusal, ""));
     }
   }
 

@@ -41,6 +41,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class IsochroneClientTest {
@@ -355,6 +357,40 @@ class IsochroneClientTest {
       TableSpec defined = cities.with(cities.attributes().withDefinition(Bytes.wrap(new byte[1])));
 
       assertRefused(RefusalCode.OUTCOME_UNKNOWN, () -> client.schema().undropTable(defined));
+    }
+  }
+
+  /** A table of SQL takes the path of calls that are not idempotent. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void undropTable_duringAnElection_getsTheNextLeadersAnswer(boolean isOfSql) throws Exception {
+    refuseUndrops(RefusalCode.NO_LEADER);
+    refuseUndrops(RefusalCode.NO_SUCH_TABLE);
+    try (IsochroneClient client = connect(cluster.config())) {
+      TableSpec cities = client.findTable(TableName.parse("cities"));
+      TableSpec defined = cities.with(cities.attributes().withDefinition(Bytes.wrap(new byte[1])));
+
+      assertRefused(
+          RefusalCode.NO_SUCH_TABLE, () -> client.schema().undropTable(isOfSql ? defined : cities));
+    }
+  }
+
+  @Test
+  void undropTable_unknownOutcomeDuringAnElection_isNotRepeated() throws Exception {
+    refuseUndrops(RefusalCode.NO_LEADER);
+    refuseUndrops(RefusalCode.NO_SUCH_TABLE);
+    cluster.node("eu-3").undropRefusals.clear();
+    try (IsochroneClient client = connect(cluster.config())) {
+      TableSpec cities = client.findTable(TableName.parse("cities"));
+      TableSpec defined = cities.with(cities.attributes().withDefinition(Bytes.wrap(new byte[1])));
+
+      assertRefused(RefusalCode.OUTCOME_UNKNOWN, () -> client.schema().undropTable(defined));
+    }
+  }
+
+  private void refuseUndrops(RefusalCode code) {
+    for (String node : List.of("eu-1", "eu-2", "eu-3", "us-1", "us-2")) {
+      cluster.node(node).undropRefusals.add(Refusal.of(code, "as the test says"));
     }
   }
 
