@@ -10,9 +10,9 @@ import org.apache.ratis.util.AwaitForSignal;
  * itself, so this class uses reflection.
  */
 final class ApplySignal {
-  private static final Field STATE = field("RaftServerImpl", "state");
-  private static final Field UPDATER = field("ServerState", "stateMachineUpdater");
-  private static final Field SIGNAL = field("StateMachineUpdater", "awaitForSignal");
+  private static final Field STATE = RatisInternals.field("RaftServerImpl", "state");
+  private static final Field UPDATER = RatisInternals.field("ServerState", "stateMachineUpdater");
+  private static final Field SIGNAL = RatisInternals.field("StateMachineUpdater", "awaitForSignal");
 
   private ApplySignal() {}
 
@@ -26,16 +26,6 @@ final class ApplySignal {
       SIGNAL.set(updater, signal);
     } catch (IllegalAccessException e) {
       throw new LinkageError("this JVM does not allow changing " + SIGNAL, e);
-    }
-  }
-
-  private static Field field(String type, String name) {
-    try {
-      Field field = Class.forName("org.apache.ratis.server.impl." + type).getDeclaredField(name);
-      field.setAccessible(true);
-      return field;
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this version of Ratis has no " + type + "." + name, e);
     }
   }
 }

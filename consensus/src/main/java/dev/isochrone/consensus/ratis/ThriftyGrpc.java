@@ -10,7 +10,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
-import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -33,8 +32,8 @@ import org.apache.ratis.util.AwaitForSignal;
  * need it, so it no longer pauses. The idea is that of "thrifty" in Moraru et al., <i>There Is More
  * Consensus in Egalitarian Parliaments</i>, 2013.
  *
- * <p>It also installs {@link ElectionGuard}, and completes the requests to install a state for
- * {@link AnnouncedMembers}.
+ * <p>It also installs {@link ElectionGuard} and {@link RecoveringAppender}, and completes the
+ * requests to install a state for {@link AnnouncedMembers}.
  */
 public final class ThriftyGrpc implements RpcType {
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -104,7 +103,7 @@ public final class ThriftyGrpc implements RpcType {
     }
   }
 
-  private static final class Appender extends GrpcLogAppender {
+  private static final class Appender extends RecoveringAppender {
     private final FollowerPauses pauses;
     private final AwaitForSignal signal = new LastingSignal(this);
 

@@ -65,12 +65,12 @@ class LeaderDiesDuringInstallTest {
       harness.until("applied", () -> harness.stateMachine(away).texts().size() == 3);
       harness.stateMachine(away).persist();
       harness.stop(away);
-      propose(harness, leader, "b", ENTRIES);
+      harness.fill("b", ENTRIES);
       harness.until("applied", () -> harness.stateMachine(next).texts().size() == 3 + ENTRIES);
       if (nextLog == NextLog.BEGINS_EARLIER) {
         harness.purge(next);
       }
-      propose(harness, leader, "c", ENTRIES);
+      harness.fill("c", ENTRIES);
       harness.until("applied", () -> harness.stateMachine(next).texts().size() == 3 + 2 * ENTRIES);
       harness.purge(leader);
       if (nextLog == NextLog.BEGINS_AT_THE_SAME_ENTRY) {
@@ -108,7 +108,7 @@ class LeaderDiesDuringInstallTest {
       MemberId leader = harness.leader();
       MemberId away = harness.followers(leader).get(0);
       harness.stop(away);
-      propose(harness, leader, "a", ENTRIES);
+      harness.fill("a", ENTRIES);
       harness.purge(leader);
       harness.start(away);
       requested.await();

@@ -21,11 +21,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -34,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members of a group are replaced while it works. */
+@Tag("ci")
 @TestInstance(Lifecycle.PER_CLASS)
 class MemberChangesTest {
   /** Enough to fill several segments. */
@@ -123,7 +128,7 @@ class MemberChangesTest {
       harness.start(joins);
       harness.result(replace(harness, leaves, joins));
       harness.forget(leaves);
-      harness.propose(leader, "a", 10).forEach(harness::result);
+      harness.fill("a", 10);
 
       harness.start(leaves);
       harness.result(replace(harness, joins, leaves));
@@ -177,20 +182,28 @@ class MemberChangesTest {
             };
     try (RatisGroupHarness harness =
         new RatisGroupHarness(nodes, nodes.members().subList(0, 3), firstIsSlow)) {
-      MemberId leader = harness.leader();
-      MemberId away = harness.followers(leader).get(0);
+      MemberId away = harness.followers(harness.leader()).get(0);
       harness.stop(away);
-      harness.propose(leader, "a", PURGED_ENTRIES).forEach(harness::result);
-      harness.purge(leader);
+      harness.fill("a", PURGED_ENTRIES);
+      for (MemberId mayLead : harness.followers(away)) {
+        harness.until(
+            "applied", () -> harness.stateMachine(mayLead).texts().size() == PURGED_ENTRIES);
+        harness.purge(mayLead);
+      }
       harness.start(away);
       harness.result(requested);
-      loseInstallRequests(away);
+      loseInstallRequests(harness, away);
       harness.start(nodes.members().get(3).id());
       harness.until(
           "four members",
-          () -> harness.result(harness.group(leader).changeMembers(nodes.members())).isEmpty());
-      harness.propose(leader, "b", 1).forEach(harness::result);
-      harness.stateMachine(leader).checkpoint();
+          () ->
+              harness
+                  .result(harness.group(harness.leader()).changeMembers(nodes.members()))
+                  .isEmpty());
+      harness.fill("b", 1);
+      for (MemberId source : harness.followers(away)) {
+        harness.until("applied", () -> harness.stateMachine(source).texts().contains("b0"));
+      }
 
       changed.complete(null);
       var follower = (RatisGroup<?>) harness.group(away);
@@ -208,19 +221,78 @@ class MemberChangesTest {
 
       assertThat(follower.members()).hasSize(4);
     } finally {
+      changed.complete(null);
       CodeInjectionForTesting.remove(INSTALL_REQUEST);
     }
   }
 
-  private static void loseInstallRequests(MemberId member) {
+  private static void loseInstallRequests(RatisGroupHarness harness, MemberId member) {
     CodeInjectionForTesting.put(
         INSTALL_REQUEST,
         (self, leader, request) -> {
-          if (member.name().equals(String.valueOf(self))) {
+          if (request[0] instanceof InstallSnapshotRequestProto install
+              && harness.isAddressedTo(member, install.getServerRequest())) {
             throw new IllegalStateException("the request is lost");
           }
           return false;
         });
+  }
+
+  @Test
+  void changeMembers_sendingToAMemberHasFailed_doesNotWaitForThatMember() {
+    try (RatisGroupHarness harness = threeOfFour()) {
+      MemberId away = harness.followers(harness.leader()).get(0);
+      harness.stop(away);
+      harness.result(failNextAppend(harness, away));
+      harness.start(nodes.members().get(3).id());
+
+      assertThat(harness.result(harness.group(harness.leader()).changeMembers(nodes.members())))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void changeMembers_sendingToTheNewMemberHasFailed_itGetsEntries() {
+    try (RatisGroupHarness harness = threeOfFour()) {
+      MemberId joins = nodes.members().get(3).id();
+      CompletableFuture<Void> failed = failNextAppend(harness, joins);
+      harness.start(joins);
+      harness.result(replace(harness, harness.followers(harness.leader()).get(0), joins));
+      harness.fill("a", 1);
+
+      assertThat(failed).isDone();
+      harness.until("the entry arrives", () -> harness.stateMachine(joins).texts().contains("a0"));
+    }
+  }
+
+  @Test
+  void propose_sendingToAMemberHasFailed_itsAnswersStillCount() {
+    try (RatisGroupHarness harness = threeOfFour()) {
+      harness.fill("before", 1); // From the first commit on, Ratis caches whose answers count.
+      List<MemberId> followers = harness.followers(harness.leader());
+      harness.result(failNextAppend(harness, followers.get(0)));
+      harness.stop(followers.get(1));
+
+      assertThat(harness.result(harness.group(harness.leader()).propose(new TestProposal("a"))))
+          .isInstanceOf(Applied.class);
+    }
+  }
+
+  /** The leader's thread for this member throws once, as when a purge removes what it reads. */
+  private static CompletableFuture<Void> failNextAppend(RatisGroupHarness harness, MemberId to) {
+    CompletableFuture<Void> failed = new CompletableFuture<>();
+    CodeInjectionForTesting.put(
+        GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST,
+        (self, none, request) -> {
+          if (request[0] instanceof AppendEntriesRequestProto append
+              && harness.isAddressedTo(to, append.getServerRequest())
+              && failed.complete(null)) {
+            CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
+            throw new IllegalStateException("the entry is purged");
+          }
+          return false;
+        });
+    return failed;
   }
 
   /** A member that has not joined yet must not stand for election, whatever it knows. */

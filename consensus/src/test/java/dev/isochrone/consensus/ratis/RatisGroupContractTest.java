@@ -74,7 +74,7 @@ class RatisGroupContractTest extends GroupContract {
     harness.stateMachine(stopped).persist();
 
     harness.stop(stopped);
-    propose(harness, harness.leader(), "b", ENTRIES);
+    harness.fill("b", ENTRIES);
     harness.members().stream().filter(m -> !m.equals(stopped)).forEach(m -> purge(harness, m));
     harness.start(stopped);
 
@@ -112,7 +112,7 @@ class RatisGroupContractTest extends GroupContract {
     RatisGroupHarness harness = new RatisGroupHarness(nodes);
     int proposed = 0;
     for (; proposed < 4 * ENTRIES; proposed += ENTRIES) {
-      propose(harness, harness.leader(), "a" + proposed + "-", ENTRIES);
+      harness.fill("a" + proposed + "-", ENTRIES);
       int soFar = proposed + ENTRIES;
       checkpoint(harness, harness.members(), soFar);
     }
@@ -126,7 +126,7 @@ class RatisGroupContractTest extends GroupContract {
     harness.stop(stopped);
     List<MemberId> others = harness.followers(stopped);
     for (int round = 0; round < 3; round++, proposed += ENTRIES) {
-      propose(harness, harness.leader(), "b" + proposed + "-", ENTRIES);
+      harness.fill("b" + proposed + "-", ENTRIES);
       checkpoint(harness, others, proposed + ENTRIES);
     }
     for (MemberId member : others) {

@@ -25,6 +25,8 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 
 /**
  * A group on Ratis servers in this process. Closing a server takes four seconds, so the servers are
@@ -32,6 +34,7 @@ import java.util.function.UnaryOperator;
  */
 final class RatisGroupHarness implements GroupTestHarness {
   private static final Duration DEADLINE = Duration.ofSeconds(60);
+  private static final int BURST_MAX = 100;
 
   private final GroupId id = new GroupId(UUID.randomUUID());
   private final RatisNodes nodes;
@@ -131,11 +134,37 @@ final class RatisGroupHarness implements GroupTestHarness {
     start(member, stateMachine);
   }
 
+  /**
+   * Commits many {@link #texts}, each once. On a busy machine such a burst can cost a leader its
+   * majority; the next leader then gets the rest.
+   */
+  void fill(String prefix, int count) {
+    List<String> missing = new ArrayList<>(GroupTestHarness.texts(prefix, count));
+    until(
+        "the entries are committed",
+        () -> {
+          MemberId leader = leader();
+          missing.removeAll(Set.copyOf(stateMachine(leader).texts()));
+          missing.stream()
+              .limit(BURST_MAX)
+              .map(text -> group(leader).propose(new TestProposal(text)))
+              .toList()
+              .forEach(this::result);
+          return missing.isEmpty();
+        });
+  }
+
   /** Makes a checkpoint, and removes the full segments before it from the member's log. */
   void purge(MemberId member) {
     stateMachine(member).checkpoint();
     long upTo = stateMachine(member).checkpointedUpTo().index() - 1;
     ((RatisGroup<?>) group(member)).division().getRaftLog().purge(upTo).join();
+  }
+
+  /** For Ratis' hooks, which also see the requests of other tests with the same member names. */
+  boolean isAddressedTo(MemberId member, RaftRpcRequestProto request) {
+    return id.equals(new GroupId(RaftGroupId.valueOf(request.getRaftGroupId().getId()).getUuid()))
+        && request.getReplyId().toStringUtf8().equals(member.name());
   }
 
   private PeerTermClient peerTermsFor(MemberId asker) {
