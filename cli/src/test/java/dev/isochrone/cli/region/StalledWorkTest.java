@@ -69,6 +69,7 @@ class StalledWorkTest {
           "group mailer has stopped: its table was dropped, truncated",
           "group nightly does not advance");
 
+      cluster.skipAtNodes(Duration.ofSeconds(5)); // Stalls the clock until its bound is saved.
       sql.execute("DELETE FROM t");
       done(run("table drop feed_groups.mailer --yes"));
       eventually(() -> done(run("status")));

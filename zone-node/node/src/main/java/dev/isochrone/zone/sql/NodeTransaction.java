@@ -8,6 +8,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.SessionToken;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +91,13 @@ final class NodeTransaction implements StoreTransaction {
               /* locksAll= */ false,
               /* waivesStandbys= */ false,
               options.isReadCommitted());
-      join(SqlErrors.valueOf(context.transactions().begin(wanted)));
+      join(
+          SqlErrors.valueOf(
+              waiter.repeat(
+                  waiter.deadline(),
+                  refusal -> refusal.code() == RefusalCode.CLOCK_STALLED,
+                  deadline ->
+                      CompletableFuture.completedFuture(context.transactions().begin(wanted)))));
       isHeld = !options.isReadCommitted();
       Objects.requireNonNull(begun).transaction().measure(traffic);
     }
