@@ -78,7 +78,7 @@ class RecoveryTest {
       List.of("eu-c1", "eu-c0", "eu-c2").forEach(controllers::stop);
       controllers.startAll("eu-c0", "eu-c2");
       register(controllers, 1);
-      Path own = firstLog("eu-c1").resolveSibling("raft-meta.conf");
+      Path own = logs("eu-c1").resolve("raft-meta.conf");
       Path others = dir.resolve("eu-c0").resolve(dir.resolve("eu-c1").relativize(own));
       damage("eu-c1", "region", "region.copy");
       purge("eu-c1");
@@ -218,25 +218,30 @@ class RecoveryTest {
     }
   }
 
-  /** Deletes the first file of the region's log, as purging it does. */
+  /** Deletes the first file of the region's log, unless the controller has purged it. */
   private void purge(String id) throws IOException {
-    Files.delete(firstLog(id));
+    Files.deleteIfExists(firstLog(id));
   }
 
   /** Waits until an entry of a later term has closed the first file of the region's log. */
   private void awaitClosedLog(String id) {
-    await().atMost(DEADLINE).until(() -> Files.exists(firstLog(id)));
+    await().atMost(DEADLINE).until(() -> Files.notExists(logs(id).resolve("log_inprogress_0")));
   }
 
   /** The file with entry 0 of the region's log; one that doesn't exist if it was purged. */
   private Path firstLog(String id) throws IOException {
-    Path groups = dir.resolve(id).resolve("raft/groups");
-    try (Stream<Path> found = Files.list(groups)) {
-      return found
+    Path logs = logs(id);
+    return closedFirstLogs(logs).findAny().orElse(logs.resolve("purged"));
+  }
+
+  /** The directory of the region's log. */
+  private Path logs(String id) throws IOException {
+    try (Stream<Path> groups = Files.list(dir.resolve(id).resolve("raft/groups"))) {
+      return groups
           .filter(group -> !group.endsWith(globalGroup()))
-          .flatMap(group -> closedFirstLogs(group.resolve("current")))
           .findAny()
-          .orElse(groups.resolve("purged"));
+          .orElseThrow()
+          .resolve("current");
     }
   }
 

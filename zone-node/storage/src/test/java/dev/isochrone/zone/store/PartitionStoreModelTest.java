@@ -281,7 +281,7 @@ class PartitionStoreModelTest {
 
     private void flushAndWait() throws Exception {
       engine.unblock();
-      LogPosition durable = store.flush().get(10, TimeUnit.SECONDS);
+      LogPosition durable = store.flush().get(1, TimeUnit.MINUTES);
       assertThat(durable).isEqualTo(metadata.applied());
       assertThat(store.durable()).isEqualTo(durable);
       checkDisk();

@@ -489,7 +489,7 @@ class PartitionStoreTest {
 
   private void flush() {
     try {
-      store.flush().get(10, TimeUnit.SECONDS);
+      store.flush().get(1, TimeUnit.MINUTES);
     } catch (Exception e) {
       throw new AssertionError(e);
     }

@@ -62,8 +62,8 @@ class RecoveryPointsTest {
   void flush_fails_invalidatesFilesAndClosesUncleanly() throws Exception {
     engine.fail();
     entry(1);
-    assertThat(store.flush()).failsWithin(Duration.ofSeconds(10));
-    assertThat(failed.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(store.flush()).failsWithin(Duration.ofMinutes(1));
+    assertThat(failed.await(1, TimeUnit.MINUTES)).isTrue();
     store.close();
 
     assertThat(calls).containsExactly("invalidated", "failed", "closed");

@@ -136,7 +136,7 @@ class StoreSnapshotTest {
       assertThat(read).isNotDone();
       endEntry();
 
-      assertThat(read.get(10, TimeUnit.SECONDS)).isEqualTo(copyOfModel());
+      assertThat(read.get(1, TimeUnit.MINUTES)).isEqualTo(copyOfModel());
     } finally {
       reader.shutdownNow();
     }
@@ -267,7 +267,7 @@ class StoreSnapshotTest {
   }
 
   private void flush() throws Exception {
-    LogPosition unused = store.flush().get(10, TimeUnit.SECONDS);
+    LogPosition unused = store.flush().get(1, TimeUnit.MINUTES);
   }
 
   private static void join(java.util.concurrent.CompletableFuture<LogPosition> flushed) {

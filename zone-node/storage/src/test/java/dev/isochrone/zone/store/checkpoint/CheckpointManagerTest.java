@@ -17,7 +17,6 @@ import dev.isochrone.zone.store.xodus.XodusCleaner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.awaitility.Awaitility;
@@ -135,7 +134,6 @@ class CheckpointManagerTest extends CheckpointedReplica {
     awaitCheckpoint(first, 2 * EVERY_BYTES);
 
     Awaitility.await()
-        .atMost(Duration.ofSeconds(10))
         .untilAsserted(
             () ->
                 assertThat(root.resolve("checkpoints"))
@@ -347,7 +345,6 @@ class CheckpointManagerTest extends CheckpointedReplica {
     first.engine().write(KvBatch.of(List.of(new KvChange.Delete(ColumnFamily.ROWS, lost))));
 
     Awaitility.await()
-        .atMost(Duration.ofSeconds(10))
         .untilAsserted(
             () -> {
               first.onFlushed(metadata, 20 * EVERY_BYTES);
@@ -432,9 +429,7 @@ class CheckpointManagerTest extends CheckpointedReplica {
       CheckpointManager second = open(disk);
       try {
         second.onFlushed(metadata, EVERY_BYTES);
-        Awaitility.await()
-            .atMost(Duration.ofSeconds(10))
-            .until(() -> second.checkpointed().index() == 20 || !failures.isEmpty());
+        Awaitility.await().until(() -> second.checkpointed().index() == 20 || !failures.isEmpty());
       } catch (StoppingDisk.Stopped e) {
         assertThat(disk.hasStopped()).isTrue();
       } finally {

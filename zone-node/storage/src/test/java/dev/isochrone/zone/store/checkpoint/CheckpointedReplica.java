@@ -27,7 +27,6 @@ import dev.isochrone.zone.store.xodus.XodusEngines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -147,7 +146,6 @@ abstract class CheckpointedReplica {
   /** A flush makes no checkpoint while another one is being verified, so this repeats the call. */
   void awaitCheckpoint(CheckpointManager checkpoints, long logBytes) {
     Awaitility.await()
-        .atMost(Duration.ofSeconds(10))
         .until(
             () -> {
               checkpoints.onFlushed(metadata, logBytes);
@@ -157,7 +155,7 @@ abstract class CheckpointedReplica {
   }
 
   static void awaitGone(Path path) {
-    Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> !Files.exists(path));
+    Awaitility.await().until(() -> !Files.exists(path));
   }
 
   /**

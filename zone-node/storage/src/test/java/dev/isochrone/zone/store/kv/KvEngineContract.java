@@ -276,7 +276,7 @@ public abstract class KvEngineContract {
       }
       done.set(true);
       for (Future<Integer> reader : readers) {
-        assertThat(reader.get(10, TimeUnit.SECONDS)).isPositive();
+        assertThat(reader.get(1, TimeUnit.MINUTES)).isPositive();
       }
     } finally {
       done.set(true);

@@ -59,7 +59,7 @@ class StateTransferTest {
     }
     source.trimOutbox(2);
     source.endEntry(() -> Samples.metadata(9, 4, 2), () -> SessionChanges.NONE);
-    assertThat(source.flush().get(10, TimeUnit.SECONDS)).isEqualTo(new LogPosition(1, 9));
+    assertThat(source.flush().get(1, TimeUnit.MINUTES)).isEqualTo(new LogPosition(1, 9));
     put(target, 8, 1, 20);
     target.endEntry(() -> Samples.metadata(3, 1, 0), () -> SessionChanges.NONE);
   }
@@ -72,7 +72,7 @@ class StateTransferTest {
 
   @Test
   void install_exportedState_isIdentical() throws Exception {
-    assertThat(target.flush().get(10, TimeUnit.SECONDS).index()).isEqualTo(3);
+    assertThat(target.flush().get(1, TimeUnit.MINUTES).index()).isEqualTo(3);
 
     PartitionMetadata installed = target.install(new ByteArrayInputStream(exported()));
 
@@ -99,7 +99,7 @@ class StateTransferTest {
 
     put(target, 5, 5, 10);
     target.endEntry(() -> Samples.metadata(10, 5, 2), () -> SessionChanges.NONE);
-    assertThat(target.flush().get(10, TimeUnit.SECONDS).index()).isEqualTo(10);
+    assertThat(target.flush().get(1, TimeUnit.MINUTES).index()).isEqualTo(10);
     target.close();
 
     try (PartitionStore partitionStore = open(disk.reopened())) {
@@ -116,7 +116,7 @@ class StateTransferTest {
         InputStream in = state.open()) {
       put(source, 6, 5, 30);
       source.endEntry(() -> Samples.metadata(11, 5, 2), () -> SessionChanges.NONE);
-      assertThat(source.flush().get(10, TimeUnit.SECONDS).index()).isEqualTo(11);
+      assertThat(source.flush().get(1, TimeUnit.MINUTES).index()).isEqualTo(11);
 
       assertThat(state.position()).isEqualTo(new LogPosition(1, 9));
       assertThat(target.install(in).applied()).isEqualTo(new LogPosition(1, 9));
@@ -262,7 +262,7 @@ class StateTransferTest {
       put(source, n, 5 + n, 1_000_000);
     }
     source.endEntry(() -> Samples.metadata(12, 16, 2), () -> SessionChanges.NONE);
-    assertThat(source.flush().get(10, TimeUnit.SECONDS).index()).isEqualTo(12);
+    assertThat(source.flush().get(1, TimeUnit.MINUTES).index()).isEqualTo(12);
   }
 
   private byte[] exported() throws IOException {

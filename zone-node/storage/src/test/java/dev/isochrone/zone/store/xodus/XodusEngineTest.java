@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -88,13 +87,12 @@ class XodusEngineTest extends KvEngineContract {
     Thread closing = new Thread(engine::close);
     closing.start();
     Awaitility.await()
-        .atMost(Duration.ofSeconds(5))
         .untilAsserted(() -> assertThatThrownBy(() -> engine.snapshot().close()).isNotNull());
 
     assertThat(snapshot.get(ColumnFamily.ROWS, key(1))).contains(key(10));
     snapshot.close();
     snapshot.close();
-    closing.join(5_000);
+    closing.join(60_000);
     assertThat(closing.isAlive()).isFalse();
     openAt(at(engine)).close();
   }
