@@ -66,8 +66,8 @@
     <!-- What a build at one's desk leaves out, so that it takes minutes (CONTRIBUTING.md, Tests). -->
     <tests.excluded>ci | full</tests.excluded>
     <seeds.percent>20</seeds.percent>
-    <sim.seeds>60</sim.seeds>
-    <operator.seeds>10</operator.seeds>
+    <sim.seeds>20</sim.seeds>
+    <operator.seeds>4</operator.seeds>
     <application.seeds>4</application.seeds>
     <docs.pages>README.md</docs.pages>
     <tests.processes.phase>none</tests.processes.phase>

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Queries and views over two regions, under access control. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("ci")
 class QueryClusterTest {
   private static final String DONE = "00000";
   private static final String PASSWORD = "battery-staple";

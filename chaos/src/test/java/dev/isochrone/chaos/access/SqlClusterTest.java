@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** SQL over pgJDBC in two regions, under access control. Each test has tables of its own. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("ci")
 class SqlClusterTest {
   private static final String DONE = "00000";
   private static final String PASSWORD = "battery-staple";

@@ -14,9 +14,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests when the launcher of a checkout builds, and which builds it keeps. */
+@Tag("ci")
 class LauncherBuildTest extends LauncherFixture {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

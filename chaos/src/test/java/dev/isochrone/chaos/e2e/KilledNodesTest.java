@@ -93,6 +93,7 @@ class KilledNodesTest {
   }
 
   @Test
+  @Tag("full")
   void kill_receivingRegion_catchesUpFromItsCursor() throws Exception {
     Table table = cluster.client(EU_WEST).table("cities");
     SortedMap<Integer, Document> acknowledged = putAll(table, 0, 200);

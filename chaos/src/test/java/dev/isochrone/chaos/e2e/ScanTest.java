@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Scans real regions: at home, nearby, and while a leader is killed. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("ci")
 class ScanTest {
   private ThreeRegionCluster cluster;
 
@@ -173,7 +174,6 @@ class ScanTest {
         .containsExactlyInAnyOrder(one.getVersionHlc(), two.getVersionHlc());
   }
 
-  @Tag("ci")
   @Test
   void scan_leaderKilled_resumesWithoutGapsOrDuplicates() throws Exception {
     Table table = cluster.client(US_EAST).table("cities");

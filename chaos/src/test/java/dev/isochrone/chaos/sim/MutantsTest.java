@@ -28,12 +28,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tests that the simulator detects deliberate bugs. */
+@Tag("full")
 class MutantsTest {
   /** Deliberate bugs, each inserted at one mutation point. */
   enum Mutant implements MutationPoints {

@@ -8,6 +8,7 @@ import dev.isochrone.testing.ForSeeds;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +64,7 @@ class SimulatorTest {
   }
 
   @Test
+  @Tag("ci")
   void run_whileRegionsJoinAndDepart_keepsAllInvariants() {
     SimulationResult.Tally tally = run(Scenario.FIRST_SEED_WITH_STEPS, SEEDS_WITH_STEPS);
 
@@ -81,6 +83,7 @@ class SimulatorTest {
   }
 
   @Test
+  @Tag("ci")
   void run_whileHomesMove_keepsAllInvariants() {
     SimulationResult.Tally tally = run(Scenario.FIRST_SEED_WITH_MOVES, SEEDS_WITH_MOVES);
 
@@ -104,6 +107,7 @@ class SimulatorTest {
 
   /** In these seeds, a region is failed over while its former rows are on their way to a third. */
   @Test
+  @Tag("ci")
   void run_failoverDuringChainOfMoves_keepsAllInvariants() {
     List.of(2_000_063L, 2_001_599L, 2_001_701L).forEach(seed -> run(seed, 1));
   }
@@ -118,11 +122,13 @@ class SimulatorTest {
   }
 
   @Test
+  @Tag("full")
   void run_sameSeedWithSteps_hasSameTrace() {
     run_sameSeed_hasSameTrace(Scenario.FIRST_SEED_WITH_STEPS + 3);
   }
 
   @Test
+  @Tag("full")
   void run_sameSeedWithFailovers_hasSameTrace() {
     run_sameSeed_hasSameTrace(Scenario.FIRST_SEED_WITH_MOVES + 5);
   }

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Rows that merge and expire, in three regions. Each test has its own tables. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("ci")
 class MergeAndExpiryTest {
   private static final String EU = "eu-west";
   private static final String US = "us-east";

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the contract on three Ratis servers in one process, with a new group for each test. */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("ci")
 class RatisGroupContractTest extends GroupContract {
   /** Many tests need a leader that stays, so elections begin no earlier than on a server. */
   static final GroupConfig CONFIG =
@@ -62,7 +63,6 @@ class RatisGroupContractTest extends GroupContract {
    * another one is down, so the test does it for them. In this situation Ratis can ask for an
    * install in an endless loop (RATIS-2500).
    */
-  @Tag("ci")
   @Test
   void restart_neededEntriesPurged_installsStateAndContinues() {
     RatisGroupHarness harness = new RatisGroupHarness(nodes);
@@ -106,7 +106,6 @@ class RatisGroupContractTest extends GroupContract {
    * Without purging, the log would fill memory and disk: Ratis keeps a record of each entry in
    * memory.
    */
-  @Tag("ci")
   @Test
   void purge_keepsEntriesThatAStoppedMemberNeeds() {
     RatisGroupHarness harness = new RatisGroupHarness(nodes);

@@ -64,6 +64,7 @@ import org.junit.jupiter.api.io.TempDir;
  * dev.isochrone.consensus.GroupContract} does not cover.
  */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("ci")
 class RatisNodeTest {
   private static final GroupContext ALONE =
       new GroupContext(
@@ -230,7 +231,6 @@ class RatisNodeTest {
     until(isSignalled::get);
   }
 
-  @Tag("ci")
   @Test
   void limitLogs_manyLogs_givesThemSmallSegments(@TempDir Path directory) throws IOException {
     Member member = new Member(new MemberId("m0"), "127.0.0.1", TestPorts.free());
@@ -249,7 +249,6 @@ class RatisNodeTest {
   }
 
   /** Ratis deletes segments in the order of its writes, so a write shows what came before it. */
-  @Tag("ci")
   @Test
   void propose_afterCheckpointOfLongLog_doesNotWaitForWholePurge(@TempDir Path directory)
       throws IOException {
@@ -277,7 +276,6 @@ class RatisNodeTest {
     }
   }
 
-  @Tag("ci")
   @Test
   void join_longLogSinceCheckpoint_shelvesItUntilItIsNeededOrPurged(@TempDir Path directory)
       throws IOException {

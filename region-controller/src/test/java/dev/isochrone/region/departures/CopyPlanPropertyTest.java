@@ -60,11 +60,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Homes move, and regions join, leave and are lost at random, also several at once. A map for each
  * region stands for its rows; the directory and {@link Recipients} are the product's.
  */
+@Tag("ci")
 class CopyPlanPropertyTest {
   private static final int FIRST_REGIONS = 5;
   private static final DomainName DOMAIN = new DomainName("most");

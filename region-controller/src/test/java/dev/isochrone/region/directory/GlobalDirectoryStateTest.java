@@ -32,12 +32,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GlobalDirectoryStateTest {
   private static final TableName ORDERS = TableName.parse("orders");
 
   @ForSeeds(300)
+  @Tag("ci")
   void apply_matchesModelAndIsIdempotent(long seed) {
     AnyCommands any = new AnyCommands(RandomGeneratorFactory.of("L64X128MixRandom").create(seed));
     GlobalDirectoryState state = GlobalDirectoryState.EMPTY;

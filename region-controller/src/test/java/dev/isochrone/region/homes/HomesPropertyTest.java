@@ -33,8 +33,10 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 
 /** Homes move, and regions fail and leave, at random. Checks what that does to each single row. */
+@Tag("ci")
 class HomesPropertyTest {
   private static final List<Region> REGIONS = List.of(EU, US, ASIA);
   private static final List<String> PLACES = REGIONS.stream().map(Region::name).toList();

@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plays rounds of ten seconds in a region of three nodes, whose partitions have a log each. */
@@ -163,6 +164,7 @@ class BalancePolicyTest {
   }
 
   @ForSeeds(60)
+  @Tag("ci")
   void decide_steadyLoadWithNoise_comesToRest_andKeepsLeadersSpread(long seed) {
     Random random = new Random(seed);
     int logs = 3 * (1 + random.nextInt(4));

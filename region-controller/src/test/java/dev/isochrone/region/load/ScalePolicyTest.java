@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -92,6 +93,7 @@ class ScalePolicyTest {
 
   /** The deployment follows each advice at once, and the load spreads evenly. */
   @Test
+  @Tag("ci")
   void advise_anySteadyLoad_settlesBelowTheLimit_withoutTurningBack() {
     for (double load = 0.05; load < 4.5; load += 0.35) {
       for (int first : List.of(1, 8)) {

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,6 +72,7 @@ class SizePolicyTest {
 
   @ParameterizedTest
   @ValueSource(ints = {4, 6, 9, 15, 21})
+  @Tag("ci")
   void partitions_nodesAreAdded_evenOutTheDisksOfEachZone_andThenStay(int nodes) {
     bytes = 10 * GIB;
     for (int node = 3; node < nodes; node++) {
@@ -96,6 +98,7 @@ class SizePolicyTest {
 
   /** The shared log can't be divided, and its partitions are small enough to merge. */
   @Test
+  @Tag("ci")
   void partitions_smallOneWasSplitForAnEmptyNode_isNotMergedAgain() {
     state = LogMovesTest.placed(3);
     bytes = 150L << 20;

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The DDL of SQL in the global directory. The fixture repeats and encodes each command. */
@@ -205,6 +206,7 @@ class DefinitionsTest {
   }
 
   @Test
+  @Tag("full")
   void drop_manyTimes_keepsOnlyTheLastTablesWithTheirIndexes() {
     for (int i = 0; i < Dropped.TABLES_MAX; i++) {
       directory.apply(drop("users", "emails"));

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kept drops in the global directory. The fixture repeats and encodes each command. */
@@ -80,6 +81,7 @@ class DroppedTablesTest {
   }
 
   @Test
+  @Tag("ci")
   void drop_ofTooManyTables_purgesTheOldest() {
     for (int i = 0; i <= Dropped.TABLES_MAX; i++) {
       directory.apply(

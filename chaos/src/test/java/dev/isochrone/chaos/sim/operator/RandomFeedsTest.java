@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
  * Runs the random operator with consumers of feeds. {@code -Dfeeds.seeds=N -Dfeeds.from=S} selects
  * other seeds, from 4000000 on.
  */
+@Tag("ci")
 class RandomFeedsTest {
   private static final Logger LOG = LoggerFactory.getLogger(RandomFeedsTest.class);
   private static final long SEEDS = Long.getLong("feeds.seeds", 2);

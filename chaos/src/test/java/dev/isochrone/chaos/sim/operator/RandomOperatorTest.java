@@ -8,11 +8,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the random operator. {@code -Doperator.seeds=N -Doperator.from=S} selects other seeds. */
+@Tag("ci")
 class RandomOperatorTest {
   private static final Logger LOG = LoggerFactory.getLogger(RandomOperatorTest.class);
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs the random operator with relocations. {@code -Drelocations.seeds=N} runs more seeds of each
  * kind.
  */
+@Tag("ci")
 class RandomRelocationsTest {
   @ParameterizedTest
   @EnumSource(names = {"DOMAINS", "RELOCATED_TRANSACTIONS"})
@@ -42,6 +44,7 @@ class RandomRelocationsTest {
         2_000_051, // A removal and the failover of its only heir waited for each other.
         2_000_286 // A link that began with a copy took its peer's position for invalid.
       })
+  @Tag("full")
   void run_seedThatOnceFailed_passes(long seed) {
     assertThat(OperatorRun.run(seed).counts()).containsKey("relocate");
   }

@@ -7,6 +7,7 @@ import dev.isochrone.chaos.sim.SimulationScheduler;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +18,7 @@ import org.slf4j.LoggerFactory;
  * Runs the random operator with transactions. {@code -Dtransactions.seeds=N -Dtransactions.from=S}
  * selects other seeds, from 1000000 on.
  */
+@Tag("ci")
 class RandomTransactionsTest {
   private static final Logger LOG = LoggerFactory.getLogger(RandomTransactionsTest.class);
 
@@ -84,11 +86,13 @@ class RandomTransactionsTest {
         1_001_395, // The relay of a lost region stopped a link for which its cut waited.
         1_001_433 // So did a copy of all rows.
       })
+  @Tag("full")
   void run_seedThatOnceFailed_passes(long seed) {
     assertThat(OperatorRun.run(seed).counts()).containsKey("seeds with losses");
   }
 
   @Test
+  @Tag("full")
   void run_sameSeed_hasSameTrace() {
     long seed = OperatorRun.TRANSACTIONS_FROM;
 

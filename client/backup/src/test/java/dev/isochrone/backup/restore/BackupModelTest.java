@@ -41,6 +41,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real writer, archive, pruning, selection and reader against a {@link ModelCluster}. */
@@ -62,6 +63,7 @@ class BackupModelTest {
   }
 
   @ForSeeds(3)
+  @Tag("ci")
   void backUp_killedAtEachCallOfTheStore_restoresEachListedMoment(long seed) throws Exception {
     Life whole = new Life(seed, /* crashAt= */ 0);
     whole.run(/* rounds= */ 4);

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -60,6 +61,7 @@ class S3StoreTest {
   }
 
   @Test
+  @Tag("ci")
   void purge_withObjectLock_keepsTheFileDeletedAndDestroysItLater() throws IOException {
     bucket.lockedKeys.add("p/f/a");
     createAndDelete(List.of("f/a", "f/b"));

@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,7 @@ class ContinuousViewTest {
         "SELECT at::date, units % 2 AS odd, sum(id::bigint) + 1 FROM sales GROUP BY 1, 2 HAVING count(*) > 1",
         "SELECT shop, total FROM sales GROUP BY 1, 2"
       })
+  @Tag("ci")
   void view_afterEachStepOfTwoKeepers_equalsItsQueryAtItsMoment(String query) {
     session.run(CREATE + query);
     Random random = new Random(query.hashCode());
@@ -135,6 +137,7 @@ class ContinuousViewTest {
   }
 
   @Test
+  @Tag("full")
   void view_beyondTheLimitOfATransaction_isLoadedWithItsStates() {
     session.run("INSERT INTO sales (id, units) SELECT g, g FROM generate_series(10, 62000) g");
     session.run(

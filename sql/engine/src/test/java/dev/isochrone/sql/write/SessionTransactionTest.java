@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 class SessionTransactionTest {
   /** With its index entries, a table of so many rows is too large for a transaction. */
   private static final String FILL =

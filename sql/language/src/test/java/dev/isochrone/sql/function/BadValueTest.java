@@ -18,6 +18,7 @@ import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,6 +55,7 @@ class BadValueTest {
 
   @ParameterizedTest
   @CsvSource({"9", "' '", "{", "1-", "'\"'"})
+  @Tag("ci")
   void parse_millionCharacters_givesValueOrSqlError(String unit) {
     String text = unit.repeat(1_000_000) + "1";
     Types.all().forEach(type -> allowSqlError(() -> type.parse(text, ENVIRONMENT)));
@@ -68,6 +70,7 @@ class BadValueTest {
     "/, 1e131071, 1e-16383, 22003",
     "^, 1, 1e131071, 0A000"
   })
+  @Tag("ci")
   void operator_hugeNumeric_isRefused(
       String symbol, BigDecimal left, BigDecimal right, String code) {
     Routine.Scalar body =

@@ -34,7 +34,7 @@ class ParserFuzzTest {
 
   /** The few differences are keywords in odd places, such as {@code SELECT a AND} for a label. */
   @Test
-  @Tag("ci")
+  @Tag("full")
   void parse_mutatedStatement_isASyntaxErrorWherePostgresFindsOne() throws Exception {
     Mutations mutations = new Mutations(1);
     List<String> differences = new ArrayList<>();

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,7 @@ class SpillTest {
         "SELECT count(b.s) FROM (VALUES (1), (2)) a (g) LEFT JOIN %s b ON b.k < a.g",
         "SELECT g FROM %s a WHERE NOT EXISTS (SELECT FROM %1$s b WHERE b.s = a.s AND b.g <> a.g)"
       })
+  @Tag("ci")
   void query_withLittleMemory_spills_andGivesTheSameRowsInTheSameOrder(String form) {
     String query = form.formatted(ROWS);
     List<String> inMemory = session.run(query);

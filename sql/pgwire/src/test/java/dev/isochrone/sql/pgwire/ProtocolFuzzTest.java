@@ -14,12 +14,14 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
 /**
  * Sends damaged conversations. The server answers or closes, has no internal error, and serves on.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("ci")
 class ProtocolFuzzTest {
   private static final int CONVERSATIONS = 10;
   private static final short NONE = 0;

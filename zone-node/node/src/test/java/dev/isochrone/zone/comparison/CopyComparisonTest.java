@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the rows of two stores while both change between any two reads. */
@@ -56,6 +57,7 @@ class CopyComparisonTest {
   }
 
   @ForSeeds(200)
+  @Tag("ci")
   void compare_whileRowsChange_findsExactlyWhatIsWrong(long seed) throws RefusedException {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     int slots = random.nextBoolean() ? 4 : Slot.COUNT;

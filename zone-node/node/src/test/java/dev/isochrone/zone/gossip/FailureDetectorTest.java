@@ -16,6 +16,7 @@ class FailureDetectorTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   @ForSeeds(10)
+  @Tag("ci")
   void deadNode_among300_isSuspectedEverywhereWithinTenSecondsAndForgivenAfterItsRestart(
       long seed) {
     GossipingCluster cluster = new GossipingCluster(300, seed);
@@ -43,6 +44,7 @@ class FailureDetectorTest {
   }
 
   @Test
+  @Tag("ci")
   void traffic_ofTheBusiestOf300_isAtMostTwiceThatOf12() {
     GossipingCluster small = new GossipingCluster(12, 1);
     GossipingCluster large = new GossipingCluster(300, 1);

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -61,6 +62,7 @@ class NoticeRelayTest {
   }
 
   @Test
+  @Tag("ci")
   void staleness_ofEveryPartitionOnEveryNode_staysBelow200MillisPlusTheWay() {
     run(1_000);
 
@@ -71,6 +73,7 @@ class NoticeRelayTest {
   }
 
   @Test
+  @Tag("ci")
   void staleness_rootsAndInnerNodesAreSuspected_isTheSameForTheOthers() {
     dead.addAll(regions.get(0).subList(0, 2));
     dead.add(regions.get(3).get(2));
@@ -81,6 +84,7 @@ class NoticeRelayTest {
   }
 
   @Test
+  @Tag("ci")
   void traffic_ofTheBusiestNode_isAtMostTwiceThatAmong12WhichTellEachOther() {
     long direct = 2 * 11 * SECONDS * 1_000 / INTERVAL_MILLIS;
     int directBytes =

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -194,6 +195,7 @@ class FailoverTracesTest extends BankFixture {
   /** The logged calls between the regions are PREPARE, INTENT, and COMMIT at the deputy. */
   @ParameterizedTest
   @CsvSource({"true,0", "true,1", "true,2", "true,3", "false,0", "false,1", "false,2", "false,3"})
+  @Tag("ci")
   void commitOverRegions_europeFailsAfterSoManyCalls_isAllOrNothing(
       boolean isPrimaryLost, int delivered) {
     Transaction transfer = transfer(isPrimaryLost ? banks.eu : banks.asia, ann, chen);

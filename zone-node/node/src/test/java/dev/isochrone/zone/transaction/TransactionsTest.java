@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -523,6 +524,7 @@ class TransactionsTest extends BankFixture {
   }
 
   @Test
+  @Tag("ci")
   void write_pastTheLimit_isRefusedAndTheRestCommitsInParts() {
     Transaction writer = banks.asia.begin();
     Optional<Document> large = Optional.of(Document.of(Map.of("filler", "x".repeat(1_000_000))));
@@ -572,6 +574,7 @@ class TransactionsTest extends BankFixture {
   }
 
   @Test
+  @Tag("ci")
   void transaction_tooOld_endsAndFreesItsLocks() {
     Transaction forgotten = transfer(banks.eu, ann, chen);
 

@@ -71,11 +71,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Compares the history of a replica under faults with a list of all versions. An answer must be
  * right, a refusal must be below the floor, and the floor must have a reason.
  */
+@Tag("ci")
 class HistoryModelTest {
   private static final Duration WINDOW = Duration.ofSeconds(1);
   private static final int ROWS = 8;

@@ -14,12 +14,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Checks every acknowledged write after regions wrote the same rows with delayed replication,
  * crashes and replays. Exactly one of these is true: the write is visible, a writer that had seen
  * it replaced it, or it is recorded as lost. All regions agree.
  */
+@Tag("ci")
 class MultiMasterAccountTest {
   private static final int STEPS = 120;
 

@@ -30,12 +30,14 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Applies one log to two replicas and a model. One replica runs without interruption; the other one
  * is flushed, crashes, restarts and installs a copied state at random entries. All must agree after
  * every entry.
  */
+@Tag("ci")
 class PartitionStateReplicasTest {
   private static final int ENTRIES = 60;
 

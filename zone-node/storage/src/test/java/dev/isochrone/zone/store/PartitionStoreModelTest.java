@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -54,6 +55,7 @@ class PartitionStoreModelTest {
       new StoreConfig(3_000, 1L << 30, Duration.ofNanos(40), 64L << 20, 256L << 20);
 
   @ForSeeds(400)
+  @Tag("ci")
   void randomHistory_matchesModel(long seed) throws Exception {
     run(new StoreHarness(seed, new MemoryDisk(new MemoryEngine())), 150);
   }

@@ -55,11 +55,13 @@ class DeletionHorizonTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("ci")
   void onSurvey_withMistake_isDetected(Mistake mistake) {
     assertDetected(seed -> run(seed, mistake));
   }
 
   @ForSeeds(200)
+  @Tag("ci")
   void onSurvey_randomHistoryWithSiblings_allRegionsKeepTheSameOnes(long seed) {
     int unused = runVector(seed, (own, other) -> other, VectorRows.Mistake.NONE);
   }

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -143,6 +144,7 @@ class ReplicationPointTest {
 
   /** Otherwise the test with random histories would prove nothing. */
   @Test
+  @Tag("ci")
   void model_forgetsDeletions() {
     assertThat(
             LongStream.range(0, 100).map(seed -> forgottenBy(seed, UnaryOperator.identity())).sum())

@@ -64,6 +64,7 @@ class StateArrivalTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("ci")
   void fetch_bothSidesRestart_sendsEachByteOnce(boolean isEncrypted) throws Exception {
     keys = isEncrypted ? Keyring.of(DataKey.generate(1)) : Keyring.of();
     restartReceiver();

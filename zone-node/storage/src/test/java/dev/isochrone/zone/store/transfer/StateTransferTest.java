@@ -144,8 +144,8 @@ class StateTransferTest {
     }
   }
 
-  @Tag("ci")
   @Test
+  @Tag("full")
   void install_flippedBit_leavesStoreEmpty() throws Exception {
     byte[] complete = exported();
     for (int bit = 0; bit < complete.length * 8; bit += 3) {

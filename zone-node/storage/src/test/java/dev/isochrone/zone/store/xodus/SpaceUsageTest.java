@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import jetbrains.exodus.env.EnvironmentConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +70,7 @@ class SpaceUsageTest {
 
   /** Without a new count, an eighth stays, and the advice never removes a node. */
   @Test
+  @Tag("ci")
   void bytes_allRowsDeletedInBatches_fallsToAlmostNothing() {
     try (XodusEngine engine = open()) {
       fillAndDelete(engine, /* kept= */ 0);
@@ -79,6 +81,7 @@ class SpaceUsageTest {
 
   /** A node with several small halves of splits looked a fifth emptier than it was. */
   @Test
+  @Tag("ci")
   void bytes_afterANewCount_coversTheRowsThatStay() {
     try (XodusEngine engine = open()) {
       fillAndDelete(engine, /* kept= */ 300);
