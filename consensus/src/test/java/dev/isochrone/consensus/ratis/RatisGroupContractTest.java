@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the contract on three Ratis servers in one process, with a new group for each test. */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("ci")
 class RatisGroupContractTest extends GroupContract {
   /** Many tests need a leader that stays, so elections begin no earlier than on a server. */
   static final GroupConfig CONFIG =
@@ -62,7 +63,6 @@ class RatisGroupContractTest extends GroupContract {
    * another one is down, so the test does it for them. In this situation Ratis can ask for an
    * install in an endless loop (RATIS-2500).
    */
-  @Tag("ci")
   @Test
   void restart_neededEntriesPurged_installsStateAndContinues() {
     RatisGroupHarness harness = new RatisGroupHarness(nodes);
@@ -74,7 +74,7 @@ class RatisGroupContractTest extends GroupContract {
     harness.stateMachine(stopped).persist();
 
     harness.stop(stopped);
-    propose(harness, harness.leader(), "b", ENTRIES);
+    harness.fill("b", ENTRIES);
     harness.members().stream().filter(m -> !m.equals(stopped)).forEach(m -> purge(harness, m));
     harness.start(stopped);
 
@@ -106,13 +106,12 @@ class RatisGroupContractTest extends GroupContract {
    * Without purging, the log would fill memory and disk: Ratis keeps a record of each entry in
    * memory.
    */
-  @Tag("ci")
   @Test
   void purge_keepsEntriesThatAStoppedMemberNeeds() {
     RatisGroupHarness harness = new RatisGroupHarness(nodes);
     int proposed = 0;
     for (; proposed < 4 * ENTRIES; proposed += ENTRIES) {
-      propose(harness, harness.leader(), "a" + proposed + "-", ENTRIES);
+      harness.fill("a" + proposed + "-", ENTRIES);
       int soFar = proposed + ENTRIES;
       checkpoint(harness, harness.members(), soFar);
     }
@@ -126,7 +125,7 @@ class RatisGroupContractTest extends GroupContract {
     harness.stop(stopped);
     List<MemberId> others = harness.followers(stopped);
     for (int round = 0; round < 3; round++, proposed += ENTRIES) {
-      propose(harness, harness.leader(), "b" + proposed + "-", ENTRIES);
+      harness.fill("b" + proposed + "-", ENTRIES);
       checkpoint(harness, others, proposed + ENTRIES);
     }
     for (MemberId member : others) {

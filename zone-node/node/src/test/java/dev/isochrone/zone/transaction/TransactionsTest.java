@@ -42,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -528,6 +529,7 @@ class TransactionsTest extends BankFixture {
   }
 
   @Test
+  @Tag("ci")
   void write_pastTheLimit_isRefusedAndTheRestCommitsInParts() {
     Transaction writer = banks.asia.begin();
     Optional<Document> large = Optional.of(Document.of(Map.of("filler", "x".repeat(1_000_000))));
@@ -577,6 +579,7 @@ class TransactionsTest extends BankFixture {
   }
 
   @Test
+  @Tag("ci")
   void transaction_tooOld_endsAndFreesItsLocks() {
     Transaction forgotten = transfer(banks.eu, ann, chen);
 

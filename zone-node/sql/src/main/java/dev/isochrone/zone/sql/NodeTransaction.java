@@ -121,7 +121,13 @@ final class NodeTransaction implements StoreTransaction {
               /* locksAll= */ false,
               /* waivesStandbys= */ false,
               options.isReadCommitted());
-      join(SqlErrors.valueOf(context.coordinator().begin(wanted)));
+      join(
+          SqlErrors.valueOf(
+              waiter.repeat(
+                  waiter.deadline(),
+                  refusal -> refusal.code() == RefusalCode.CLOCK_STALLED,
+                  deadline ->
+                      CompletableFuture.completedFuture(context.coordinator().begin(wanted)))));
       isHeld = !options.isReadCommitted();
       requireNonNull(begun).transaction().measure(traffic.map(TrafficCounter::new));
     }
