@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * Sends a leader's entries to one follower, and continues after an error: docs/adr/0121. Errors are
  * normal, because a purge can remove the entries that this thread is reading.
  *
- * <p>Ratis 3.3.0 would replace the appender together with its record of the follower, but count
- * commits by the old record. The group could then stop for as long as this member leads.
+ * <p>Ratis 3.3.0 would replace the appender together with its record of the follower, and take the
+ * follower for a joining member. A change of members could then hang while this member leads.
  */
 class RecoveringAppender extends GrpcLogAppender {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveringAppender.class);

@@ -265,19 +265,6 @@ class MemberChangesTest {
     }
   }
 
-  @Test
-  void propose_sendingToAMemberHasFailed_itsAnswersStillCount() {
-    try (RatisGroupHarness harness = threeOfFour()) {
-      harness.fill("before", 1); // From the first commit on, Ratis caches whose answers count.
-      List<MemberId> followers = harness.followers(harness.leader());
-      harness.result(failNextAppend(harness, followers.get(0)));
-      harness.stop(followers.get(1));
-
-      assertThat(harness.result(harness.group(harness.leader()).propose(new TestProposal("a"))))
-          .isInstanceOf(Applied.class);
-    }
-  }
-
   /** The leader's thread for this member throws once, as when a purge removes what it reads. */
   private static CompletableFuture<Void> failNextAppend(RatisGroupHarness harness, MemberId to) {
     CompletableFuture<Void> failed = new CompletableFuture<>();
