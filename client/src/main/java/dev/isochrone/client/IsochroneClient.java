@@ -481,6 +481,15 @@ public final class IsochroneClient implements AutoCloseable {
     return askAcrossElection(method, request, parser, call -> call.sendOnce(servers()));
   }
 
+  /** The same with a timeout of its own. It does not wait for an election. */
+  <Q, A, V> V askOneNode(
+      MethodDescriptor<Q, A> method, Q request, Function<A, Outcome<V>> parser, Duration timeout)
+      throws RefusedException {
+    return join(
+        failoverCall(method, request, parser, dispatcher.deadlineAfter(timeout))
+            .sendOnce(dispatcher.directories().servers()));
+  }
+
   /**
    * Fetches the directories of these nodes in parallel, and keeps the newest. The result lacks
    * nodes that did not answer.

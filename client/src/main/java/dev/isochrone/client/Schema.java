@@ -1,5 +1,6 @@
 package dev.isochrone.client;
 
+import com.google.common.collect.Maps;
 import dev.isochrone.api.v1.AddColumnRequest;
 import dev.isochrone.api.v1.CreateDomainRequest;
 import dev.isochrone.api.v1.CreateTableRequest;
@@ -11,13 +12,18 @@ import dev.isochrone.api.v1.SetAttributesRequest;
 import dev.isochrone.api.v1.SetFollowUsersRequest;
 import dev.isochrone.api.v1.TableAnswer;
 import dev.isochrone.api.v1.TablesGrpc;
+import dev.isochrone.api.v1.UndropAnswer;
+import dev.isochrone.api.v1.UndropColumnRequest;
+import dev.isochrone.api.v1.UndropRowsRequest;
 import dev.isochrone.api.v1.UndropTableRequest;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Ancestry;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
@@ -29,8 +35,13 @@ import dev.isochrone.wire.cluster.DirectoryWire;
 import dev.isochrone.wire.cluster.FollowUsersWire;
 import dev.isochrone.wire.cluster.TableAttributesWire;
 import dev.isochrone.wire.cluster.TableWire;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -45,6 +56,8 @@ import java.util.function.Predicate;
  * <p>Thread-safe.
  */
 public final class Schema {
+
+  private static final Duration BACKFILL_WAIT = Duration.ofHours(1);
 
   private final IsochroneClient client;
 
@@ -207,6 +220,20 @@ public final class Schema {
   }
 
   /**
+   * By the ids of the {@link #droppedTables}, when each will be purged; {@link Dropped#NO_END}
+   * while it waits for a failback. Empty if no controller answers.
+   */
+  public Map<Integer, Instant> keptUntil() throws RefusedException {
+    return client.askAnyNode(
+        TablesGrpc.getListDroppedTablesMethod(),
+        ListDroppedTablesRequest.newBuilder().setWithEnds(true).build(),
+        answer ->
+            Outcome.done(
+                Map.copyOf(
+                    Maps.transformValues(answer.getKeptUntilMillisMap(), Instant::ofEpochMilli))));
+  }
+
+  /**
    * Gives one of the {@link #droppedTables} its name back, with its rows, history and moved homes.
    *
    * @throws RefusedException {@code NO_SUCH_TABLE} if it was purged; or another table has the name
@@ -231,6 +258,52 @@ public final class Schema {
     return dropped.attributes().hasDefinition()
         ? client.askOneNode(TablesGrpc.getUndropTableMethod(), request, parser)
         : client.askAnyNode(TablesGrpc.getUndropTableMethod(), request, parser);
+  }
+
+  /** How {@link #undropRows} treats other tables and newer rows. */
+  public enum UndropOption {
+    /** Also in the tables that refer to the table, directly or not. */
+    CASCADE,
+    /** Leaves out the rows whose keys or unique values other rows have now, instead of refusing. */
+    SKIP_CONFLICTS
+  }
+
+  /**
+   * Takes back a {@code TRUNCATE}: inserts the rows that a table had at a moment, and lacks now. It
+   * waits up to an hour, whatever the configured timeout. After a failure, some rows may be back;
+   * call it again for the rest.
+   *
+   * @return notes for people
+   */
+  public List<String> undropRows(TableName table, HlcTimestamp moment, Set<UndropOption> options)
+      throws RefusedException {
+    return backfill(
+        TablesGrpc.getUndropRowsMethod(),
+        UndropRowsRequest.newBuilder()
+            .setTableId(client.findCurrentTable(table).id())
+            .setAsOfHlc(moment.packed())
+            .setCascade(options.contains(UndropOption.CASCADE))
+            .setSkipConflicts(options.contains(UndropOption.SKIP_CONFLICTS))
+            .build());
+  }
+
+  /**
+   * Takes back the last {@code DROP COLUMN} of this name. It waits, fails and answers like {@link
+   * #undropRows}.
+   */
+  public List<String> undropColumn(TableName table, String column) throws RefusedException {
+    return backfill(
+        TablesGrpc.getUndropColumnMethod(),
+        UndropColumnRequest.newBuilder()
+            .setTableId(client.findCurrentTable(table).id())
+            .setColumn(column)
+            .build());
+  }
+
+  private <Q> List<String> backfill(MethodDescriptor<Q, UndropAnswer> method, Q request)
+      throws RefusedException {
+    return client.askOneNode(
+        method, request, answer -> Outcome.done(List.copyOf(answer.getNoteList())), BACKFILL_WAIT);
   }
 
   /**

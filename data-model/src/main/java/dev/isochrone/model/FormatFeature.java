@@ -80,6 +80,8 @@ public enum FormatFeature {
   SQL_COLUMNS(4),
   /** Definitions of SQL have the ids of the objects that their texts name. */
   REFERENCES_BY_ID(4),
+  /** Definitions of SQL remember dropped columns, and nodes undrop columns and rows. */
+  UNDROPS_FROM_HISTORY(4),
   /** Tables have an ancestry, by which erasures reach their predecessors. */
   ANCESTRY(4),
   /** The global directory has the times of the last changes of tables. */

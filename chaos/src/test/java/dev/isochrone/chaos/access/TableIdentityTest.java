@@ -29,6 +29,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -240,6 +243,55 @@ class TableIdentityTest {
         .contains("action admin");
     cluster.administer(undrop + " --waive-erasures");
     assertThat(sql.rows("TABLE migrated")).containsExactlyInAnyOrder("7", "8");
+  }
+
+  @Test
+  void undropOfRowsAndColumn_afterErasures_bringsNothingErased() throws Exception {
+    sql.run(
+        "CREATE TABLE notes (id int PRIMARY KEY, body text)",
+        "INSERT INTO notes VALUES (6, 'erased'), (7, 'erased'), (8, 'kept')",
+        "ALTER TABLE notes DROP body");
+    String rows = "table undrop notes --as-of " + client.backups().catalog().at();
+    sql.run("TRUNCATE notes");
+    erase("notes 6");
+    erase("notes 7");
+    sql.run("INSERT INTO notes VALUES (6)");
+    var unused = cluster.issue("designer", Optional.empty());
+    cluster.administer("grant schema on notes to cert:designer");
+    assertThat(cluster.runAs("designer", "table undrop notes --column body").output())
+        .contains("action read");
+
+    cluster.administer(rows, "table undrop notes --column body");
+    assertThat(sql.rows("SELECT concat(id, body) FROM notes"))
+        .containsExactlyInAnyOrder("6", "8kept");
+
+    sql.run(
+        "TRUNCATE notes",
+        "ALTER TABLE notes ADD n float DEFAULT random()",
+        "ALTER TABLE notes DROP n");
+    assertThat(cluster.administer(rows)).contains("inserted 1 of the 1 rows");
+    erase("notes 8");
+    assertRefused(rows, "rows that were erased");
+  }
+
+  @Test
+  void listDropped_sequenceOfATableWithALongWindow_showsTheEndOfThatWindow() throws Exception {
+    sql.run(
+        "CREATE TABLE lasting (id serial)",
+        "ALTER TABLE lasting SET (history = '3d')",
+        "DROP TABLE lasting");
+    Instant end =
+        client
+            .schema()
+            .droppedTables()
+            .get(0)
+            .dropped()
+            .orElseThrow()
+            .keptUntil(Duration.ofDays(3));
+
+    assertThat(cluster.administer("table list --dropped --all"))
+        .containsPattern("lasting_id_seq .*" + end.truncatedTo(ChronoUnit.SECONDS));
+    assertThat(cluster.administer("table list --dropped -o json")).contains(end.toString());
   }
 
   @Test

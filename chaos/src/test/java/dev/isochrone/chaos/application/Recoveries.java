@@ -93,6 +93,54 @@ final class Recoveries {
     }
   }
 
+  /** The model never truncates. A row that is erased in between must stay away. */
+  static void truncateAndUndrop(Life life) throws SQLException, RefusedException {
+    Relation table = life.table();
+    Model.Moment before = life.remember();
+    life.ours(
+        "TRUNCATE " + table.name() + life.choose.of("", " RESTART IDENTITY") + " CASCADE",
+        Life.DONE);
+    if (table.hasKey() && life.operator.areAllServing()) {
+      Writes.eraseIn(life, table);
+    }
+    life.command(
+            "table undrop %s --cascade --as-of %s"
+                .formatted(life.qualified(table.name()), before.time()))
+        .requireDone();
+  }
+
+  /**
+   * Drops a column, writes the table, and undrops the column. The model moves the values to a new
+   * last column, which it hides under another name.
+   */
+  static void undropColumn(Life life) throws SQLException, RefusedException {
+    Relation table = life.table();
+    Relation.Column column = life.pick(table.fields());
+    String alter = "ALTER TABLE " + table.name();
+    life.remember();
+    life.model.sql.run(
+        alter + " ADD " + new Relation.Column("hidden", column.type(), column.options()),
+        "UPDATE %s SET hidden = %s".formatted(table.name(), column.name()));
+    life.require(alter + " DROP " + column.name());
+    if (table.hasKey() && !life.present().isLinked(table) && life.operator.areAllServing()) {
+      Writes.eraseIn(life, table);
+    }
+    life.both(
+        "UPDATE %s SET id = id WHERE id <= %s"
+            .formatted(table.name(), life.choose.below(ColumnType.IDS)));
+    life.both(
+        "INSERT INTO %s (id) VALUES (%s)"
+            .formatted(table.name(), life.choose.below(ColumnType.IDS)));
+    if (life.choose.oneIn(3)) {
+      life.require(alter + " ADD rewritten float DEFAULT random()");
+      life.require(alter + " DROP rewritten");
+    }
+    life.command(
+            "table undrop %s --column %s".formatted(life.qualified(table.name()), column.name()))
+        .requireDone();
+    life.model.sql.run(alter + " RENAME hidden TO " + column.name());
+  }
+
   /**
    * Brings back a table without views and foreign keys, which an earlier step dropped or rewrote.
    */

@@ -46,7 +46,9 @@ enum Step {
   RESTORE_COPY(2, Recoveries::restoreCopy),
   RESTORE(2, Recoveries::restore),
   DROP_AND_UNDROP(1, Recoveries::dropAndUndrop),
-  UNDROP(2, Recoveries::undrop);
+  UNDROP(2, Recoveries::undrop),
+  TRUNCATE_AND_UNDROP(2, Recoveries::truncateAndUndrop),
+  UNDROP_COLUMN(2, Recoveries::undropColumn);
 
   private interface Body {
     void take(Life life) throws Exception;

@@ -143,7 +143,7 @@ final class Writes {
     eraseIn(life, life.present().get(table.name()));
   }
 
-  private static void eraseIn(Life life, Relation table) throws SQLException {
+  static void eraseIn(Life life, Relation table) throws SQLException {
     int id = life.choose.below(ColumnType.IDS);
     if (isDoneUnlessLinked(
         life, table, "erase %s %s --yes".formatted(life.qualified(table.name()), id))) {

@@ -135,6 +135,7 @@ public final class EraseCommand extends ClientCommand {
               "rows that a restore has copied",
               "you erase them there too"));
     }
+    KeptUntil keptUntil = new KeptUntil(client.schema().keptUntil());
     for (TableSpec dropped : client.schema().droppedTables()) {
       TableSpec former = dropped.undropped();
       boolean isClosed =
@@ -144,18 +145,12 @@ public final class EraseCommand extends ClientCommand {
       if (isClosed
           || former.name().equals(spec.name())
           || former.attributes().links().follows(spec.name())) {
-        Instant end =
-            dropped
-                .dropped()
-                .orElseThrow()
-                .keptUntil(dropped.attributes().history())
-                .truncatedTo(ChronoUnit.SECONDS);
         all.add(
             new Remainder(
                 "dropped table " + dropped.id(),
                 isClosed ? "rows that only administrators reach" : "rows, for an undrop",
                 "%s, or 'isochrone table drop %s --purge --id %s'"
-                    .formatted(end, former.name(), dropped.id())));
+                    .formatted(keptUntil.text(dropped), former.name(), dropped.id())));
       }
     }
     return all;

@@ -4,6 +4,7 @@ import dev.isochrone.cli.command.ClientCommand;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.TableColumns;
+import dev.isochrone.cli.row.KeptUntil;
 import dev.isochrone.cli.row.MomentText;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.diagnosis.RowCounts;
@@ -24,17 +25,6 @@ import picocli.CommandLine.Option;
     },
     footer = "  isochrone table list")
 final class ListCommand extends ClientCommand {
-  private static final TableColumns<TableSpec> DROPPED =
-      new TableColumns<TableSpec>()
-          .add("TABLE", "table", table -> table.undropped().name())
-          .add("ID", "id", TableSpec::id)
-          .add(
-              "DROPPED", "dropped_at", table -> MomentText.time(table.dropped().orElseThrow().at()))
-          .add(
-              "KEPT UNTIL",
-              "kept_until",
-              table -> table.dropped().orElseThrow().keptUntil(table.attributes().history()));
-
   @Option(
       names = "--dropped",
       description = "List the dropped tables that can be undropped instead.")
@@ -53,7 +43,7 @@ final class ListCommand extends ClientCommand {
           new CommandOutput()
               .table(
                   "tables",
-                  DROPPED,
+                  droppedColumns(new KeptUntil(client.schema().keptUntil())),
                   client.schema().droppedTables().stream().filter(this::isListed).toList()));
       return ExitCode.DONE;
     }
@@ -69,6 +59,15 @@ final class ListCommand extends ClientCommand {
 
   private boolean isListed(TableSpec table) {
     return !table.isHidden() && (listsAll || !table.attributes().links().isInternal());
+  }
+
+  private static TableColumns<TableSpec> droppedColumns(KeptUntil keptUntil) {
+    return new TableColumns<TableSpec>()
+        .add("TABLE", "table", table -> table.undropped().name())
+        .add("ID", "id", TableSpec::id)
+        .add("DROPPED", "dropped_at", table -> MomentText.time(table.dropped().orElseThrow().at()))
+        .text("KEPT UNTIL", keptUntil::text)
+        .json("kept_until", keptUntil::time);
   }
 
   private static TableColumns<TableSpec> columns(RowCounts live) {

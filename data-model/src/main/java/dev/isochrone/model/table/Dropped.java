@@ -16,12 +16,15 @@ public record Dropped(TableName name, HlcTimestamp at) {
   /** The number of tables that a cluster keeps at format level 3. */
   public static final int TABLES_MAX = 100;
 
+  /** The end of a table that is kept until after a failback, which has not happened yet. */
+  public static final Instant NO_END = Instant.ofEpochMilli(Long.MAX_VALUE);
+
   /** The name under which the table with this id is kept. */
   public static TableName keptName(int tableId) {
     return new TableName(NAMESPACE, "t" + tableId);
   }
 
-  /** When a table with this window is purged. */
+  /** When a window that began with the drop ends. */
   public Instant keptUntil(Duration window) {
     return Instant.ofEpochMilli(at.millis()).plus(window);
   }

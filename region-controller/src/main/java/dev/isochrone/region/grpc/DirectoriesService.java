@@ -3,6 +3,7 @@ package dev.isochrone.region.grpc;
 import static dev.isochrone.server.FutureOutcomes.done;
 import static dev.isochrone.server.FutureOutcomes.refused;
 
+import com.google.common.collect.Maps;
 import dev.isochrone.api.internal.v1.AddColumnRequest;
 import dev.isochrone.api.internal.v1.ChangeAnswer;
 import dev.isochrone.api.internal.v1.ConfirmVersionAnswer;
@@ -16,6 +17,7 @@ import dev.isochrone.api.internal.v1.MirrorAnswer;
 import dev.isochrone.api.internal.v1.MirrorRequest;
 import dev.isochrone.api.internal.v1.ReadableFormatsAnswer;
 import dev.isochrone.api.internal.v1.TableAnswer;
+import dev.isochrone.api.v1.ListDroppedTablesAnswer;
 import dev.isochrone.api.v1.RegionsGrpc;
 import dev.isochrone.api.v1.SetAttributesRequest;
 import dev.isochrone.api.v1.TablesGrpc;
@@ -40,6 +42,7 @@ import dev.isochrone.region.directory.DirectoryView;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.nodes.RegionNodes;
+import dev.isochrone.region.tables.DropWindows;
 import dev.isochrone.region.tables.DroppedTables;
 import dev.isochrone.region.tables.TableCommand;
 import dev.isochrone.server.Services;
@@ -177,6 +180,12 @@ public final class DirectoriesService {
         DirectoriesService::toAnswer);
     Relays.serve(
         services, TablesGrpc.getUndropTableMethod(), this::undrop, DirectoriesService::toPublic);
+    Relays.serve(
+        services,
+        TablesGrpc.getListDroppedTablesMethod(),
+        (cluster, request) ->
+            CompletableFuture.completedFuture(controlPlane.view(Optional.of(cluster))),
+        view -> endsOfKeptTables());
     services.add(
         DirectoriesGrpc.getCreateDomainMethod(),
         request ->
@@ -271,6 +280,14 @@ public final class DirectoriesService {
     return tableAfter(
         controlPlane.change(cluster, new TableCommand.UndropTable(name, request.getTableId())),
         name);
+  }
+
+  private ListDroppedTablesAnswer endsOfKeptTables() {
+    return ListDroppedTablesAnswer.newBuilder()
+        .putAllKeptUntilMillis(
+            Maps.transformValues(
+                new DropWindows(controlPlane.global()).ends(), Instant::toEpochMilli))
+        .build();
   }
 
   private static dev.isochrone.api.v1.TableAnswer toPublic(TableAnswer answer) {

@@ -1,18 +1,17 @@
 package dev.isochrone.region.tables;
 
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.home.MovedScope;
+import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableSet;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,57 +23,77 @@ public record DropWindows(GlobalDirectoryState state) {
   /** The others stay this long, so that a backup can read their last changes. */
   static final Duration REPLACED_GRACE = Duration.ofMinutes(10);
 
-  /**
-   * The commands that purge the tables whose window has ended. None can hit a table in use. An
-   * index waits for its table. A sequence, type, view or schema waits for all tables that were
-   * dropped with it or earlier, because their definitions may need it.
-   */
+  /** The commands that purge the tables whose window has ended. None can hit a table in use. */
   public List<TableCommand.DropTable> expired(Instant now) {
-    Set<Integer> surplus = surplus();
-    Predicate<TableSpec> hasEnded =
-        table ->
-            table
-                    .dropped()
-                    .orElseThrow()
-                    .keptUntil(
-                        surplus.contains(table.id())
-                            ? REPLACED_GRACE
-                            : table.attributes().history())
-                    .isBefore(now)
-                && !recordsLateWrites(table, now);
-    NavigableSet<HlcTimestamp> unexpired =
-        all()
-            .filter(table -> !table.attributes().links().isInternal() && !hasEnded.test(table))
-            .map(DroppedTables::timeOf)
-            .collect(Collectors.toCollection(TreeSet::new));
+    Map<Integer, Instant> ends = ends();
     return all()
-        .filter(hasEnded)
-        .filter(
-            table ->
-                switch (table.attributes().links().kind()) {
-                  case TABLE -> true;
-                  case INDEX -> !unexpired.contains(DroppedTables.timeOf(table));
-                  case SEQUENCE, NO_ROWS -> unexpired.floor(DroppedTables.timeOf(table)) == null;
-                })
+        .filter(table -> ends.getOrDefault(table.id(), Dropped.NO_END).isBefore(now))
         .map(table -> new TableCommand.DropTable(table.name(), table.id()))
         .toList();
   }
 
   /**
-   * Whether a table that a load has replaced during a failover must stay for the conflict records
-   * of the failed region: until the failback, and for one more window.
+   * By the id of each kept table, when it expires. An index waits for its table. A sequence, type,
+   * view or schema waits for all tables that were dropped with it or earlier, because their
+   * definitions may need it.
    */
-  private boolean recordsLateWrites(TableSpec kept, Instant now) {
-    Instant windowBegin = now.minus(kept.attributes().history());
-    Predicate<MovedScope> hasJustReturned =
-        moved ->
-            moved.reason() == MoveReason.FAILBACK
-                && moved.time().filter(windowBegin::isBefore).isPresent();
-    return scopes(kept).anyMatch(moved -> !moved.former().isEmpty())
-        && state.tables().values().stream()
+  public Map<Integer, Instant> ends() {
+    Set<Integer> surplus = surplus();
+    Map<Integer, Instant> ends = new TreeMap<>();
+    Instant ofAllSoFar = Instant.MIN;
+    for (List<TableSpec> drop :
+        all()
+            .collect(
+                Collectors.groupingBy(DroppedTables::timeOf, TreeMap::new, Collectors.toList()))
+            .values()) {
+      Instant ofDrop =
+          drop.stream()
+              .filter(table -> !table.attributes().links().isInternal())
+              .map(table -> ownEnd(table, surplus))
+              .reduce(Instant.MIN, DropWindows::later);
+      ofAllSoFar = later(ofAllSoFar, ofDrop);
+      for (TableSpec table : drop) {
+        Instant awaited =
+            switch (table.attributes().links().kind()) {
+              case TABLE -> Instant.MIN;
+              case INDEX -> ofDrop;
+              case SEQUENCE, NO_ROWS -> ofAllSoFar;
+            };
+        ends.put(table.id(), later(ownEnd(table, surplus), awaited));
+      }
+    }
+    return ends;
+  }
+
+  /**
+   * A table that a load has replaced during a failover must stay for the conflict records of the
+   * failed region: until the failback, and for one more window.
+   */
+  private Instant ownEnd(TableSpec kept, Set<Integer> surplus) {
+    Duration window = kept.attributes().history();
+    Instant end =
+        kept.dropped()
+            .orElseThrow()
+            .keptUntil(surplus.contains(kept.id()) ? REPLACED_GRACE : window);
+    if (scopes(kept).allMatch(moved -> moved.former().isEmpty())) {
+      return end;
+    }
+    List<MovedScope> successors =
+        state.tables().values().stream()
             .filter(next -> next.firstId() == kept.firstId() && next.id() > kept.id())
             .flatMap(this::scopes)
-            .anyMatch(hasJustReturned.or(NewTableHeirs::hasBegunAtHeir));
+            .toList();
+    return successors.stream().anyMatch(NewTableHeirs::hasBegunAtHeir)
+        ? Dropped.NO_END
+        : successors.stream()
+            .filter(moved -> moved.reason() == MoveReason.FAILBACK)
+            .flatMap(moved -> moved.time().stream())
+            .map(failback -> failback.plus(window))
+            .reduce(end, DropWindows::later);
+  }
+
+  private static Instant later(Instant first, Instant second) {
+    return first.isAfter(second) ? first : second;
   }
 
   private Stream<MovedScope> scopes(TableSpec table) {

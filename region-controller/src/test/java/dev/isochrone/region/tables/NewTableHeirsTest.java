@@ -9,6 +9,7 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
@@ -81,7 +82,10 @@ class NewTableHeirsTest {
     Instant now = directory.failBack(US).request().time();
     Instant later = now.plus(Duration.ofDays(2));
     assertThat(new DropWindows(directory.state).expired(later)).isEmpty();
+    assertThat(new DropWindows(directory.state).ends().values()).containsExactly(Dropped.NO_END);
     failBack();
+    assertThat(new DropWindows(directory.state).ends().values())
+        .containsExactly(now.plus(directory.table("users").attributes().history()));
     assertThat(new DropWindows(directory.state).expired(now)).isEmpty();
     assertThat(new DropWindows(directory.state).expired(later)).hasSize(1);
   }

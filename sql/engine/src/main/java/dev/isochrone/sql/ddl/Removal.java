@@ -255,8 +255,10 @@ final class Removal {
       throw SqlException.notSupported("dropping a column of a primary key by CASCADE")
           .withHint("Drop the primary key first.");
     }
+    List<String> lostParts = new ArrayList<>();
     for (Part part : edit.current(before).definition().parts()) {
       if (part.columns().contains(column.number())) {
+        lostParts.add(part.name());
         remove(edit, edit.current(before), part);
       }
     }
@@ -268,6 +270,7 @@ final class Removal {
             .object()
             .definition()
             .withComment(column.number(), Optional.empty())
+            .withDroppedColumns(ColumnUndrop.remember(edit.store(), table, column, lostParts))
             .with(table.definition().without(column)));
     for (Sequence sequence : edit.schema().sequencesOf(table)) {
       if (sequence.definition().owner().orElseThrow().column() == column.number()) {

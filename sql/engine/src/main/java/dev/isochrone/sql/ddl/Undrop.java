@@ -98,10 +98,14 @@ public final class Undrop {
 
   /** Checks the rows of the foreign keys. Returns a note on each key that stays not valid. */
   public List<String> validate() {
+    return validate(edit.editor(), validations);
+  }
+
+  static List<String> validate(Editor editor, List<Validation> validations) {
     List<String> failures = new ArrayList<>();
     for (Validation validation : validations) {
       try {
-        validation.attempt(edit.editor());
+        validation.attempt(editor);
       } catch (SqlException e) {
         failures.add(
             "the foreign key %s of %s holds for new rows, but is not valid: %s. Remove the cause, then run ALTER TABLE %2$s VALIDATE CONSTRAINT %1$s"

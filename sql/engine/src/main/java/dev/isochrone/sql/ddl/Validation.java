@@ -155,7 +155,7 @@ record Validation(Table table, Part part, Optional<Column> notNull) {
     }
   }
 
-  private static boolean isConflict(SqlException e) {
+  static boolean isConflict(SqlException e) {
     return e.state() == SqlState.SERIALIZATION_FAILURE || e.state() == SqlState.DEADLOCK_DETECTED;
   }
 

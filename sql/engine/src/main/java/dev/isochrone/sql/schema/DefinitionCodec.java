@@ -1,5 +1,6 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.primitives.Ints;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -29,6 +30,7 @@ final class DefinitionCodec {
 
   private static final int FORMAT = 1;
   private static final int FORMAT_WITH_IDS = 2;
+  private static final int FORMAT_WITH_DROPPED_COLUMNS = 3;
 
   private static final int TABLE = 1;
   private static final int ENTRIES = 2;
@@ -83,17 +85,17 @@ final class DefinitionCodec {
     return encode(definition, enumIds, LongUnaryOperator.identity());
   }
 
-  /** Replaces each id by the result of {@code ids}. Uses the first format if that loses nothing. */
+  /** Replaces each id by the result of {@code ids}. */
   static Bytes encode(
       ObjectDefinition definition, ToLongFunction<Type> enumIds, LongUnaryOperator ids) {
     Writer body = new Writer(new ByteWriter(), enumIds, ids);
     int kind = body.body(definition.body());
-    int format =
-        definition.namedIds().isEmpty() && definition.severed().isEmpty()
-            ? FORMAT
-            : FORMAT_WITH_IDS;
-    if (format == FORMAT_WITH_IDS) {
+    int format = formatOf(definition);
+    if (format >= FORMAT_WITH_IDS) {
       body.references(definition);
+    }
+    if (format >= FORMAT_WITH_DROPPED_COLUMNS) {
+      body.list(definition.droppedColumns(), body::droppedColumn);
     }
     ByteWriter out = new ByteWriter().u8(format).u8(kind).u64(ids.applyAsLong(definition.id()));
     out.string(definition.storedName().toString()).string(definition.name());
@@ -102,9 +104,22 @@ final class DefinitionCodec {
     return out.raw(body.out().toBytes()).toBytes();
   }
 
+  /** The oldest format that loses nothing. */
+  private static int formatOf(ObjectDefinition definition) {
+    if (!definition.droppedColumns().isEmpty()) {
+      return FORMAT_WITH_DROPPED_COLUMNS;
+    }
+    return definition.namedIds().isEmpty() && definition.severed().isEmpty()
+        ? FORMAT
+        : FORMAT_WITH_IDS;
+  }
+
   static ObjectDefinition decode(Bytes bytes, LongFunction<Type> enums) throws FormatException {
     ByteReader in = new ByteReader(bytes);
-    int format = hasNamedIds(bytes) ? FORMAT_WITH_IDS : FORMAT;
+    int format =
+        bytes.isEmpty()
+            ? FORMAT
+            : Ints.constrainToRange(bytes.at(0), FORMAT, FORMAT_WITH_DROPPED_COLUMNS);
     in.checkFormat(format, "SQL definition");
     int kind = in.u8();
     long id = in.u64();
@@ -117,11 +132,14 @@ final class DefinitionCodec {
     Reader reader = new Reader(in, enums);
     ObjectDefinition definition =
         new ObjectDefinition(id, storedName, name, comments, reader.body(kind));
-    if (format == FORMAT_WITH_IDS) {
+    if (format >= FORMAT_WITH_IDS) {
       definition =
           definition
               .withNamedIds(reader.namedIds())
               .withSevered(in.list(1, same -> reader.foreignKey()));
+    }
+    if (format >= FORMAT_WITH_DROPPED_COLUMNS) {
+      definition = definition.withDroppedColumns(in.list(1, same -> reader.droppedColumn()));
     }
     in.checkEnd("SQL definition");
     return definition;
@@ -164,6 +182,13 @@ final class DefinitionCodec {
           definition.namedIds().entrySet(),
           named -> out.string(named.getKey()).u64(id(named.getValue())));
       list(definition.severed(), this::part);
+    }
+
+    void droppedColumn(DroppedColumn dropped) {
+      column(dropped.column());
+      out.u32(dropped.tableId()).hlc(dropped.at());
+      list(dropped.lostParts(), out::string);
+      out.u16(dropped.successor());
     }
 
     private long id(long given) {
@@ -276,6 +301,11 @@ final class DefinitionCodec {
         return key;
       }
       throw FormatException.malformed("only foreign keys can be severed");
+    }
+
+    DroppedColumn droppedColumn() throws FormatException {
+      return new DroppedColumn(
+          column(), in.u32(), in.hlc(), in.list(1, ByteReader::string), in.u16());
     }
 
     private TableDefinition table() throws FormatException {

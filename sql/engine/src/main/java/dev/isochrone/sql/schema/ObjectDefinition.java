@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param namedIds for each name in the texts of the body, the id of the object that it means; see
  *     {@link Dependencies}. Definitions of 0.3.0 have none
  * @param severed the foreign keys that the drops of their parents have removed, for an undrop
+ * @param droppedColumns those that can be undropped, the oldest drop first
  */
 public record ObjectDefinition(
     long id,
@@ -27,16 +28,18 @@ public record ObjectDefinition(
     SortedMap<Integer, String> comments,
     Body body,
     SortedMap<String, Long> namedIds,
-    List<Part.ForeignKey> severed) {
+    List<Part.ForeignKey> severed,
+    List<DroppedColumn> droppedColumns) {
   public ObjectDefinition {
     comments = ImmutableSortedMap.copyOf(comments);
     namedIds = ImmutableSortedMap.copyOf(namedIds);
     severed = List.copyOf(severed);
+    droppedColumns = List.copyOf(droppedColumns);
   }
 
   public ObjectDefinition(
       long id, TableName storedName, String name, SortedMap<Integer, String> comments, Body body) {
-    this(id, storedName, name, comments, body, ImmutableSortedMap.of(), List.of());
+    this(id, storedName, name, comments, body, ImmutableSortedMap.of(), List.of(), List.of());
   }
 
   /** The kind of the object, with its properties. */
@@ -100,19 +103,27 @@ public record ObjectDefinition(
   public record Namespace() implements Body {}
 
   public ObjectDefinition with(Body other) {
-    return new ObjectDefinition(id, storedName, name, comments, other, namedIds, severed);
+    return new ObjectDefinition(
+        id, storedName, name, comments, other, namedIds, severed, droppedColumns);
   }
 
   public ObjectDefinition withId(long other) {
-    return new ObjectDefinition(other, storedName, name, comments, body, namedIds, severed);
+    return new ObjectDefinition(
+        other, storedName, name, comments, body, namedIds, severed, droppedColumns);
   }
 
   ObjectDefinition withNamedIds(SortedMap<String, Long> other) {
-    return new ObjectDefinition(id, storedName, name, comments, body, other, severed);
+    return new ObjectDefinition(
+        id, storedName, name, comments, body, other, severed, droppedColumns);
   }
 
   public ObjectDefinition withSevered(List<Part.ForeignKey> other) {
-    return new ObjectDefinition(id, storedName, name, comments, body, namedIds, other);
+    return new ObjectDefinition(
+        id, storedName, name, comments, body, namedIds, other, droppedColumns);
+  }
+
+  public ObjectDefinition withDroppedColumns(List<DroppedColumn> other) {
+    return new ObjectDefinition(id, storedName, name, comments, body, namedIds, severed, other);
   }
 
   /** The id of the table with which this object is dropped. */
@@ -128,12 +139,14 @@ public record ObjectDefinition(
   }
 
   public ObjectDefinition named(TableName otherStoredName, String otherName) {
-    return new ObjectDefinition(id, otherStoredName, otherName, comments, body, namedIds, severed);
+    return new ObjectDefinition(
+        id, otherStoredName, otherName, comments, body, namedIds, severed, droppedColumns);
   }
 
   public ObjectDefinition withComment(int subject, Optional<String> text) {
     SortedMap<Integer, String> changed = new TreeMap<>(comments);
     changed.compute(subject, (unused, before) -> text.orElse(null));
-    return new ObjectDefinition(id, storedName, name, changed, body, namedIds, severed);
+    return new ObjectDefinition(
+        id, storedName, name, changed, body, namedIds, severed, droppedColumns);
   }
 }

@@ -29,8 +29,16 @@ public record SequenceDefinition(
   public record Owner(long table, int column) {}
 
   public SequenceDefinition restartedAt(long value, boolean isCalled) {
-    Restart next = new Restart(restart.generation() + 1, value, isCalled);
+    return with(new Restart(restart.generation() + 1, value, isCalled));
+  }
+
+  public SequenceDefinition with(Restart next) {
     return new SequenceDefinition(type, start, increment, min, max, isCycle, next, owner);
+  }
+
+  /** Of two values, the one that the sequence reaches last. */
+  public long later(long first, long second) {
+    return increment > 0 ? Math.max(first, second) : Math.min(first, second);
   }
 
   public SequenceDefinition ownedBy(Optional<Owner> other) {

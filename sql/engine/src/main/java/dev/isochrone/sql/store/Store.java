@@ -1,5 +1,6 @@
 package dev.isochrone.sql.store;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.FeedPage;
@@ -43,6 +44,9 @@ public interface Store {
 
   /** The region of this node. */
   Region region();
+
+  /** The time of this node's hybrid clock. */
+  HlcTimestamp now();
 
   /**
    * Begins a transaction.

@@ -127,16 +127,7 @@ public final class Sequences {
         SessionTransaction.beginOwn(
             context.store(), WriteConcern.STANDBYS, context::checkCancelled);
     try {
-      SequenceDefinition.Restart position =
-          transaction
-              .get(sequence.spec(), List.of(COUNTER), Guard.LOCK)
-              .get(0)
-              .map(
-                  row ->
-                      new SequenceDefinition.Restart(
-                          row.getLong(GENERATION), row.getLong(LAST), true))
-              .filter(stored -> stored.generation() >= definition.restart().generation())
-              .orElse(definition.restart());
+      SequenceDefinition.Restart position = lockPosition(transaction, sequence);
       long first = position.isCalled() ? after(sequence, position.value()) : position.value();
       long size =
           Math.max(
@@ -145,9 +136,7 @@ public final class Sequences {
                   / BLOCKS_MIN);
       long further = Math.min(size - 1, steps(definition, first));
       long last = first + further * definition.increment();
-      Document counter = Document.of(Map.of(GENERATION, position.generation(), LAST, last));
-      transaction.put(sequence.spec(), new StoreTransaction.Row(COUNTER, counter));
-      transaction.commit();
+      commitPosition(transaction, sequence, position.generation(), last);
       block.next = first;
       block.left = further + 1;
     } catch (SqlException e) {
@@ -158,6 +147,58 @@ public final class Sequences {
               .withDetail(String.valueOf(e.getMessage()))
               .withHint("Try again; 'isochrone status' shows whether a standby is down.")
           : e;
+    } finally {
+      transaction.rollBack();
+    }
+  }
+
+  private static SequenceDefinition.Restart lockPosition(
+      StoreTransaction transaction, Sequence sequence) {
+    SequenceDefinition.Restart restart = sequence.definition().restart();
+    return transaction
+        .get(sequence.spec(), List.of(COUNTER), Guard.LOCK)
+        .get(0)
+        .map(
+            row -> new SequenceDefinition.Restart(row.getLong(GENERATION), row.getLong(LAST), true))
+        .filter(stored -> stored.generation() >= restart.generation())
+        .orElse(restart);
+  }
+
+  private static void commitPosition(
+      StoreTransaction transaction, Sequence sequence, long generation, long last) {
+    Document counter = Document.of(Map.of(GENERATION, generation, LAST, last));
+    transaction.put(sequence.spec(), new StoreTransaction.Row(COUNTER, counter));
+    transaction.commit();
+  }
+
+  /**
+   * Makes a sequence continue after a value. Unlike {@code setval}, it never sets the sequence
+   * back.
+   */
+  public static void skipPast(Context context, int oid, long value) {
+    Draft.apply(
+        context.store(),
+        context::checkCancelled,
+        draft -> {
+          Sequence sequence = find(context, draft.schema(), oid);
+          // The new definition ends the nodes' blocks. It keeps the generation, so the row still
+          // counts.
+          draft.put(
+              sequence.object(), sequence.definition().with(advance(context, sequence, value)));
+          return sequence;
+        });
+  }
+
+  private static SequenceDefinition.Restart advance(
+      Context context, Sequence sequence, long value) {
+    StoreTransaction transaction =
+        SessionTransaction.beginOwn(
+            context.store(), WriteConcern.STANDBYS, context::checkCancelled);
+    try {
+      SequenceDefinition.Restart position = lockPosition(transaction, sequence);
+      long last = sequence.definition().later(position.value(), value);
+      commitPosition(transaction, sequence, position.generation(), last);
+      return new SequenceDefinition.Restart(position.generation(), last, /* isCalled= */ true);
     } finally {
       transaction.rollBack();
     }

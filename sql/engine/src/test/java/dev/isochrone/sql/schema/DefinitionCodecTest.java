@@ -2,6 +2,7 @@ package dev.isochrone.sql.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.Bytes;
@@ -121,7 +122,21 @@ class DefinitionCodecTest {
             new TreeMap<>(),
             TableDefinition.EMPTY,
             new TreeMap<>(Map.of("TYPE m", 6L)),
-            List.of(key));
+            List.of(key),
+            List.of());
+
+    assertThat(DefinitionCodec.encode(definition, type -> 6).toHex()).isEqualTo(golden.toHex());
+    assertThat(DefinitionCodec.decode(golden, id -> MOOD)).isEqualTo(definition);
+  }
+
+  @Test
+  void codec_withDroppedColumn_matchesTheGoldenFile() throws FormatException, IOException {
+    Bytes golden = golden("sql-definition-with-dropped-column.hex");
+    var dropped =
+        new DroppedColumn(Column.of("c", MOOD, 2, "f"), 9, new HlcTimestamp(5), List.of("k"), 3);
+    var definition =
+        new ObjectDefinition(7, TableName.parse("a.b"), "B", new TreeMap<>(), TableDefinition.EMPTY)
+            .withDroppedColumns(List.of(dropped));
 
     assertThat(DefinitionCodec.encode(definition, type -> 6).toHex()).isEqualTo(golden.toHex());
     assertThat(DefinitionCodec.decode(golden, id -> MOOD)).isEqualTo(definition);

@@ -107,6 +107,11 @@ public final class MemoryStore implements Store {
   }
 
   @Override
+  public synchronized HlcTimestamp now() {
+    return new HlcTimestamp(time);
+  }
+
+  @Override
   public StoreTransaction begin(StoreTransaction.Options options, Runnable checkCancelled) {
     onStep();
     return new MemoryTransaction(this, options, checkCancelled);
@@ -167,8 +172,7 @@ public final class MemoryStore implements Store {
   }
 
   private void remove(int id) {
-    TableSpec table =
-        requireNonNull(specs.remove(id)).droppedAt(HlcTimestamp.of(tables.version(), 0));
+    TableSpec table = requireNonNull(specs.remove(id)).droppedAt(new HlcTimestamp(time + 1));
     kept.put(id, new Kept(table, requireNonNull(rows.remove(id))));
   }
 
@@ -176,6 +180,7 @@ public final class MemoryStore implements Store {
     Preconditions.checkState(
         specs.values().stream().map(TableSpec::name).distinct().count() == specs.size(),
         "two tables have one name");
+    time++;
     tables = new StoredTables(tables.version() + 1, List.copyOf(specs.values()));
   }
 
@@ -354,6 +359,13 @@ public final class MemoryStore implements Store {
     return specs.get(table.id()) == table;
   }
 
+  /** Only its kept name reaches a table that was dropped or replaced. */
+  NavigableMap<Bytes, Version> rows(TableSpec table) {
+    return table.dropped().isPresent()
+        ? requireNonNull(kept.get(table.id())).rows()
+        : rows(table.id());
+  }
+
   NavigableMap<Bytes, Version> rows(int table) {
     NavigableMap<Bytes, Version> found = rows.get(table);
     if (found == null) {
@@ -425,7 +437,7 @@ public final class MemoryStore implements Store {
               remove(id);
               add(
                   successor,
-                  new LoadState(firstId, HlcTimestamp.MIN, Optional.empty()),
+                  new LoadState(firstId, new HlcTimestamp(time + 1), Optional.empty()),
                   content(id));
             });
         publish();

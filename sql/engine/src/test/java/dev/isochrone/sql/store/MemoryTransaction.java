@@ -136,7 +136,7 @@ final class MemoryTransaction implements StoreTransaction {
 
   private Collection<Row> read(TableSpec table, Bytes from, Bytes to, Guard guard) {
     checkUsable(table);
-    snapshot = snapshot < 0 ? store.time : snapshot;
+    snapshot = snapshot < 0 ? options.level().moment().orElseGet(store::now).packed() : snapshot;
     if (guard == Guard.LOCK
         && !options.isReadCommitted()
         && !isValid(new Read(table.id(), from, to, snapshot))) {
@@ -152,7 +152,7 @@ final class MemoryTransaction implements StoreTransaction {
     }
     NavigableMap<Bytes, Row> rows = new TreeMap<>();
     store
-        .rows(table.id())
+        .rows(table)
         .subMap(from, to)
         .forEach((key, version) -> version.at(time).ifPresent(row -> rows.put(key, row)));
     writes(table)

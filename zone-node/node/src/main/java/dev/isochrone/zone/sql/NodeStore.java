@@ -1,6 +1,7 @@
 package dev.isochrone.zone.sql;
 
 import com.google.common.collect.Streams;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Action;
@@ -130,6 +131,11 @@ final class NodeStore implements Store {
   @Override
   public Region region() {
     return context.gateway().localRegion();
+  }
+
+  @Override
+  public HlcTimestamp now() {
+    return context.node().clock().now();
   }
 
   @Override

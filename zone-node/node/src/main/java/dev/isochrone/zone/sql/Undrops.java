@@ -1,18 +1,19 @@
 package dev.isochrone.zone.sql;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.Threads;
 import dev.isochrone.server.access.Caller;
+import dev.isochrone.sql.ddl.Backfill;
+import dev.isochrone.sql.ddl.ColumnUndrop;
+import dev.isochrone.sql.ddl.RowUndrop;
 import dev.isochrone.sql.ddl.Undrop;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.Store;
-import dev.isochrone.sql.store.StoreTransaction;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,13 +63,29 @@ public final class Undrops implements AutoCloseable {
     return DefinedTables.on(pool, () -> undrop(store, dropped));
   }
 
+  /** Returns notes for people. Reads and writes the rows with the caller's grants. */
+  public CompletableFuture<Outcome<List<String>>> undropRows(
+      Caller caller, int tableId, HlcTimestamp moment, boolean isCascade, boolean skipsConflicts) {
+    var options = new RowUndrop.Options(moment, isCascade, skipsConflicts);
+    Backfill backfill = backfill(stores.storeOf(caller.copy()));
+    return DefinedTables.on(pool, () -> RowUndrop.run(backfill, tableId, options));
+  }
+
+  /** Like {@link #undropRows}, for a dropped column. */
+  public CompletableFuture<Outcome<List<String>>> undropColumn(
+      Caller caller, int tableId, String column) {
+    Backfill backfill = backfill(stores.storeOf(caller.copy()));
+    return DefinedTables.on(pool, () -> ColumnUndrop.run(backfill, tableId, column));
+  }
+
+  private Backfill backfill(Store store) {
+    return new Backfill(engine.library(), store, transaction -> engine.context(store, transaction));
+  }
+
   private List<String> undrop(Store store, TableSpec dropped) {
-    // A context needs a transaction, but DDL begins its own transactions.
-    StoreTransaction ended = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
-    ended.rollBack();
     Undrop undrop;
     try {
-      undrop = Undrop.run(engine.library(), engine.context(store, ended), dropped);
+      undrop = Undrop.run(engine.library(), backfill(store).context(), dropped);
     } catch (SqlException e) {
       // A client repeats a slow call at another node, and either attempt can win.
       if (e.state() == SqlState.UNDEFINED_TABLE

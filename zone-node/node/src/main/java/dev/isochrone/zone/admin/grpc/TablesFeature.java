@@ -15,10 +15,14 @@ import dev.isochrone.api.v1.CreateDomainAnswer;
 import dev.isochrone.api.v1.DropDomainAnswer;
 import dev.isochrone.api.v1.DropTableAnswer;
 import dev.isochrone.api.v1.ListDroppedTablesAnswer;
+import dev.isochrone.api.v1.ListDroppedTablesRequest;
 import dev.isochrone.api.v1.TableAnswer;
 import dev.isochrone.api.v1.TableAttributes;
 import dev.isochrone.api.v1.TablesGrpc;
+import dev.isochrone.api.v1.UndropAnswer;
+import dev.isochrone.api.v1.UndropRowsRequest;
 import dev.isochrone.api.v1.UndropTableRequest;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -43,11 +47,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** {@code isochrone.v1.Tables}: passes changes of tables and domains on to the controllers. */
 public record TablesFeature(NodeParts node, Undrops undrops) implements NodeFeature {
   private static final String WITHOUT_CONTROLLERS =
       "this cluster has no controllers; its tables and domains are defined in the cluster file of its nodes";
+
+  private static final long ENDS_WAIT_MILLIS = 1_000;
 
   @Override
   public void declare(Permissions permissions) {
@@ -85,6 +93,19 @@ public record TablesFeature(NodeParts node, Undrops undrops) implements NodeFeat
     permissions.declare(
         TablesGrpc.getUndropTableMethod(),
         (rows, q) -> toChange(SCHEMA).on(rows.tableOrDropped(q.getTable(), q.getTableId())));
+    permissions.declare(
+        TablesGrpc.getUndropRowsMethod(),
+        (rows, q) ->
+            toChange(
+                    SCHEMA,
+                    "as of",
+                    q.getAsOfHlc(),
+                    Permissions.flag(q.getCascade(), "cascade"),
+                    Permissions.flag(q.getSkipConflicts(), "skip-conflicts"))
+                .on(rows.table(q.getTableId())));
+    permissions.declare(
+        TablesGrpc.getUndropColumnMethod(),
+        (rows, q) -> toChange(SCHEMA, q.getColumn()).on(rows.table(q.getTableId())));
     permissions.filtered(
         TablesGrpc.getListDroppedTablesMethod(), Demand.KNOWN_CALLER, TablesFeature::visible);
     permissions.needs(
@@ -126,11 +147,7 @@ public record TablesFeature(NodeParts node, Undrops undrops) implements NodeFeat
                 .setPurge(request.getPurge())
                 .build(),
         done -> DropTableAnswer.getDefaultInstance());
-    clients.add(TablesGrpc.getUndropTableMethod(), this::undrop, answer -> answer);
-    clients.add(
-        TablesGrpc.getListDroppedTablesMethod(),
-        request -> completedFuture(Outcome.done(listDropped())),
-        answer -> answer);
+    serveUndrops(clients);
     relay.translate(
         TablesGrpc.getCreateDomainMethod(),
         DirectoriesGrpc.getCreateDomainMethod(),
@@ -149,6 +166,31 @@ public record TablesFeature(NodeParts node, Undrops undrops) implements NodeFeat
                 .setDomain(request.getDomain())
                 .build(),
         done -> DropDomainAnswer.getDefaultInstance());
+  }
+
+  private void serveUndrops(Services clients) {
+    Function<List<String>, UndropAnswer> toAnswer =
+        notes -> UndropAnswer.newBuilder().addAllNote(notes).build();
+    clients.add(TablesGrpc.getListDroppedTablesMethod(), this::listDropped, answer -> answer);
+    clients.add(TablesGrpc.getUndropTableMethod(), this::undrop, answer -> answer);
+    clients.add(TablesGrpc.getUndropRowsMethod(), this::undropRows, toAnswer);
+    clients.add(
+        TablesGrpc.getUndropColumnMethod(),
+        request ->
+            undrops.undropColumn(
+                AccessInterceptor.CALLER.get(), request.getTableId(), request.getColumn()),
+        toAnswer);
+  }
+
+  private CompletableFuture<Outcome<List<String>>> undropRows(UndropRowsRequest request)
+      throws RefusedException {
+    FieldPath.of("as_of_hlc").require(request.getAsOfHlc() > 0, "must be a moment");
+    return undrops.undropRows(
+        AccessInterceptor.CALLER.get(),
+        request.getTableId(),
+        new HlcTimestamp(request.getAsOfHlc()),
+        request.getCascade(),
+        request.getSkipConflicts());
   }
 
   private CompletableFuture<Outcome<TableAnswer>> undrop(UndropTableRequest request)
@@ -180,28 +222,46 @@ public record TablesFeature(NodeParts node, Undrops undrops) implements NodeFeat
     return TableAnswer.newBuilder().setTable(TableWire.toProto(table)).addAllNote(notes).build();
   }
 
-  private ListDroppedTablesAnswer listDropped() {
-    return ListDroppedTablesAnswer.newBuilder()
-        .addAllTable(
-            node.directory().get().tables().values().stream()
-                .filter(table -> table.dropped().isPresent())
-                .map(TableWire::toProto)
-                .toList())
-        .build();
+  /** The list needs no controller; only its ends do. */
+  private CompletableFuture<Outcome<ListDroppedTablesAnswer>> listDropped(
+      ListDroppedTablesRequest request) {
+    var list =
+        ListDroppedTablesAnswer.newBuilder()
+            .addAllTable(
+                node.directory().get().tables().values().stream()
+                    .filter(table -> table.dropped().isPresent())
+                    .map(TableWire::toProto)
+                    .toList())
+            .build();
+    if (!request.getWithEnds() || list.getTableCount() == 0) {
+      return completedFuture(Outcome.done(list));
+    }
+    return node.controllers()
+        .callLeader(
+            Relays.methodFor(TablesGrpc.getListDroppedTablesMethod()),
+            Relays.wrap(node.cluster(), request),
+            WITHOUT_CONTROLLERS)
+        .thenApply(
+            answer ->
+                answer.fold(ends -> list.toBuilder().mergeFrom(ends).build(), refusal -> list))
+        .completeOnTimeout(list, ENDS_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+        .thenApply(Outcome::done);
   }
 
   private static ListDroppedTablesAnswer visible(
       ListDroppedTablesAnswer answer, Caller caller, RowDemands rows) {
-    return ListDroppedTablesAnswer.newBuilder()
-        .addAllTable(
-            answer.getTableList().stream()
-                .filter(
-                    table ->
-                        caller.meets(
-                            Demand.toSee(
-                                rows.tableOrDropped(table.getDropped().getName(), table.getId()))))
-                .toList())
-        .build();
+    var visible = ListDroppedTablesAnswer.newBuilder();
+    for (var table : answer.getTableList()) {
+      if (caller.meets(
+          Demand.toSee(rows.tableOrDropped(table.getDropped().getName(), table.getId())))) {
+        visible.addTable(table);
+        if (answer.containsKeptUntilMillis(table.getId())) {
+          visible.putKeptUntilMillis(
+              table.getId(), answer.getKeptUntilMillisOrThrow(table.getId()));
+        }
+      }
+    }
+    return visible.build();
   }
 
   private CreateTableRequest createTable(dev.isochrone.api.v1.CreateTableRequest request)

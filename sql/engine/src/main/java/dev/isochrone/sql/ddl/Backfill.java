@@ -1,0 +1,118 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.write.RowWriter;
+import dev.isochrone.sql.write.SessionTransaction;
+import dev.isochrone.sql.write.StoredContext;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToIntBiFunction;
+
+/**
+ * Writes any number of rows in small transactions, while their tables stay open.
+ *
+ * @param contexts makes the context of a transaction
+ */
+public record Backfill(Library library, Store store, Function<StoreTransaction, Context> contexts) {
+
+  private static final int ATTEMPTS_MAX = 12;
+
+  /** A context for DDL, which begins its own transactions. */
+  public Context context() {
+    StoreTransaction ended = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+    ended.rollBack();
+    return contexts.apply(ended);
+  }
+
+  Context contextOf(StoreTransaction transaction, Schema schema) {
+    return new StoredContext(contexts.apply(transaction), schema, List.of(Schema.PUBLIC));
+  }
+
+  Editor editor() {
+    return new Editor(library, context());
+  }
+
+  /** The table with this stored id, if an undrop can write it. */
+  Table find(int tableId) {
+    if (!store.isOn(FormatFeature.UNDROPS_FROM_HISTORY)) {
+      throw SqlException.notSupported(
+          "an undrop of rows or columns before 'isochrone upgrade finalize'");
+    }
+    Table table =
+        Schema.of(store.tables()).tables().stream()
+            .filter(each -> each.spec().id() == tableId)
+            .findAny()
+            .orElseThrow(
+                () ->
+                    SqlState.UNDEFINED_TABLE.error(
+                        "this is no table, or it was dropped or replaced meanwhile"));
+    RowWriter.checkNoView(table);
+    if (!table.spec().attributes().isTransactional()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "%s is not transactional; run 'isochrone table alter %1$s --transactional' first",
+          table.spec().name());
+    }
+    return table;
+  }
+
+  /**
+   * The error for a failure after the first change. A plain refusal would promise that nothing has
+   * changed.
+   */
+  static SqlException unfinished(SqlException cause, String option) {
+    // Data exceptions quote values, and refusals reach logs.
+    String why =
+        cause.state().code().startsWith("22") ? "a value does not fit" : cause.getMessage();
+    String message =
+        "the undrop is unfinished; to continue, run it again with %s. The cause: %s"
+            .formatted(option, why);
+    return SqlState.STATEMENT_COMPLETION_UNKNOWN
+        .error("%s", message)
+        .causedBy(Refusal.of(RefusalCode.OUTCOME_UNKNOWN, message));
+  }
+
+  /**
+   * Runs the work for some keys and commits it. After a conflict, or if the rows are too large, it
+   * takes each half by itself.
+   *
+   * @return the sum of the committed results
+   */
+  int write(Schema schema, List<Key> keys, ToIntBiFunction<Context, List<Key>> work) {
+    return keys.isEmpty() ? 0 : write(schema, keys, work, 1);
+  }
+
+  /** The heirs must have the rows, or a failover could take back a part of a finished undrop. */
+  private int write(
+      Schema schema, List<Key> keys, ToIntBiFunction<Context, List<Key>> work, int attempt) {
+    StoreTransaction transaction =
+        SessionTransaction.beginOwn(store, WriteConcern.STANDBYS, () -> {});
+    try {
+      int result = work.applyAsInt(contextOf(transaction, schema), keys);
+      transaction.commit();
+      return result;
+    } catch (SqlException e) {
+      boolean canRetry = Validation.isConflict(e) || e.state() == SqlState.PROGRAM_LIMIT_EXCEEDED;
+      if (!canRetry || attempt == ATTEMPTS_MAX) {
+        throw e;
+      }
+    } finally {
+      transaction.rollBack();
+    }
+    return Lists.partition(keys, (keys.size() + 1) / 2).stream()
+        .mapToInt(half -> write(schema, half, work, attempt + 1))
+        .sum();
+  }
+}

@@ -1,0 +1,320 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.DroppedColumn;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.StoredValues;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.syntax.Alteration;
+import dev.isochrone.sql.syntax.Mention;
+import dev.isochrone.sql.write.Defaults;
+import dev.isochrone.sql.write.RowWriter;
+import dev.isochrone.sql.write.SessionTransaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes back a {@code DROP COLUMN}: docs/adr/0120.
+ *
+ * <p>It adds a <b>successor</b> under a temporary name, so that no application uses a column that
+ * is half filled. The successor takes over the stored field, which the rows keep until they are
+ * written. The other rows get their values from history. Then the successor gets the column's name.
+ * After a failure, the next undrop continues with the same successor.
+ */
+public final class ColumnUndrop {
+
+  /** Keeps a table whose columns come and go well below the size limit of definitions. */
+  private static final int REMEMBERED_MAX = 200;
+
+  private final Backfill backfill;
+  private final Editor editor;
+  private final Table original;
+  private final Column column;
+  private final PastRows past;
+  private boolean hasNulls;
+
+  private ColumnUndrop(Backfill backfill, Table table, DroppedColumn dropped) {
+    this.backfill = backfill;
+    this.editor = backfill.editor();
+    this.original = table;
+    this.column = dropped.column();
+    this.past = PastRows.of(backfill.store(), table, dropped.at());
+    if (past.source().id() != dropped.tableId()) {
+      throw notKept(table, column.name());
+    }
+  }
+
+  /** The dropped columns of a table after one more drop, without those whose window has ended. */
+  static List<DroppedColumn> remember(
+      Store store, Table table, Column column, List<String> lostParts) {
+    if (!store.isOn(FormatFeature.UNDROPS_FROM_HISTORY)) {
+      return List.of();
+    }
+    TableSpec spec = table.spec();
+    HlcTimestamp now = store.now().max(spec.load().loadedAt());
+    List<DroppedColumn> all = new ArrayList<>(table.object().definition().droppedColumns());
+    all.removeIf(old -> old.at().millis() + spec.attributes().history().toMillis() < now.millis());
+    all.add(new DroppedColumn(column, spec.id(), now, lostParts, 0));
+    return all.subList(Math.max(0, all.size() - REMEMBERED_MAX), all.size());
+  }
+
+  /** Undrops the last dropped column of this name. Returns notes for people. */
+  public static List<String> run(Backfill backfill, int tableId, String name) {
+    Table table = backfill.find(tableId);
+    if (table.column(name).isPresent()) {
+      throw SqlState.DUPLICATE_COLUMN.error(
+          "%s has a column %s; if it is not the one that you want, rename that first",
+          table.name(), name);
+    }
+    DroppedColumn dropped =
+        Lists.reverse(table.object().definition().droppedColumns()).stream()
+            .filter(each -> each.column().name().equals(name))
+            .findFirst()
+            .orElseThrow(() -> notKept(table, name));
+    ColumnUndrop undrop = new ColumnUndrop(backfill, table, dropped);
+    undrop.editor.run(undrop::addSuccessor);
+    try {
+      return undrop.complete(dropped);
+    } catch (SqlException e) {
+      throw Backfill.unfinished(e, "--column " + name);
+    }
+  }
+
+  private List<String> complete(DroppedColumn dropped) {
+    Column filled = fill();
+    editor.run(edit -> finish(edit, filled));
+    List<String> notes = new ArrayList<>();
+    notes.add(
+        "%s is the last column now, with the type %s".formatted(column.name(), filled.type()));
+    notes.add("values return by key, so a newer row with the key of a deleted row has its value");
+    if (!filled.defaultText().equals(dropped.column().defaultText())) {
+      notes.add("it lacks its default, which named a sequence or a type; set that again");
+    }
+    bringNotNull().ifPresent(cause -> notes.add("it lacks NOT NULL: " + cause));
+    dropped
+        .lostParts()
+        .forEach(
+            part ->
+                notes.add(
+                    "the index or constraint %s stays dropped; create it again".formatted(part)));
+    return notes;
+  }
+
+  private static SqlException notKept(Table table, String name) {
+    return SqlState.UNDEFINED_COLUMN.error(
+        "%s keeps no dropped column %s; restore a copy from a backup", table.name(), name);
+  }
+
+  private void addSuccessor(Edit edit) {
+    Table table = edit.current(original);
+    DroppedColumn dropped = droppedIn(table);
+    if (table.definition().column(dropped.successor()).isPresent()) {
+      // The change that added it may not have stopped all writers that don't know it.
+      edit.change(table, TableDefinition::revised);
+      return;
+    }
+    Column fresh =
+        Columns.next(
+            table.definition(),
+            column.name(),
+            dropped.column().type(),
+            field -> Layouts.isFieldUsed(table, field));
+    // A rewrite removes the field, and an earlier successor may have put other values into it.
+    boolean keepsField =
+        table.spec().id() == dropped.tableId()
+            && dropped.successor() == 0
+            && table.columns().stream().noneMatch(other -> other.field().equals(column.field()));
+    Column successor =
+        Column.of(
+                "undropping_" + fresh.number(),
+                fresh.type(),
+                fresh.number(),
+                keepsField ? column.field() : fresh.field())
+            .withMissing(column.missing())
+            .withDefault(usableDefault(edit, table, dropped.column()));
+    if (table.column(successor.name()).isPresent()) {
+      throw Columns.exists(table, successor.name());
+    }
+    TableSpec spec = keepsField ? table.spec() : Layouts.withField(table.spec(), successor);
+    ObjectDefinition definition = table.object().definition();
+    edit.put(
+        spec,
+        definition
+            .withDroppedColumns(
+                definition.droppedColumns().stream()
+                    .map(each -> isWanted(each) ? each.withSuccessor(successor.number()) : each)
+                    .toList())
+            .with(table.definition().with(successor).withKnownFields(spec.columns().size())));
+  }
+
+  /** The text has missed all renames, so the name of a sequence may mean another one by now. */
+  private static Optional<String> usableDefault(Edit edit, Table table, Column dropped) {
+    Optional<String> text =
+        dropped
+            .defaultText()
+            .filter(
+                each ->
+                    Mention.in(each).stream()
+                        .noneMatch(name -> name.kind() == Mention.Kind.RELATION));
+    try {
+      if (text.isPresent()) {
+        var unused = Defaults.bind(edit.library(), edit.context(), table, dropped);
+      }
+      return text;
+    } catch (SqlException typeIsGone) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the successor. */
+  private Column fill() {
+    Edit view = editor.view();
+    Table table = view.current(original);
+    Column successor = successorIn(table);
+    int at = table.position(successor.number());
+    new PastRows(backfill.store(), table.spec(), presentMoment(table))
+        .forEachBatch(
+            rows -> {
+              List<Key> keys =
+                  rows.stream()
+                      .filter(
+                          row -> mayLackValue(table.codec().decode(row.key(), row.document())[at]))
+                      .map(Row::key)
+                      .toList();
+              hasNulls |=
+                  backfill.write(
+                          view.schema(), keys, (context, some) -> fill(context, table, at, some))
+                      > 0;
+            });
+    past.checkNotErased();
+    return successor;
+  }
+
+  /** Returns how many of the rows stay null. */
+  private int fill(Context context, Table table, int at, List<Key> keys) {
+    RowCodec codec = droppedIn(table).codec(past.source());
+    Defaults defaults = new Defaults(backfill.library(), context);
+    List<@Nullable Object[]> rows =
+        new TableReader(context.transaction(), context)
+            .get(table, keys, Guard.LOCK).stream()
+                .flatMap(Optional::stream)
+                .filter(row -> mayLackValue(row[at]))
+                .toList();
+    List<Optional<Document>> versions = past.get(Lists.transform(rows, RowCodec::keyOf));
+    List<@Nullable Object[]> before = new ArrayList<>();
+    List<@Nullable Object[]> after = new ArrayList<>();
+    int nulls = 0;
+    for (int i = 0; i < rows.size(); i++) {
+      @Nullable Object[] row = rows.get(i).clone();
+      Optional<Document> version = versions.get(i);
+      row[at] =
+          version.isPresent()
+              ? codec.decode(RowCodec.keyOf(row), version.get())[0]
+              : defaults.of(table, at);
+      nulls += row[at] == null ? 1 : 0;
+      if (!StoredValues.encode(row[at]).equals(StoredValues.encode(rows.get(i)[at]))) {
+        before.add(rows.get(i));
+        after.add(row);
+      }
+    }
+    RowWriter writer = new RowWriter(backfill.library(), context);
+    writer.update(table, before, after);
+    writer.finish();
+    return nulls;
+  }
+
+  /** Whether a row without the field would show this value. Any update may have stored it since. */
+  private boolean mayLackValue(@Nullable Object value) {
+    return value == null || StoredValues.encode(value).equals(column.missing());
+  }
+
+  /** A moment after all commits so far, even if this node's clock is behind. */
+  private HlcTimestamp presentMoment(Table table) {
+    StoreTransaction transaction =
+        SessionTransaction.beginOwn(backfill.store(), WriteConcern.HOME, () -> {});
+    try {
+      boolean unused = transaction.scan(table.spec(), ScanRange.ALL, Guard.NONE).hasNext();
+      return transaction.moment().orElseGet(backfill.store()::now);
+    } finally {
+      transaction.rollBack();
+    }
+  }
+
+  private void finish(Edit edit, Column filled) {
+    Table table = edit.current(original);
+    if (successorIn(table).number() != filled.number()) {
+      throw changed();
+    }
+    ObjectDefinition definition = table.object().definition();
+    edit.put(
+        table.spec(),
+        definition.withDroppedColumns(
+            definition.droppedColumns().stream().filter(each -> !isWanted(each)).toList()));
+    Renames.column(
+        edit,
+        edit.current(table),
+        new Alteration.RenameColumn(successorIn(table).name(), column.name()));
+  }
+
+  /** Returns the cause if it fails. */
+  private Optional<String> bringNotNull() {
+    if (!column.isNotNull()) {
+      return Optional.empty();
+    } else if (hasNulls) {
+      return Optional.of("newer rows have no value; fill them, and set it again");
+    }
+    try {
+      editor.run(edit -> Columns.setNotNull(edit, edit.current(original), column.name()));
+      return Optional.empty();
+    } catch (SqlException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private boolean isWanted(DroppedColumn dropped) {
+    return dropped.column().number() == column.number();
+  }
+
+  private DroppedColumn droppedIn(Table table) {
+    return table.object().definition().droppedColumns().stream()
+        .filter(this::isWanted)
+        .filter(any -> table.spec().id() == original.spec().id())
+        .findAny()
+        .orElseThrow(this::changed);
+  }
+
+  private Column successorIn(Table table) {
+    DroppedColumn dropped = droppedIn(table);
+    return table
+        .definition()
+        .column(dropped.successor())
+        .filter(found -> found.type().equals(dropped.column().type()))
+        .orElseThrow(this::changed);
+  }
+
+  private SqlException changed() {
+    return SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+        "another statement or undrop has changed %s; if it lacks %s, drop the unfinished column and try again",
+        original.name(), column.name());
+  }
+}

@@ -1,0 +1,106 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Iterators;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.KeptSchema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The stored rows of a table at a moment, without the erased ones. It holds nothing at any server,
+ * so reading may take long.
+ *
+ * @param source the stored table that had the rows: the present one, or a predecessor that a load
+ *     has replaced
+ */
+record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
+
+  private static final int BATCH_ROWS_MAX = 1_000;
+
+  /** Throws unless the caller can read the rows, and their keys are still those of the table. */
+  static PastRows of(Store store, Table table, HlcTimestamp moment) {
+    TableSpec live = table.spec();
+    TableSpec source =
+        store.keptTables().stream()
+            .filter(kept -> areFormsOfOneTable(kept, live))
+            .filter(kept -> !kept.load().loadedAt().isAfter(moment))
+            .filter(kept -> KeptSchema.timeOf(kept).isAfter(moment))
+            .min(Comparator.comparing(KeptSchema::timeOf))
+            .orElse(live);
+    PastRows past = new PastRows(store, source, moment);
+    if (!source.key().equals(live.key())
+        || live.key().stream().anyMatch(key -> past.isRewritten(table, key.name()))) {
+      throw past.rewritten(table, "the key");
+    }
+    boolean unused = past.begin().scan(source, ScanRange.ALL, Guard.NONE).hasNext();
+    return past;
+  }
+
+  /** A restored copy may share the first id of its original, but no load has made it. */
+  private static boolean areFormsOfOneTable(TableSpec first, TableSpec second) {
+    TableSpec newer = first.id() > second.id() ? first : second;
+    return first.firstId() == second.firstId()
+        && first.attributes().ancestry().copy() == second.attributes().ancestry().copy()
+        && newer.load().loadedAt().isAfter(HlcTimestamp.MIN);
+  }
+
+  /** Whether a rewrite has replaced or removed the values of a field since the moment. */
+  boolean isRewritten(Table table, String field) {
+    return source.attributes().ancestry().versionOf(field)
+        != table.spec().attributes().ancestry().versionOf(field);
+  }
+
+  SqlException rewritten(Table table, String what) {
+    return SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+        "%s of %s was rewritten since then; drop the table, undrop its predecessor with --id %s, and try again",
+        what, table.name(), source.id());
+  }
+
+  void forEachBatch(Consumer<List<Row>> action) {
+    Iterators.partition(begin().scan(source, ScanRange.ALL, Guard.NONE), BATCH_ROWS_MAX)
+        .forEachRemaining(action);
+  }
+
+  /** Call it with the locks of the present rows, so that it sees every erasure that has ended. */
+  List<Optional<Document>> get(List<Key> keys) {
+    return keys.isEmpty() ? List.of() : begin().get(source, keys, Guard.NONE);
+  }
+
+  /** An erasure hides the history of the present table, but only marks its predecessors. */
+  void checkNotErased() {
+    if (store.keptTables().stream()
+        .anyMatch(
+            kept -> kept.id() == source.id() && kept.attributes().ancestry().hasErasedRows())) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "%s was replaced since then, and its predecessor %s has rows that were erased; restore a copy from a backup, which leaves them out. If an undrop ran during the erasure, erase again",
+          source.undropped().name(), source.id());
+    }
+  }
+
+  private StoreTransaction begin() {
+    checkNotErased();
+    return store.begin(
+        new StoreTransaction.Options(
+            /* isReadCommitted= */ true,
+            ReadLevel.asOf(moment),
+            WriteConcern.HOME,
+            /* isSingleStatement= */ true,
+            /* isOneRead= */ false),
+        () -> {});
+  }
+}

@@ -1,0 +1,286 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeptSchema;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SequenceDefinition;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.write.Defaults;
+import dev.isochrone.sql.write.RowChecks;
+import dev.isochrone.sql.write.RowWriter;
+import dev.isochrone.sql.write.Sequences;
+import dev.isochrone.sql.write.SessionTransaction;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes back a {@code TRUNCATE}: inserts the rows that a table had at a moment, and lacks now
+ * (docs/adr/0120). It changes no present row, so it can be repeated after a failure.
+ *
+ * <p>A first pass only reads, and refuses rows that can't return. Rows then arrive in any order, so
+ * foreign keys are not valid until a check at the end.
+ */
+public final class RowUndrop {
+
+  /**
+   * Which rows return.
+   *
+   * @param isCascade also those of the tables that refer to the table, directly or not
+   * @param skipsConflicts whether to go on without the rows whose keys or unique values other rows
+   *     have now
+   */
+  public record Options(HlcTimestamp moment, boolean isCascade, boolean skipsConflicts) {}
+
+  private final Backfill backfill;
+  private final Options options;
+  private final Schema schema;
+  private final Table table;
+  private final PastRows past;
+
+  /** The definition by which the past rows are read. */
+  private final Table former;
+
+  /** For each column, its position in {@link #former}, or -1. */
+  private final List<Integer> positions;
+
+  /** For the OID of each sequence of the table, the last of its values in the rows. */
+  private final Map<Integer, Long> lastValues = new HashMap<>();
+
+  private long seen;
+  private long inserted;
+
+  private RowUndrop(Backfill backfill, Options options, Edit view, Table wanted) {
+    this.backfill = backfill;
+    this.options = options;
+    this.schema = view.schema();
+    this.table = view.current(wanted);
+    this.past = PastRows.of(backfill.store(), table, options.moment());
+    this.former =
+        past.source().dropped().isEmpty()
+            ? table
+            : KeptSchema.around(past.source(), backfill.store().keptTables(), schema)
+                .tables()
+                .stream()
+                .filter(each -> each.spec().id() == past.source().id())
+                .findAny()
+                .orElseThrow();
+    this.positions = table.columns().stream().map(this::formerPosition).toList();
+  }
+
+  /** Returns notes for people. */
+  public static List<String> run(Backfill backfill, int tableId, Options options) {
+    Table named = backfill.find(tableId);
+    Editor editor = backfill.editor();
+    Edit before = editor.view();
+    List<Table> tables =
+        options.isCascade() ? withChildren(before.schema(), before.current(named)) : List.of(named);
+    Map<Integer, Long> sequences = new HashMap<>();
+    tables.forEach(
+        table -> sequences.putAll(new RowUndrop(backfill, options, before, table).check()));
+
+    try {
+      sequences.forEach((oid, value) -> Sequences.skipPast(editor.context(), oid, value));
+      return insertAll(backfill, options, tables);
+    } catch (SqlException e) {
+      throw Backfill.unfinished(e, "--as-of " + options.moment());
+    }
+  }
+
+  private static List<String> insertAll(Backfill backfill, Options options, List<Table> tables) {
+    Editor editor = backfill.editor();
+    editor.run(
+        edit ->
+            foreignKeys(edit, tables)
+                .forEach(key -> edit.change(key.table(), each -> each.with(key.part()))));
+    Edit after = editor.view();
+    List<String> notes = new ArrayList<>();
+    tables.forEach(table -> notes.add(new RowUndrop(backfill, options, after, table).insert()));
+    notes.addAll(Undrop.validate(editor, foreignKeys(after, tables)));
+    return notes;
+  }
+
+  private static List<Table> withChildren(Schema schema, Table table) {
+    return ImmutableList.copyOf(
+        Traverser.<Table>forGraph(
+                parent -> Lists.transform(schema.referencesTo(parent), Reference::child))
+            .breadthFirst(table));
+  }
+
+  /** The foreign keys of the tables, as they are before their validation. */
+  private static List<Validation> foreignKeys(Edit edit, List<Table> tables) {
+    return tables.stream()
+        .flatMap(table -> edit.schema().referencesFrom(edit.current(table)).stream())
+        .map(
+            each ->
+                new Validation(
+                    each.child(),
+                    each.key().with(each.key().name(), /* isValid= */ false),
+                    Optional.empty()))
+        .toList();
+  }
+
+  private int formerPosition(Column column) {
+    int at = Lists.transform(former.columns(), Column::field).indexOf(column.field());
+    if (at >= 0
+        && (past.isRewritten(table, column.field())
+            || !former.columns().get(at).type().equals(column.type()))) {
+      throw past.rewritten(table, "the column " + column.name());
+    }
+    return at;
+  }
+
+  /** The first pass. Returns {@link #lastValues}. */
+  private Map<Integer, Long> check() {
+    RowWriter.checkWritable(schema, table);
+    past.forEachBatch(
+        batch -> {
+          StoreTransaction transaction =
+              SessionTransaction.beginOwn(backfill.store(), WriteConcern.HOME, () -> {});
+          try {
+            Context context = backfill.contextOf(transaction, schema);
+            var unused = missing(context, batch, Guard.NONE);
+            // Also those of skipped rows, or a later row would get their children.
+            noteSequenceValues(batch.stream().map(row -> convert(row, at -> null)).toList());
+          } finally {
+            transaction.rollBack();
+          }
+        });
+    return lastValues;
+  }
+
+  private void noteSequenceValues(List<@Nullable Object[]> rows) {
+    for (Sequence sequence : schema.sequencesOf(table)) {
+      SequenceDefinition definition = sequence.definition();
+      int at = table.position(definition.owner().orElseThrow().column());
+      for (@Nullable Object[] row : rows) {
+        if (row[at] instanceof Long value
+            && value >= definition.min()
+            && value <= definition.max()) {
+          lastValues.merge(sequence.oid(), value, definition::later);
+        }
+      }
+    }
+  }
+
+  /** The second pass. Returns a note. */
+  private String insert() {
+    past.forEachBatch(
+        batch -> {
+          seen += batch.size();
+          inserted += backfill.write(schema, Lists.transform(batch, Row::key), this::insert);
+        });
+    past.checkNotErased();
+    return "%s: inserted %s of the %s rows of that moment".formatted(table.name(), inserted, seen);
+  }
+
+  private int insert(Context context, List<Key> keys) {
+    var unused = context.transaction().get(table.spec(), keys, Guard.LOCK);
+    List<Row> unerased =
+        Streams.zip(
+                keys.stream(),
+                past.get(keys).stream(),
+                (key, found) -> found.map(document -> new Row(key, document)))
+            .flatMap(Optional::stream)
+            .toList();
+    List<@Nullable Object[]> rows = missing(context, unerased, Guard.LOCK);
+    // Without finish(), the writer does not look for the parents of a batch.
+    new RowWriter(backfill.library(), context).insertWithKeys(table, rows);
+    return rows.size();
+  }
+
+  /**
+   * The past rows that the table lacks, with the present columns. Throws if one of them can't
+   * return.
+   */
+  private List<@Nullable Object[]> missing(Context context, List<Row> batch, Guard guard) {
+    var present =
+        new TableReader(context.transaction(), context)
+            .get(table, Lists.transform(batch, Row::key), guard);
+    Defaults defaults = new Defaults(backfill.library(), context);
+    List<@Nullable Object[]> rows = new ArrayList<>();
+    for (int i = 0; i < batch.size(); i++) {
+      if (present.get(i).isEmpty()) {
+        rows.add(convert(batch.get(i), at -> defaults.of(table, at)));
+      } else if (!isSame(batch.get(i), present.get(i).orElseThrow())) {
+        onConflict("its key");
+      }
+    }
+    for (Index index : table.allIndexes()) {
+      if (index.isUnique() && !index.isKey()) {
+        removeDuplicates(context, index, rows, guard);
+      }
+    }
+    RowChecks checks = RowChecks.of(backfill.library(), context, table);
+    rows.forEach(row -> checks.checkExisting(row, context));
+    return rows;
+  }
+
+  private void removeDuplicates(
+      Context context, Index index, List<@Nullable Object[]> rows, Guard guard) {
+    List<Key> entries =
+        rows.stream().flatMap(row -> index.entry(row).stream()).map(Row::key).distinct().toList();
+    Set<Key> taken = new HashSet<>();
+    Streams.forEachPair(
+        entries.stream(),
+        context.transaction().get(index.entries().spec(), entries, guard).stream(),
+        (key, found) -> found.ifPresent(any -> taken.add(key)));
+    if (rows.removeIf(
+        row -> index.entry(row).filter(entry -> !taken.add(entry.key())).isPresent())) {
+      onConflict(index.name());
+    }
+  }
+
+  private void onConflict(String where) {
+    if (!options.skipsConflicts()) {
+      throw SqlState.UNIQUE_VIOLATION.error(
+          "%s has rows that conflict with rows of that moment in %s; they are newer, or were updated since. To keep them and undrop the rest, add --skip-conflicts",
+          table.name(), where);
+    }
+  }
+
+  /** Ignores the columns that were added since, whose defaults may be volatile. */
+  private boolean isSame(Row stored, @Nullable Object[] present) {
+    return table
+        .codec()
+        .encode(convert(stored, at -> present[at]))
+        .equals(table.codec().encode(present));
+  }
+
+  /** Gives the value of a column that the past rows lack. */
+  private interface Added {
+    @Nullable Object valueAt(int position);
+  }
+
+  private @Nullable Object[] convert(Row stored, Added added) {
+    @Nullable Object[] old = former.codec().decode(stored.key(), stored.document());
+    @Nullable Object[] row = new Object[positions.size() + 1];
+    for (int i = 0; i < positions.size(); i++) {
+      row[i] = positions.get(i) < 0 ? added.valueAt(i) : old[positions.get(i)];
+    }
+    row[positions.size()] = stored.key();
+    return row;
+  }
+}
