@@ -1,5 +1,6 @@
 package dev.isochrone.zone.admin.grpc;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.access.Caller;
@@ -14,4 +15,11 @@ public interface DefinedUndrops {
 
   /** Returns notes for people. Checks the caller's grants on each table that it changes. */
   CompletableFuture<Outcome<List<String>>> run(Caller caller, TableSpec dropped);
+
+  /** Returns notes for people. Reads and writes the rows with the caller's grants. */
+  CompletableFuture<Outcome<List<String>>> undropRows(
+      Caller caller, int tableId, HlcTimestamp moment, boolean isCascade, boolean skipsConflicts);
+
+  /** Like {@link #undropRows}, for a dropped column. */
+  CompletableFuture<Outcome<List<String>>> undropColumn(Caller caller, int tableId, String column);
 }
