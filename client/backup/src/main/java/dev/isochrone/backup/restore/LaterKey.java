@@ -10,8 +10,8 @@ import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.table.Ancestry;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Type;
@@ -69,7 +69,7 @@ record LaterKey(Table table, List<ErasureScope.Field> fields) {
   }
 
   private int positionInRow(ErasureScope.Field field) {
-    return Lists.transform(table.columns(), Column::field).indexOf(field.name());
+    return Lists.transform(table.columns(), SqlColumn::field).indexOf(field.name());
   }
 
   /** Repeats SQL's casts of integers and UUIDs to text, and back. */

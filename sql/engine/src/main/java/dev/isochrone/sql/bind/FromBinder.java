@@ -11,9 +11,9 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.SystemTable;
 import dev.isochrone.sql.plan.ValueSlot;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Expr;
@@ -112,7 +112,7 @@ public record FromBinder(Binding binding, Scope outer) {
       Rows rows =
           new QueryBinder(binding, Scope.of(view)).bind((Query) Parser.parse(view.text()).get(0));
       List<NamedValue> columns = new ArrayList<>();
-      for (Column column : view.columns().subList(0, width(view, view.columns().size()))) {
+      for (SqlColumn column : view.columns().subList(0, width(view, view.columns().size()))) {
         columns.add(
             new NamedValue(
                 column.name(), rows.values().get(columns.size()), view.oid(), column.number()));
@@ -157,7 +157,7 @@ public record FromBinder(Binding binding, Scope outer) {
     }
     List<ValueSlot> slots = new ArrayList<>();
     List<NamedValue> columns = new ArrayList<>();
-    for (Column column : table.columns()) {
+    for (SqlColumn column : table.columns()) {
       ValueSlot slot = binding.slot(column.type(), alias.name(), column.name());
       slots.add(slot);
       columns.add(new NamedValue(column.name(), slot, table.oid(), column.number()));

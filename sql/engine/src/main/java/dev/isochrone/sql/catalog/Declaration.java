@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.io.Resources;
-import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Parser;
@@ -36,7 +36,7 @@ record Declaration(
     String schema,
     String name,
     boolean isView,
-    List<Column> columns,
+    List<SqlColumn> columns,
     Map<String, Integer> positions,
     List<@Nullable Object> defaults,
     List<Map<String, Object>> constants) {
@@ -71,7 +71,7 @@ record Declaration(
   }
 
   private static Declaration of(Definition.CreateTable table) {
-    List<Column> columns = new ArrayList<>();
+    List<SqlColumn> columns = new ArrayList<>();
     Map<String, Integer> positions = new HashMap<>();
     List<@Nullable Object> defaults = new ArrayList<>();
     for (Definition.Column column : table.columns()) {
@@ -81,7 +81,8 @@ record Declaration(
       Type type = column.type().isArray() ? element.array() : element;
       positions.put(column.name(), columns.size());
       columns.add(
-          Column.of(column.name(), type, columns.size() + 1, "").withNotNull(column.isNotNull()));
+          SqlColumn.of(column.name(), type, columns.size() + 1, "")
+              .withNotNull(column.isNotNull()));
       defaults.add(
           column.defaultValue().isPresent()
               ? value(column.defaultValue().get().expr(), type)

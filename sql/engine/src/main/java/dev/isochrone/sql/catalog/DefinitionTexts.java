@@ -7,11 +7,11 @@ import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Constraint;
@@ -63,7 +63,7 @@ final class DefinitionTexts {
     Type type =
         table.get().columns().stream()
             .filter(column -> column.defaultText().equals(Optional.of(text)))
-            .map(Column::type)
+            .map(SqlColumn::type)
             .findFirst()
             .orElse(Types.BOOL);
     return pretty(visible, table.get(), text, type);

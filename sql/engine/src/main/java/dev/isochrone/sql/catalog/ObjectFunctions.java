@@ -6,7 +6,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
-import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.TypeName;
 import dev.isochrone.sql.type.SqlArray;
@@ -139,7 +139,7 @@ final class ObjectFunctions {
     if (table == null) {
       return null;
     }
-    Column column =
+    SqlColumn column =
         table
             .column(call.text(1))
             .orElseThrow(

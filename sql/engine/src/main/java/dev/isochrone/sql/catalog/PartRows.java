@@ -1,9 +1,9 @@
 package dev.isochrone.sql.catalog;
 
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.type.Type;
@@ -16,7 +16,7 @@ final class PartRows {
 
   static void indexes(Visible visible, Rows rows) {
     for (Index index : visible.relations(Index.class)) {
-      List<Type> types = RelationEntry.of(index).columns().stream().map(Column::type).toList();
+      List<Type> types = RelationEntry.of(index).columns().stream().map(SqlColumn::type).toList();
       rows.add()
           .set("indexrelid", index.oid())
           .set("indrelid", index.table().oid())

@@ -7,8 +7,8 @@ import com.google.common.base.Joiner;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Materialization;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +64,7 @@ final class PlacementOptions {
   private static String names(Table table, List<KeyColumn> key) {
     return key.stream()
         .flatMap(part -> table.columns().stream().filter(each -> each.field().equals(part.name())))
-        .map(Column::name)
+        .map(SqlColumn::name)
         .collect(joining(","));
   }
 }

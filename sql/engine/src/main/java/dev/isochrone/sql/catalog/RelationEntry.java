@@ -1,9 +1,9 @@
 package dev.isochrone.sql.catalog;
 
 import com.google.common.collect.ImmutableList;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.type.Types;
@@ -22,14 +22,14 @@ record RelationEntry(
     String schema,
     String name,
     char kind,
-    List<Column> columns,
+    List<SqlColumn> columns,
     Optional<Relation> relation) {
 
-  private static final ImmutableList<Column> SEQUENCE_COLUMNS =
+  private static final ImmutableList<SqlColumn> SEQUENCE_COLUMNS =
       ImmutableList.of(
-          Column.of("last_value", Types.INT8, 1, "").withNotNull(true),
-          Column.of("log_cnt", Types.INT8, 2, "").withNotNull(true),
-          Column.of("is_called", Types.BOOL, 3, "").withNotNull(true));
+          SqlColumn.of("last_value", Types.INT8, 1, "").withNotNull(true),
+          SqlColumn.of("log_cnt", Types.INT8, 2, "").withNotNull(true),
+          SqlColumn.of("is_called", Types.BOOL, 3, "").withNotNull(true));
 
   static RelationEntry of(Declaration table) {
     char kind = table.isView() ? 'v' : 'r';
@@ -43,17 +43,17 @@ record RelationEntry(
     } else if (relation instanceof View view) {
       return of(view, 'v', view.columns());
     } else if (relation instanceof Index index) {
-      List<Column> columns = new ArrayList<>();
+      List<SqlColumn> columns = new ArrayList<>();
       for (int position : index.columns()) {
-        Column column = index.table().columns().get(position);
-        columns.add(Column.of(column.name(), column.type(), columns.size() + 1, ""));
+        SqlColumn column = index.table().columns().get(position);
+        columns.add(SqlColumn.of(column.name(), column.type(), columns.size() + 1, ""));
       }
       return of(index, 'i', columns);
     }
     return of(relation, 'S', SEQUENCE_COLUMNS);
   }
 
-  private static RelationEntry of(Relation relation, char kind, List<Column> columns) {
+  private static RelationEntry of(Relation relation, char kind, List<SqlColumn> columns) {
     return new RelationEntry(
         relation.oid(), relation.schema(), relation.name(), kind, columns, Optional.of(relation));
   }

@@ -1,9 +1,9 @@
 package dev.isochrone.sql.catalog;
 
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.type.Type;
@@ -52,7 +52,7 @@ final class RelationRows {
 
   static void attributes(Visible visible, Rows rows) {
     for (RelationEntry entry : visible.entries()) {
-      for (Column column : entry.columns()) {
+      for (SqlColumn column : entry.columns()) {
         Type type = column.type();
         rows.add()
             .set("attrelid", entry.oid())
@@ -80,13 +80,13 @@ final class RelationRows {
   }
 
   /** An identity column has no default in PostgreSQL. */
-  static Optional<String> defaultOf(Column column) {
-    return column.defaultText().filter(text -> column.identity() == Column.Identity.NONE);
+  static Optional<String> defaultOf(SqlColumn column) {
+    return column.defaultText().filter(text -> column.identity() == SqlColumn.Identity.NONE);
   }
 
   static void defaults(Visible visible, Rows rows) {
     for (Table table : visible.relations(Table.class)) {
-      for (Column column : table.columns()) {
+      for (SqlColumn column : table.columns()) {
         defaultOf(column)
             .ifPresent(
                 text ->
@@ -140,7 +140,8 @@ final class RelationRows {
     int number = sequence.definition().owner().map(SequenceDefinition.Owner::column).orElse(0);
     return visible.owner(sequence).stream()
         .flatMap(table -> table.columns().stream())
-        .anyMatch(column -> column.number() == number && column.identity() != Column.Identity.NONE);
+        .anyMatch(
+            column -> column.number() == number && column.identity() != SqlColumn.Identity.NONE);
   }
 
   static void tables(Visible visible, Rows rows) {

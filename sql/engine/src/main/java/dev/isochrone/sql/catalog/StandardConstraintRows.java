@@ -1,10 +1,10 @@
 package dev.isochrone.sql.catalog;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ final class StandardConstraintRows {
         add(rows, table, check.name(), table).set("constraint_type", "CHECK");
       }
       int namespace = visible.namespace(table.schema());
-      for (Column column : table.columns()) {
+      for (SqlColumn column : table.columns()) {
         if (column.isNotNull()) {
           String name = namespace + "_" + table.oid() + "_" + column.number() + "_not_null";
           add(rows, table, name, table).set("constraint_type", "CHECK");

@@ -1,9 +1,9 @@
 package dev.isochrone.sql.catalog;
 
 import com.google.common.base.Ascii;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.type.Type;
@@ -74,9 +74,10 @@ final class StandardRows {
     }
   }
 
-  private static void setColumn(Visible visible, Rows.Row row, RelationEntry entry, Column column) {
+  private static void setColumn(
+      Visible visible, Rows.Row row, RelationEntry entry, SqlColumn column) {
     Type type = column.type();
-    boolean isIdentity = column.identity() != Column.Identity.NONE;
+    boolean isIdentity = column.identity() != SqlColumn.Identity.NONE;
     row.set("table_schema", entry.schema())
         .set("table_name", entry.name())
         .set("column_name", column.name())

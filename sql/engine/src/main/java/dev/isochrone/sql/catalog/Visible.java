@@ -4,11 +4,11 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.plan.Context;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Type;
@@ -73,7 +73,7 @@ record Visible(Context context) {
   }
 
   /** The sequence that a column owns. */
-  Optional<Sequence> sequence(Table table, Column column) {
+  Optional<Sequence> sequence(Table table, SqlColumn column) {
     var owner = Optional.of(new SequenceDefinition.Owner(table.id(), column.number()));
     return schema().sequencesOf(table).stream()
         .filter(sequence -> sequence.definition().owner().equals(owner))

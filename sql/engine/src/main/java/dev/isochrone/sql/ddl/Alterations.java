@@ -4,8 +4,8 @@ import com.google.common.collect.Iterables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.syntax.Alteration;
@@ -205,7 +205,7 @@ final class Alterations {
   }
 
   private List<Consumer<Edit>> dropColumn(Edit view, Table now, Alteration.DropColumn drop) {
-    Optional<Column> column = now.column(drop.column());
+    Optional<SqlColumn> column = now.column(drop.column());
     if (column.isEmpty()) {
       view.skipIf(drop.ifExists(), Columns.undefined(now, drop.column()));
       return List.of();

@@ -12,10 +12,10 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.DroppedColumn;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
@@ -49,7 +49,7 @@ public final class ColumnUndrop {
   private final Backfill backfill;
   private final Editor editor;
   private final Table original;
-  private final Column column;
+  private final SqlColumn column;
   private final PastRows past;
   private boolean hasNulls;
 
@@ -66,7 +66,7 @@ public final class ColumnUndrop {
 
   /** The dropped columns of a table after one more drop, without those whose window has ended. */
   static List<DroppedColumn> remember(
-      Store store, Table table, Column column, List<String> lostParts) {
+      Store store, Table table, SqlColumn column, List<String> lostParts) {
     if (!store.isOn(FormatFeature.UNDROPS_FROM_HISTORY)) {
       return List.of();
     }
@@ -101,7 +101,7 @@ public final class ColumnUndrop {
   }
 
   private List<String> complete(DroppedColumn dropped) {
-    Column filled = fill();
+    SqlColumn filled = fill();
     editor.run(edit -> finish(edit, filled));
     List<String> notes = new ArrayList<>();
     notes.add(
@@ -133,7 +133,7 @@ public final class ColumnUndrop {
       edit.change(table, TableDefinition::revised);
       return;
     }
-    Column fresh =
+    SqlColumn fresh =
         Columns.next(
             table.definition(),
             column.name(),
@@ -144,8 +144,8 @@ public final class ColumnUndrop {
         table.spec().id() == dropped.tableId()
             && dropped.successor() == 0
             && table.columns().stream().noneMatch(other -> other.field().equals(column.field()));
-    Column successor =
-        Column.of(
+    SqlColumn successor =
+        SqlColumn.of(
                 "undropping_" + fresh.number(),
                 fresh.type(),
                 fresh.number(),
@@ -168,7 +168,7 @@ public final class ColumnUndrop {
   }
 
   /** The text has missed all renames, so the name of a sequence may mean another one by now. */
-  private static Optional<String> usableDefault(Edit edit, Table table, Column dropped) {
+  private static Optional<String> usableDefault(Edit edit, Table table, SqlColumn dropped) {
     Optional<String> text =
         dropped
             .defaultText()
@@ -187,10 +187,10 @@ public final class ColumnUndrop {
   }
 
   /** Returns the successor. */
-  private Column fill() {
+  private SqlColumn fill() {
     Edit view = editor.view();
     Table table = view.current(original);
-    Column successor = successorIn(table);
+    SqlColumn successor = successorIn(table);
     int at = table.position(successor.number());
     new PastRows(backfill.store(), table.spec(), presentMoment(table))
         .forEachBatch(
@@ -260,7 +260,7 @@ public final class ColumnUndrop {
     }
   }
 
-  private void finish(Edit edit, Column filled) {
+  private void finish(Edit edit, SqlColumn filled) {
     Table table = edit.current(original);
     if (successorIn(table).number() != filled.number()) {
       throw changed();
@@ -303,7 +303,7 @@ public final class ColumnUndrop {
         .orElseThrow(this::changed);
   }
 
-  private Column successorIn(Table table) {
+  private SqlColumn successorIn(Table table) {
     DroppedColumn dropped = droppedIn(table);
     return table
         .definition()

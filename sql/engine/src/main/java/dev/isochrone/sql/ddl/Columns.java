@@ -6,10 +6,10 @@ import dev.isochrone.sql.bind.RowExpression;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
@@ -38,7 +38,7 @@ final class Columns {
 
   private Columns() {}
 
-  static Column get(Table table, String name) {
+  static SqlColumn get(Table table, String name) {
     return table.column(name).orElseThrow(() -> undefined(table, name));
   }
 
@@ -61,12 +61,13 @@ final class Columns {
   }
 
   /** A further plain column. */
-  static Column next(TableDefinition table, String name, Type type, Predicate<String> isFieldUsed) {
+  static SqlColumn next(
+      TableDefinition table, String name, Type type, Predicate<String> isFieldUsed) {
     if (table.lastNumber() >= COLUMNS_MAX) {
       throw SqlState.TOO_MANY_COLUMNS.error("tables can have at most %s columns", COLUMNS_MAX);
     }
     checkStorable(name, type);
-    return Column.of(name, type, table.lastNumber() + 1, StoredNames.field(name, isFieldUsed));
+    return SqlColumn.of(name, type, table.lastNumber() + 1, StoredNames.field(name, isFieldUsed));
   }
 
   static void checkConcrete(String column, Type type) {
@@ -88,7 +89,7 @@ final class Columns {
   /** Gives a plain column its default or sequence, and in a new table also {@code NOT NULL}. */
   static void describe(Edit edit, Table before, Definition.Column written) {
     Table table = edit.current(before);
-    Column column = get(table, written.name());
+    SqlColumn column = get(table, written.name());
     if (written.generation() != Generation.NONE) {
       String sequence = SequenceSettings.createFor(edit, table, column, written.sequence());
       column =
@@ -97,16 +98,16 @@ final class Columns {
                   Optional.of("nextval(" + StoredTexts.regclass(table.schema(), sequence) + ")"))
               .withIdentity(
                   switch (written.generation()) {
-                    case BY_DEFAULT -> Column.Identity.BY_DEFAULT;
-                    case ALWAYS -> Column.Identity.ALWAYS;
-                    case NONE, SERIAL -> Column.Identity.NONE;
+                    case BY_DEFAULT -> SqlColumn.Identity.BY_DEFAULT;
+                    case ALWAYS -> SqlColumn.Identity.ALWAYS;
+                    case NONE, SERIAL -> SqlColumn.Identity.NONE;
                   });
     } else if (written.defaultValue().isPresent()) {
       column =
           column.withDefault(
               StoredTexts.ofDefault(edit, table, column, written.defaultValue().get().expr()));
     }
-    Column described =
+    SqlColumn described =
         column.withNotNull(
             column.isNotNull() || (written.isNotNull() && edit.draft().isNew(table.spec())));
     if (!described.equals(get(table, written.name()))) {
@@ -124,7 +125,7 @@ final class Columns {
       throw SqlException.notSupported("adding a column to a table that stores whole documents");
     }
     Type type = edit.resolver().type(written.type());
-    Column plain =
+    SqlColumn plain =
         next(table.definition(), written.name(), type, field -> Layouts.isFieldUsed(table, field));
     TableSpec spec = Layouts.withField(table.spec(), plain);
     edit.put(
@@ -134,7 +135,7 @@ final class Columns {
             .definition()
             .with(table.definition().with(plain).withKnownFields(spec.columns().size())));
     describe(edit, table, written);
-    Column column = get(edit.current(table), written.name());
+    SqlColumn column = get(edit.current(table), written.name());
     Object missing =
         constantDefault(edit, table, column)
             .map(each -> each.evaluate(new Object[0], edit.context()))
@@ -148,7 +149,7 @@ final class Columns {
                     .withNotNull(written.isNotNull() && missing != null)));
   }
 
-  private static Optional<RowExpression> constantDefault(Edit edit, Table table, Column column) {
+  private static Optional<RowExpression> constantDefault(Edit edit, Table table, SqlColumn column) {
     return column
         .defaultText()
         .map(text -> Defaults.bind(edit.library(), edit.context(), table, column))
@@ -157,7 +158,7 @@ final class Columns {
 
   /** Evaluates the volatile default of a new column for each existing row. */
   static void fill(Edit edit, Table table, String name) {
-    Column column = get(table, name);
+    SqlColumn column = get(table, name);
     if (column.defaultText().isPresent() && constantDefault(edit, table, column).isEmpty()) {
       Context context = edit.context();
       RowExpression value = Defaults.bind(edit.library(), context, table, column);
@@ -172,15 +173,15 @@ final class Columns {
   }
 
   static void setDefault(Edit edit, Table table, Alteration.SetDefault set) {
-    Column column = get(table, set.column());
+    SqlColumn column = get(table, set.column());
     checkNoIdentity(table, column);
     Optional<String> text =
         set.value().flatMap(value -> StoredTexts.ofDefault(edit, table, column, value.expr()));
     edit.change(table, each -> each.with(column.withDefault(text)));
   }
 
-  private static void checkNoIdentity(Table table, Column column) {
-    if (column.identity() != Column.Identity.NONE) {
+  private static void checkNoIdentity(Table table, SqlColumn column) {
+    if (column.identity() != SqlColumn.Identity.NONE) {
       throw SqlState.SYNTAX_ERROR.error(
           "column \"%s\" of relation \"%s\" is an identity column", column.name(), table.name());
     }
@@ -188,7 +189,7 @@ final class Columns {
 
   /** A check keeps new nulls out while the existing rows are validated. */
   static void setNotNull(Edit edit, Table table, String name) {
-    Column column = get(table, name);
+    SqlColumn column = get(table, name);
     if (!column.isNotNull()) {
       Part check =
           new Part.Check(
@@ -203,7 +204,7 @@ final class Columns {
   }
 
   static void dropNotNull(Edit edit, Table table, String name) {
-    Column column = get(table, name);
+    SqlColumn column = get(table, name);
     checkNoIdentity(table, column);
     if (Indexes.primaryKey(table).filter(key -> key.columns().contains(column.number())).isPresent()
         || table.codec().keyColumns().contains(table.position(column.number()))) {
@@ -213,7 +214,7 @@ final class Columns {
   }
 
   static void setType(Edit edit, Table table, Alteration.SetType set) {
-    Column old = get(table, set.column());
+    SqlColumn old = get(table, set.column());
     Type type = edit.resolver().type(set.type());
     checkStorable(old.name(), type);
     Optional<Cast> cast = Casts.find(old.type(), type, Casts.Use.ASSIGNMENT);
@@ -243,7 +244,7 @@ final class Columns {
             && cast.isPresent()
             && keepsValues(old.type(), type, cast.get());
     checkRetypable(edit, table, old, type, isKept);
-    Column column = old.withType(type);
+    SqlColumn column = old.withType(type);
     if (isKept) {
       edit.change(table, each -> each.with(column));
     } else {
@@ -269,7 +270,7 @@ final class Columns {
   }
 
   /** Whether {@code USING} only names the column, perhaps with a cast that cuts nothing. */
-  private static boolean isSameValue(Expr source, Column column, Edit edit, Type type) {
+  private static boolean isSameValue(Expr source, SqlColumn column, Edit edit, Type type) {
     Expr operand =
         source instanceof Expr.Cast cast && edit.resolver().type(cast.type()).equals(type)
             ? cast.operand()
@@ -290,7 +291,7 @@ final class Columns {
   }
 
   private static void checkRetypable(
-      Edit edit, Table table, Column column, Type type, boolean isKept) {
+      Edit edit, Table table, SqlColumn column, Type type, boolean isKept) {
     List<View> views = Views.using(edit, table, column);
     if (!views.isEmpty()) {
       throw SqlState.FEATURE_NOT_SUPPORTED
@@ -312,7 +313,7 @@ final class Columns {
           .withHint("Drop the foreign key, change the types, and add it again.");
     } else if (column.field().isEmpty()) {
       throw SqlException.notSupported("changing the type of a whole document");
-    } else if (column.identity() != Column.Identity.NONE) {
+    } else if (column.identity() != SqlColumn.Identity.NONE) {
       SequenceSettings.checkType(type, "identity column");
     }
     if (table.parts(Part.Indexed.class).stream()

@@ -5,9 +5,9 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.bind.RowExpression;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.syntax.Constraint;
@@ -52,14 +52,14 @@ final class Constraints {
 
   static void addCheck(Edit edit, Table table, Constraint.Check check) {
     RowExpression condition = StoredTexts.ofCheck(edit, table, check.condition().expr());
-    List<Column> columns = condition.columns().stream().map(table.columns()::get).toList();
+    List<SqlColumn> columns = condition.columns().stream().map(table.columns()::get).toList();
     List<String> named = columns.size() == 1 ? List.of(columns.get(0).name()) : List.of();
     String name =
         check
             .name()
             .orElseGet(() -> DefaultNames.ofConstraint(edit.schema(), table, named, "check"));
     checkFree(table, name);
-    List<Integer> numbers = columns.stream().map(Column::number).toList();
+    List<Integer> numbers = columns.stream().map(SqlColumn::number).toList();
     edit.add(
         table,
         new Part.Check(
@@ -118,7 +118,7 @@ final class Constraints {
                             SqlState.UNDEFINED_COLUMN.error(
                                 "column \"%s\" referenced in foreign key constraint does not exist",
                                 name)))
-        .map(Column::number)
+        .map(SqlColumn::number)
         .toList();
   }
 
@@ -142,8 +142,8 @@ final class Constraints {
 
   private static void checkTypes(Reference reference) {
     for (int i = 0; i < reference.childColumns().size(); i++) {
-      Column child = reference.child().columns().get(reference.childColumns().get(i));
-      Column parent = reference.parent().columns().get(reference.parentColumns().get(i));
+      SqlColumn child = reference.child().columns().get(reference.childColumns().get(i));
+      SqlColumn parent = reference.parent().columns().get(reference.parentColumns().get(i));
       if (Reference.canCompare(child.type(), parent.type())) {
         continue;
       } else if (Casts.find(child.type(), parent.type().withoutModifier(), Casts.Use.IMPLICIT)

@@ -6,12 +6,12 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.Table;
@@ -163,7 +163,7 @@ public final class Definitions {
 
   private static int subjectOf(Relation relation, Definition.Comment comment) {
     if (comment.column().isPresent()) {
-      List<Column> columns =
+      List<SqlColumn> columns =
           relation instanceof View view
               ? view.columns()
               : relation instanceof Table table ? table.columns() : List.of();

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Value;
+import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
@@ -15,8 +16,8 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.TableSpec.Placement;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
@@ -80,7 +81,7 @@ final class Layouts {
   }
 
   /** The same table with one more declared column. */
-  static TableSpec withField(TableSpec spec, Column column) {
+  static TableSpec withField(TableSpec spec, SqlColumn column) {
     var columns = new ArrayList<>(spec.columns());
     columns.add(declare(column));
     return copy(spec, spec.key(), spec.partitionKeyColumns(), columns, spec.placement());
@@ -97,7 +98,7 @@ final class Layouts {
       TableDefinition definition,
       Placement placement,
       int partitionKeyColumns) {
-    Map<Integer, Column> columns = new LinkedHashMap<>();
+    Map<Integer, SqlColumn> columns = new LinkedHashMap<>();
     definition
         .columns()
         .forEach(column -> columns.put(column.number(), column.withMissing(Value.Null.NULL)));
@@ -136,7 +137,7 @@ final class Layouts {
         table.object().definition().with(laidOut));
   }
 
-  private static KeyColumn keyColumn(Column column) {
+  private static KeyColumn keyColumn(SqlColumn column) {
     return new KeyColumn(
         column.field(),
         StoredValues.keyType(column.type())
@@ -149,7 +150,7 @@ final class Layouts {
   }
 
   /** A list or map that was declared outside SQL stays one. */
-  private static dev.isochrone.model.table.Column redeclare(Table table, Column column) {
+  private static Column redeclare(Table table, SqlColumn column) {
     boolean isSameType =
         table.column(column.name()).filter(old -> old.type().equals(column.type())).isPresent();
     return table.spec().columns().stream()
@@ -158,16 +159,15 @@ final class Layouts {
         .orElseGet(() -> declare(column));
   }
 
-  private static dev.isochrone.model.table.Column declare(Column column) {
-    return new dev.isochrone.model.table.Column(
-        column.field(), StoredValues.valueType(column.type()).orElseThrow());
+  private static Column declare(SqlColumn column) {
+    return new Column(column.field(), StoredValues.valueType(column.type()).orElseThrow());
   }
 
   private static TableSpec copy(
       TableSpec spec,
       List<KeyColumn> key,
       int partitionKeyColumns,
-      List<dev.isochrone.model.table.Column> columns,
+      List<Column> columns,
       Placement placement) {
     try {
       return new TableSpec(

@@ -9,7 +9,7 @@ import dev.isochrone.sql.bind.Queries;
 import dev.isochrone.sql.bind.Residency;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Result;
-import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.syntax.Constraint;
@@ -100,7 +100,7 @@ final class NewTables {
       if (definition.columns().stream().anyMatch(each -> each.name().equals(field.name()))) {
         throw Columns.repeated(field.name());
       }
-      Column column = Columns.next(definition, field.name(), field.type(), used::contains);
+      SqlColumn column = Columns.next(definition, field.name(), field.type(), used::contains);
       used.add(column.field());
       definition = definition.with(column);
     }
@@ -113,7 +113,7 @@ final class NewTables {
             attributes);
     edit.create(empty, name, definition);
     Table table = edit.schema().table(empty.name()).orElseThrow();
-    Optional<Column> home = options.homeColumn(table);
+    Optional<SqlColumn> home = options.homeColumn(table);
     Layouts.apply(
         edit,
         table,

@@ -3,7 +3,6 @@ package dev.isochrone.sql.ddl;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Dependency;
 import dev.isochrone.sql.schema.Index;
@@ -13,6 +12,7 @@ import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Definition;
@@ -192,9 +192,9 @@ final class Removal {
     }
   }
 
-  private void dropDefault(Table table, Column column, String cause) {
+  private void dropDefault(Table table, SqlColumn column, String cause) {
     String where = "column " + column.name() + " of " + describe(table);
-    if (column.identity() != Column.Identity.NONE) {
+    if (column.identity() != SqlColumn.Identity.NONE) {
       throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST.error(
           "cannot drop %s because %s requires it", cause, where);
     }
@@ -229,7 +229,7 @@ final class Removal {
 
   /** Drops the views and the foreign keys of other columns that need a column. */
   void dropDependents(Table table, String name) {
-    Column column = Columns.get(table, name);
+    SqlColumn column = Columns.get(table, name);
     String cause = "column " + name + " of " + describe(table);
     subject = subject.isEmpty() ? cause : subject;
     if (column.field().isEmpty()
@@ -250,7 +250,7 @@ final class Removal {
   /** The stored field stays declared, so that no later column gets its name. */
   void dropColumn(Table before, String name) {
     dropDependents(before, name);
-    Column column = Columns.get(before, name);
+    SqlColumn column = Columns.get(before, name);
     if (before.primary().definition().columns().contains(column.number())) {
       throw SqlException.notSupported("dropping a column of a primary key by CASCADE")
           .withHint("Drop the primary key first.");

@@ -3,12 +3,12 @@ package dev.isochrone.sql.ddl;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.Table;
@@ -57,11 +57,11 @@ final class Renames {
   }
 
   static void column(Edit edit, Relation relation, Alteration.RenameColumn rename) {
-    List<Column> columns =
+    List<SqlColumn> columns =
         relation instanceof View view
             ? view.columns()
             : relation instanceof Table table ? table.columns() : List.of();
-    Column column =
+    SqlColumn column =
         columns.stream()
             .filter(each -> each.name().equals(rename.column()))
             .findFirst()
@@ -74,10 +74,10 @@ final class Renames {
     }
     String what = "column \"" + column.name() + "\"";
     checkUnused(Views.using(edit, relation, column), what);
-    Column renamed = column.withName(rename.newName());
+    SqlColumn renamed = column.withName(rename.newName());
     if (relation instanceof View view) {
       ObjectDefinition.Query query = view.definition();
-      List<Column> changed =
+      List<SqlColumn> changed =
           columns.stream().map(each -> each.equals(column) ? renamed : each).toList();
       edit.put(
           view.object(),

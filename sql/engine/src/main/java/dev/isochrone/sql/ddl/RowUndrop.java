@@ -11,13 +11,13 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeptSchema;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
@@ -142,8 +142,8 @@ public final class RowUndrop {
         .toList();
   }
 
-  private int formerPosition(Column column) {
-    int at = Lists.transform(former.columns(), Column::field).indexOf(column.field());
+  private int formerPosition(SqlColumn column) {
+    int at = Lists.transform(former.columns(), SqlColumn::field).indexOf(column.field());
     if (at >= 0
         && (past.isRewritten(table, column.field())
             || !former.columns().get(at).type().equals(column.type()))) {

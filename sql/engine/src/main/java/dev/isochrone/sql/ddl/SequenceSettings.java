@@ -5,11 +5,11 @@ import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SequenceDefinition.Owner;
 import dev.isochrone.sql.schema.SequenceDefinition.Restart;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Definition.SequenceOptions;
@@ -38,7 +38,7 @@ final class SequenceSettings {
   }
 
   /** Creates the sequence of a serial or identity column, and returns its name. */
-  static String createFor(Edit edit, Table table, Column column, SequenceOptions options) {
+  static String createFor(Edit edit, Table table, SqlColumn column, SequenceOptions options) {
     checkType(column.type(), "identity column");
     String name = DefaultNames.ofRelation(edit.schema(), table, List.of(column.name()), "seq");
     SequenceDefinition definition = define(edit, options, column.type(), Optional.empty());

@@ -5,10 +5,10 @@ import dev.isochrone.sql.bind.RowExpression;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
@@ -37,7 +37,7 @@ final class StoredTexts {
     return SqlObject.textOf(Mention.Kind.RELATION, schema, name) + "::regclass";
   }
 
-  static Optional<String> ofDefault(Edit edit, Table table, Column column, Expr expr) {
+  static Optional<String> ofDefault(Edit edit, Table table, SqlColumn column, Expr expr) {
     if (expr instanceof Expr.Literal literal && literal.kind() == Expr.Literal.Kind.NULL) {
       return Optional.empty();
     }
@@ -80,7 +80,7 @@ final class StoredTexts {
   }
 
   /** Binds the default and the checks of a column that has a new type. */
-  static void rebind(Edit edit, Table table, Column column) {
+  static void rebind(Edit edit, Table table, SqlColumn column) {
     if (column.defaultText().isPresent()
         && !succeeds(() -> Defaults.bind(edit.library(), edit.context(), table, column))) {
       throw SqlState.DATATYPE_MISMATCH.error(
@@ -94,7 +94,7 @@ final class StoredTexts {
     }
   }
 
-  static void renameColumn(Edit edit, Table table, Column old, String newName) {
+  static void renameColumn(Edit edit, Table table, SqlColumn old, String newName) {
     respell(
         edit,
         table,

@@ -14,7 +14,7 @@ import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableSpec.Placement;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Option;
@@ -115,7 +115,7 @@ final class TableOptions {
     return read("history", text -> attributes.withHistory(duration(text))).orElse(attributes);
   }
 
-  Optional<Column> homeColumn(Table table) {
+  Optional<SqlColumn> homeColumn(Table table) {
     return read("home_column", name -> Columns.get(table, name));
   }
 
@@ -166,7 +166,7 @@ final class TableOptions {
     return named.size();
   }
 
-  private static HomeRule byColumn(Column column) {
+  private static HomeRule byColumn(SqlColumn column) {
     if (!StoredValues.keyType(column.type()).equals(Optional.of(KeyType.STRING))) {
       throw SqlState.DATATYPE_MISMATCH.error(
           "home column \"%s\" must be of type text or an enum", column.name());

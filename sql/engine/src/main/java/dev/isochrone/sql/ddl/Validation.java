@@ -8,11 +8,11 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param notNull the column that becomes {@code NOT NULL} in place of this check
  */
-record Validation(Table table, Part part, Optional<Column> notNull) {
+record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   private static final int ATTEMPTS_MAX = 10;
 
   void run(Editor editor) {
@@ -163,7 +163,7 @@ record Validation(Table table, Part part, Optional<Column> notNull) {
     Part stored = get(edit);
     if (notNull.isPresent()) {
       Table current = edit.current(table);
-      Column column = current.columns().get(current.position(notNull.get().number()));
+      SqlColumn column = current.columns().get(current.position(notNull.get().number()));
       edit.change(table, each -> each.without(stored).with(column.withNotNull(true)));
       return;
     }

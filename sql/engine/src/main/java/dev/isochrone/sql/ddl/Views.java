@@ -10,10 +10,10 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.ResultColumn;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Definition;
@@ -39,14 +39,14 @@ final class Views {
     String schema = edit.namespaceFor(create.name()).name();
     String name = create.name().name();
     PlannedQuery query = Queries.plan(edit.library(), edit.context(), create.query(), List.of());
-    List<Column> columns = new ArrayList<>();
+    List<SqlColumn> columns = new ArrayList<>();
     for (Type.Field field :
         fields(query, create.columns(), "CREATE VIEW specifies more column names than columns")) {
       if (columns.stream().anyMatch(column -> column.name().equals(field.name()))) {
         throw Columns.repeated(field.name());
       }
       Columns.checkConcrete(field.name(), field.type().element().orElse(field.type()));
-      columns.add(Column.of(field.name(), field.type(), columns.size() + 1, ""));
+      columns.add(SqlColumn.of(field.name(), field.type(), columns.size() + 1, ""));
     }
 
     ObjectDefinition.Query body =
@@ -103,12 +103,12 @@ final class Views {
         .toList();
   }
 
-  private static void checkReplacement(View view, List<Column> columns) {
+  private static void checkReplacement(View view, List<SqlColumn> columns) {
     if (columns.size() < view.columns().size()) {
       throw SqlState.INVALID_TABLE_DEFINITION.error("cannot drop columns from view");
     }
-    for (Column old : view.columns()) {
-      Column next = columns.get(old.number() - 1);
+    for (SqlColumn old : view.columns()) {
+      SqlColumn next = columns.get(old.number() - 1);
       if (!next.name().equals(old.name())) {
         throw SqlState.INVALID_TABLE_DEFINITION.error(
             "cannot change name of view column \"%s\" to \"%s\"", old.name(), next.name());
@@ -137,7 +137,7 @@ final class Views {
   }
 
   /** The views that use a column, by its name or through a star. */
-  static List<View> using(Edit edit, Relation relation, Column column) {
+  static List<View> using(Edit edit, Relation relation, SqlColumn column) {
     return using(edit, relation).stream()
         .filter(view -> useOf(view, relation).columns().contains(column.number()))
         .toList();
@@ -151,7 +151,8 @@ final class Views {
   static boolean isIntact(Edit edit, Schema schema, View view) {
     Context context = new StoredContext(edit.context(), schema, view.searchPath());
 
-    List<Column> columns = schema.asTable(view.object()).map(Table::columns).orElse(view.columns());
+    List<SqlColumn> columns =
+        schema.asTable(view.object()).map(Table::columns).orElse(view.columns());
     try {
       List<ResultColumn> result = Queries.plan(edit.library(), context, view).resultColumns();
       return Lists.transform(result, column -> column.type().oid())

@@ -9,8 +9,8 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Scalar;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Expr;
@@ -74,7 +74,7 @@ record Target(Binding binding, FromBinder.Source source) {
   }
 
   Scalar assigned(int position, Scalar value, boolean isOverriding) {
-    Column column = table().columns().get(position);
+    SqlColumn column = table().columns().get(position);
     if (column.isGeneratedAlways() && !isOverriding) {
       throw SqlState.GENERATED_ALWAYS
           .error("column \"%s\" can only be set to DEFAULT", column.name())

@@ -262,8 +262,9 @@ public final class Arrivals {
           continue;
         }
         if (name.kind() == Dependency.Kind.DEFAULT) {
-          Column column = body.column(name.number()).orElseThrow();
-          next = next.with(column.withDefault(Optional.empty()).withIdentity(Column.Identity.NONE));
+          SqlColumn column = body.column(name.number()).orElseThrow();
+          next =
+              next.with(column.withDefault(Optional.empty()).withIdentity(SqlColumn.Identity.NONE));
           noteLoss(object, "the default of " + column.name());
         } else if (name.kind() == Dependency.Kind.CHECK) {
           Part check = body.part(name.number()).orElseThrow();

@@ -30,7 +30,7 @@ public final class ColumnReader {
    * The place of one column.
    *
    * @param keyPart its position in the key, if it is there
-   * @param missing see {@link Column#missing}
+   * @param missing see {@link SqlColumn#missing}
    */
   public record Source(Type type, Form form, int keyPart, String field, Value missing) {
     /** The value is that of its field, if it has one, or of the whole document. */

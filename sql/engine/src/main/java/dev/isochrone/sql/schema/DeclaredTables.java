@@ -25,7 +25,7 @@ final class DeclaredTables {
       table = table.with(next(table, key.name(), type, key.name()).withNotNull(true));
     }
     String name = spec.name().table();
-    List<Integer> key = table.columns().stream().map(Column::number).toList();
+    List<Integer> key = table.columns().stream().map(SqlColumn::number).toList();
     String keyName = Names.truncate(name, Names.BYTES_MAX - "_pkey".length()) + "_pkey";
     List<Integer> orders = Collections.nCopies(key.size(), 0);
     table = table.with(new Part.Indexed(1, keyName, key, true, Index.Kind.PRIMARY, orders, 0));
@@ -45,11 +45,11 @@ final class DeclaredTables {
     return table.withKnownFields(spec.columns().size());
   }
 
-  private static Column next(TableDefinition table, String wanted, Type type, String field) {
+  private static SqlColumn next(TableDefinition table, String wanted, Type type, String field) {
     String name =
         StoredNames.unused(
             wanted, each -> table.columns().stream().anyMatch(used -> used.name().equals(each)));
-    return Column.of(name, type, table.lastNumber() + 1, field);
+    return SqlColumn.of(name, type, table.lastNumber() + 1, field);
   }
 
   private static Type sqlType(ValueType type) {

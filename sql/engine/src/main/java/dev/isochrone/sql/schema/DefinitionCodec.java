@@ -45,8 +45,8 @@ final class DefinitionCodec {
   private static final int FOREIGN_KEY = 3;
 
   // A constant's position in its list is its stored number.
-  private static final List<Column.Identity> IDENTITIES =
-      List.of(Column.Identity.NONE, Column.Identity.BY_DEFAULT, Column.Identity.ALWAYS);
+  private static final List<SqlColumn.Identity> IDENTITIES =
+      List.of(SqlColumn.Identity.NONE, SqlColumn.Identity.BY_DEFAULT, SqlColumn.Identity.ALWAYS);
   private static final List<Index.Kind> KINDS =
       List.of(
           Index.Kind.PRIMARY, Index.Kind.UNIQUE_CONSTRAINT, Index.Kind.UNIQUE, Index.Kind.PLAIN);
@@ -217,7 +217,7 @@ final class DefinitionCodec {
       sequence.owner().ifPresent(owner -> out.u64(id(owner.table())).u16(owner.column()));
     }
 
-    private void column(Column column) {
+    private void column(SqlColumn column) {
       out.string(column.name());
       type(column.type());
       out.u16(column.number());
@@ -316,7 +316,7 @@ final class DefinitionCodec {
               in.nonNegativeInt("known fields"),
               in.list(1, same -> part()),
               in.u32());
-      List<Integer> numbers = table.columns().stream().map(Column::number).toList();
+      List<Integer> numbers = table.columns().stream().map(SqlColumn::number).toList();
       if (!table.parts().stream().allMatch(part -> numbers.containsAll(part.columns()))) {
         throw FormatException.malformed("an index or constraint has an unknown column");
       }
@@ -340,7 +340,7 @@ final class DefinitionCodec {
     private ObjectDefinition.Query view() throws FormatException {
       String text = in.string();
       List<String> searchPath = in.list(1, ByteReader::string);
-      List<Column> columns = in.list(1, same -> column());
+      List<SqlColumn> columns = in.list(1, same -> column());
       SortedMap<TableName, ObjectDefinition.Use> uses = new TreeMap<>();
       for (int left = in.count(1); left > 0; left--) {
         uses.put(
@@ -350,8 +350,8 @@ final class DefinitionCodec {
       return new ObjectDefinition.Query(text, searchPath, columns, uses);
     }
 
-    private Column column() throws FormatException {
-      return new Column(
+    private SqlColumn column() throws FormatException {
+      return new SqlColumn(
           in.string(),
           type(),
           in.u16(),

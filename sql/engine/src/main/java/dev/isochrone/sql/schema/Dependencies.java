@@ -88,7 +88,7 @@ public final class Dependencies {
     }
     Optional<Table> table = schema.asTable(object);
     Optional<View> query = queryOf(object);
-    for (Column column :
+    for (SqlColumn column :
         table.map(Table::columns).or(() -> query.map(View::columns)).orElse(List.of())) {
       add.to(Kind.COLUMN, column.number(), schema.objectWithOid(column.type().oid()));
     }
@@ -175,7 +175,7 @@ public final class Dependencies {
   List<Name> namesIn(SqlObject object) {
     List<Name> names = new ArrayList<>();
     if (object.definition().body() instanceof TableDefinition table) {
-      for (Column column : table.columns()) {
+      for (SqlColumn column : table.columns()) {
         column
             .defaultText()
             .ifPresent(text -> names.addAll(namesIn(text, Kind.DEFAULT, column.number(), PUBLIC)));

@@ -13,7 +13,7 @@ import java.util.List;
  * @param successor the number of the column that an unfinished undrop fills; 0 if none has begun
  */
 public record DroppedColumn(
-    Column column, int tableId, HlcTimestamp at, List<String> lostParts, int successor) {
+    SqlColumn column, int tableId, HlcTimestamp at, List<String> lostParts, int successor) {
 
   public DroppedColumn {
     lostParts = List.copyOf(lostParts);

@@ -53,7 +53,7 @@ public final class EntryCodec {
   private static final int ABOVE_ALL = 3;
 
   private final TableSpec spec;
-  private final List<Column> columns;
+  private final List<SqlColumn> columns;
   private final boolean isUnique;
 
   /** The positions in the index of the columns of the home rule. */
@@ -61,11 +61,11 @@ public final class EntryCodec {
 
   private final int hashed;
 
-  EntryCodec(TableSpec spec, List<Column> columns, boolean isUnique) {
+  EntryCodec(TableSpec spec, List<SqlColumn> columns, boolean isUnique) {
     this.spec = spec;
     this.columns = columns;
     this.isUnique = isUnique;
-    List<String> fields = columns.stream().map(Column::field).toList();
+    List<String> fields = columns.stream().map(SqlColumn::field).toList();
     this.homes =
         spec.key().stream()
             .limit(Math.max(0, spec.key().size() - OWN_KEY_COLUMNS))

@@ -29,7 +29,7 @@ public final class Index implements Relation {
     this.table = table;
     this.definition = definition;
     this.columns = table.positions(definition.columns());
-    List<Column> indexed = columns.stream().map(table.columns()::get).toList();
+    List<SqlColumn> indexed = columns.stream().map(table.columns()::get).toList();
     this.entries = entries.map(spec -> new EntryCodec(spec, indexed, isUnique()));
   }
 

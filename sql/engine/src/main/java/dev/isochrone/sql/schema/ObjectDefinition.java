@@ -67,7 +67,7 @@ public record ObjectDefinition(
    * @param uses the tables and views that it names
    */
   public record Query(
-      String text, List<String> searchPath, List<Column> columns, SortedMap<TableName, Use> uses)
+      String text, List<String> searchPath, List<SqlColumn> columns, SortedMap<TableName, Use> uses)
       implements Body {}
 
   /**

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * followed by its {@link Key}.
  */
 public final class RowCodec {
-  private final List<Column> columns;
+  private final List<SqlColumn> columns;
   private final List<Form> forms;
   private final List<ColumnReader.Source> sources = new ArrayList<>();
 
@@ -37,12 +37,12 @@ public final class RowCodec {
   /** For each source, its position in the layout; -1 if it is no field. */
   private final int[] fieldAt;
 
-  RowCodec(TableSpec spec, List<Column> columns) {
+  RowCodec(TableSpec spec, List<SqlColumn> columns) {
     this.columns = columns;
-    List<String> fields = columns.stream().map(Column::field).toList();
+    List<String> fields = columns.stream().map(SqlColumn::field).toList();
     this.keyColumns = spec.key().stream().map(key -> fields.indexOf(key.name())).toList();
     this.forms = IntStream.range(0, columns.size()).mapToObj(i -> form(spec, i)).toList();
-    for (Column column : columns) {
+    for (SqlColumn column : columns) {
       int i = sources.size();
       sources.add(
           new ColumnReader.Source(
@@ -64,7 +64,7 @@ public final class RowCodec {
   }
 
   private Form form(TableSpec spec, int position) {
-    Column column = columns.get(position);
+    SqlColumn column = columns.get(position);
     if (keyColumns.contains(position)) {
       return Form.KEY;
     } else if (column.field().isEmpty()) {
@@ -127,7 +127,7 @@ public final class RowCodec {
     @Nullable Value[] values = new Value[layout.size()];
     Document whole = null;
     for (int i = 0; i < columns.size(); i++) {
-      Column column = columns.get(i);
+      SqlColumn column = columns.get(i);
       Object value = row[i];
       if (value == null) {
         if (fieldAt[i] >= 0 && column.missing() != Value.Null.NULL) {

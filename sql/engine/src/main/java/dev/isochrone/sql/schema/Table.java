@@ -114,11 +114,11 @@ public final class Table implements Relation {
     return codec;
   }
 
-  public List<Column> columns() {
+  public List<SqlColumn> columns() {
     return definition.columns();
   }
 
-  public Optional<Column> column(String name) {
+  public Optional<SqlColumn> column(String name) {
     return columns().stream().filter(column -> column.name().equals(name)).findFirst();
   }
 
@@ -177,7 +177,7 @@ public final class Table implements Relation {
     return object.comment(0);
   }
 
-  public Optional<String> comment(Column column) {
+  public Optional<String> comment(SqlColumn column) {
     return object.comment(column.number());
   }
 

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * @param revision is raised to stop writers that don't know of a new foreign key to this table
  */
 public record TableDefinition(
-    List<Column> columns, int lastNumber, int knownFields, List<Part> parts, int revision)
+    List<SqlColumn> columns, int lastNumber, int knownFields, List<Part> parts, int revision)
     implements ObjectDefinition.Body {
   public static final TableDefinition EMPTY = new TableDefinition(List.of(), 0, 0, List.of(), 0);
 
@@ -29,8 +29,8 @@ public record TableDefinition(
   }
 
   /** A copy with a new last column, or with this one in place of that with its number. */
-  public TableDefinition with(Column column) {
-    List<Column> changed = new ArrayList<>(columns);
+  public TableDefinition with(SqlColumn column) {
+    List<SqlColumn> changed = new ArrayList<>(columns);
     changed.replaceAll(old -> old.number() == column.number() ? column : old);
     if (column.number() > lastNumber) {
       changed.add(column);
@@ -39,8 +39,8 @@ public record TableDefinition(
         changed, Math.max(lastNumber, column.number()), knownFields, parts, revision);
   }
 
-  public TableDefinition without(Column column) {
-    List<Column> rest = columns.stream().filter(old -> old.number() != column.number()).toList();
+  public TableDefinition without(SqlColumn column) {
+    List<SqlColumn> rest = columns.stream().filter(old -> old.number() != column.number()).toList();
     return new TableDefinition(rest, lastNumber, knownFields, parts, revision);
   }
 
@@ -78,7 +78,7 @@ public record TableDefinition(
         revision);
   }
 
-  public Optional<Column> column(int number) {
+  public Optional<SqlColumn> column(int number) {
     return columns.stream().filter(column -> column.number() == number).findAny();
   }
 

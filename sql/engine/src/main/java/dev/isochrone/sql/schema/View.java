@@ -23,7 +23,7 @@ public record View(
     return definition.searchPath();
   }
 
-  public List<Column> columns() {
+  public List<SqlColumn> columns() {
     return definition.columns();
   }
 
@@ -52,7 +52,7 @@ public record View(
     return object.comment(0);
   }
 
-  public Optional<String> comment(Column column) {
+  public Optional<String> comment(SqlColumn column) {
     return object.comment(column.number());
   }
 }

@@ -3,7 +3,7 @@ package dev.isochrone.sql.session;
 import dev.isochrone.sql.bind.Resolver;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Write;
@@ -27,7 +27,7 @@ final class CopyIn {
    *
    * @param fit applies the type's modifier
    */
-  private record Target(int position, Column column, Cast fit) {}
+  private record Target(int position, SqlColumn column, Cast fit) {}
 
   private final SessionContext context;
   private final Table table;
@@ -45,7 +45,7 @@ final class CopyIn {
       throw SqlState.WRONG_OBJECT_TYPE.error(
           "cannot copy to \"%s\", which is not a table", copy.table());
     }
-    List<String> all = found.columns().stream().map(Column::name).toList();
+    List<String> all = found.columns().stream().map(SqlColumn::name).toList();
     List<String> names =
         copy.columns().isEmpty() ? all : copy.columns().stream().map(Write.Target::name).toList();
     for (String name : names) {
@@ -55,7 +55,7 @@ final class CopyIn {
       } else if (names.indexOf(name) != names.lastIndexOf(name)) {
         throw SqlState.DUPLICATE_COLUMN.error("column \"%s\" specified more than once", name);
       }
-      Column column = found.columns().get(all.indexOf(name));
+      SqlColumn column = found.columns().get(all.indexOf(name));
       Cast fit =
           Casts.find(column.type().withoutModifier(), column.type(), Casts.Use.ASSIGNMENT)
               .orElseThrow();
@@ -193,6 +193,6 @@ final class CopyIn {
   }
 
   private interface FieldReader {
-    @Nullable Object read(int index, Column column);
+    @Nullable Object read(int index, SqlColumn column);
   }
 }

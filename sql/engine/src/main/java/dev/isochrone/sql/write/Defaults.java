@@ -4,7 +4,7 @@ import dev.isochrone.sql.bind.Expressions;
 import dev.isochrone.sql.bind.RowExpression;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
-import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Parser;
 import java.util.List;
@@ -38,7 +38,8 @@ public final class Defaults {
         .evaluate(new Object[0], context);
   }
 
-  public static RowExpression bind(Library library, Context context, Table table, Column column) {
+  public static RowExpression bind(
+      Library library, Context context, Table table, SqlColumn column) {
     return Expressions.over(
         library,
         StoredContext.of(context),

@@ -17,10 +17,10 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.TableReader;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
@@ -119,7 +119,7 @@ public final class DocumentWriter {
         .iterator();
   }
 
-  private Object toObject(Column column, KeyPart part) {
+  private Object toObject(SqlColumn column, KeyPart part) {
     if (part instanceof KeyPart.Text text) {
       return column.type().parse(text.value(), context);
     }
@@ -137,7 +137,7 @@ public final class DocumentWriter {
     @Nullable Object[] row = table.codec().decode(key, document);
     Defaults defaults = new Defaults(library, context);
     for (int i = 0; i < table.columns().size(); i++) {
-      Column column = table.columns().get(i);
+      SqlColumn column = table.columns().get(i);
       Object value = row[i];
       boolean isField = !column.field().isEmpty() && !table.codec().keyColumns().contains(i);
       if (isField && !document.fields().containsKey(column.field())) {
@@ -166,7 +166,7 @@ public final class DocumentWriter {
     List<String> keyFields = table.spec().key().stream().map(KeyColumn::name).toList();
     Set<String> unknown = new TreeSet<>(document.fields().keySet());
     for (int i = 0; i < table.columns().size(); i++) {
-      Column column = table.columns().get(i);
+      SqlColumn column = table.columns().get(i);
       if (keyFields.contains(column.field())) {
         checkForm(column, key.parts().get(keyFields.indexOf(column.field())).toValue());
       } else if (column.field().isEmpty()) {
@@ -181,7 +181,7 @@ public final class DocumentWriter {
     }
   }
 
-  private static void checkForm(Column column, Value value) {
+  private static void checkForm(SqlColumn column, Value value) {
     if (!StoredValues.hasForm(column.type(), value)) {
       throw SqlState.DATATYPE_MISMATCH.error(
           "the value of column \"%s\" is not of type %s", column.name(), column.type());

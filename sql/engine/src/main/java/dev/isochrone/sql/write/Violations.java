@@ -4,10 +4,10 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlException.Field;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.type.Environment;
@@ -22,7 +22,7 @@ public final class Violations {
   private Violations() {}
 
   static SqlException notNull(
-      Table table, Column column, @Nullable Object[] row, Environment environment) {
+      Table table, SqlColumn column, @Nullable Object[] row, Environment environment) {
     return in(
             table,
             SqlState.NOT_NULL_VIOLATION.error(
@@ -32,7 +32,7 @@ public final class Violations {
         .withDetail(failingRow(table, row, environment));
   }
 
-  public static SqlException existingNull(Table table, Column column) {
+  public static SqlException existingNull(Table table, SqlColumn column) {
     return in(
             table,
             SqlState.NOT_NULL_VIOLATION.error(

@@ -12,8 +12,8 @@ import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.schema.Arrivals;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.session.Engine;
@@ -110,7 +110,7 @@ class DefinitionsTest {
 
     assertThat(table("T").spec().id()).isEqualTo(id);
     assertThat(table("T").spec().name().table()).matches("t_[0-9a-f]{8}");
-    assertThat(table("T").columns()).map(Column::field).containsExactly("b", "a_2");
+    assertThat(table("T").columns()).map(SqlColumn::field).containsExactly("b", "a_2");
   }
 
   @Test
@@ -194,7 +194,7 @@ class DefinitionsTest {
             TableName.parse("t"),
             Layouts.pinned(store.region()),
             TableAttributes.DEFAULT.transactional());
-    create(Layouts.withField(empty, Column.of("Name", Types.TEXT, 2, "Name")));
+    create(Layouts.withField(empty, SqlColumn.of("Name", Types.TEXT, 2, "Name")));
     session.run(
         "INSERT INTO t VALUES (1, 'a'); CREATE UNIQUE INDEX ON t (\"Name\"); CREATE TABLE c (t int REFERENCES t)");
 

@@ -32,14 +32,14 @@ import org.junit.jupiter.api.Test;
 
 class DefinitionCodecTest {
   private static final Type MOOD = Types.enumeration(20_000, 20_001, "mood", List.of("ok"));
-  private static final Column ID =
-      new Column(
+  private static final SqlColumn ID =
+      new SqlColumn(
           "id",
           Types.INT4,
           1,
           true,
           Optional.of("1"),
-          Column.Identity.ALWAYS,
+          SqlColumn.Identity.ALWAYS,
           "id",
           Value.Null.NULL);
   private static final List<ObjectDefinition> ALL =
@@ -47,7 +47,7 @@ class DefinitionCodecTest {
               new TableDefinition(
                   List.of(
                       ID,
-                      Column.of("M", MOOD.array(), 3, "m")
+                      SqlColumn.of("M", MOOD.array(), 3, "m")
                           .withMissing(new Value.Listing(List.of()))),
                   3,
                   2,
@@ -78,7 +78,7 @@ class DefinitionCodecTest {
               new ObjectDefinition.Query(
                   "TABLE t",
                   List.of("public"),
-                  List.of(Column.of("id", Types.INT4, 1, "")),
+                  List.of(SqlColumn.of("id", Types.INT4, 1, "")),
                   new TreeMap<>(
                       Map.of(TableName.parse("a.t"), new ObjectDefinition.Use(2, List.of(1))))),
               new ObjectDefinition.Labels(List.of("ok")),
@@ -133,7 +133,7 @@ class DefinitionCodecTest {
   void codec_withDroppedColumn_matchesTheGoldenFile() throws FormatException, IOException {
     Bytes golden = golden("sql-definition-with-dropped-column.hex");
     var dropped =
-        new DroppedColumn(Column.of("c", MOOD, 2, "f"), 9, new HlcTimestamp(5), List.of("k"), 3);
+        new DroppedColumn(SqlColumn.of("c", MOOD, 2, "f"), 9, new HlcTimestamp(5), List.of("k"), 3);
     var definition =
         new ObjectDefinition(7, TableName.parse("a.b"), "B", new TreeMap<>(), TableDefinition.EMPTY)
             .withDroppedColumns(List.of(dropped));

@@ -75,12 +75,12 @@ class KeyValuesTest {
             TableLocality.REGIONAL_BY_ROW, new HomeRule.ByRegionColumn("r"), Partitioning.HASH);
     TableSpec spec =
         EntryCodec.newSpec(1, TableName.parse("i"), placement, TableAttributes.DEFAULT);
-    List<Column> columns =
+    List<SqlColumn> columns =
         List.of(
-            Column.of("r", Types.TEXT, 1, "r"),
-            Column.of("n", Types.NUMERIC, 2, "n"),
-            Column.of("f", Types.FLOAT8, 3, "f"),
-            Column.of("x", Types.INT4, 4, "x"));
+            SqlColumn.of("r", Types.TEXT, 1, "r"),
+            SqlColumn.of("n", Types.NUMERIC, 2, "n"),
+            SqlColumn.of("f", Types.FLOAT8, 3, "f"),
+            SqlColumn.of("x", Types.INT4, 4, "x"));
     String number = "01" + "01" + "7ffffffe" + "ceca" + "fe" + "0001";
     String values = "01" + "0265750001" + "01" + number + "01" + "1c3ff0000000000000" + "02";
     int bucket = Hashing.murmur3_128().hashBytes(hex(number).shared()).asBytes()[15] & 15;

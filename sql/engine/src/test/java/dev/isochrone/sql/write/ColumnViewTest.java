@@ -8,8 +8,8 @@ import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.ColumnView;
-import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.MemoryStore;
@@ -67,7 +67,7 @@ class ColumnViewTest {
     var row = table.codec().decode(Key.of(1), stored);
     Map<String, Value> expected = new HashMap<>();
     for (int i = 1; i < table.columns().size(); i++) {
-      Column column = table.columns().get(i);
+      SqlColumn column = table.columns().get(i);
       if (row[i] != null
           || column.defaultText().isPresent()
           || stored.fields().containsKey(column.field())) {

@@ -14,7 +14,7 @@ import java.util.Optional;
  *     that shows a whole document
  * @param missing the value of rows that were written before the column was added
  */
-public record Column(
+public record SqlColumn(
     String name,
     Type type,
     int number,
@@ -31,8 +31,8 @@ public record Column(
   }
 
   /** A column without a default that may be null. */
-  public static Column of(String name, Type type, int number, String field) {
-    return new Column(
+  public static SqlColumn of(String name, Type type, int number, String field) {
+    return new SqlColumn(
         name, type, number, false, Optional.empty(), Identity.NONE, field, Value.Null.NULL);
   }
 
@@ -40,27 +40,27 @@ public record Column(
     return identity == Identity.ALWAYS;
   }
 
-  public Column withName(String other) {
-    return new Column(other, type, number, isNotNull, defaultText, identity, field, missing);
+  public SqlColumn withName(String other) {
+    return new SqlColumn(other, type, number, isNotNull, defaultText, identity, field, missing);
   }
 
-  public Column withType(Type other) {
-    return new Column(name, other, number, isNotNull, defaultText, identity, field, missing);
+  public SqlColumn withType(Type other) {
+    return new SqlColumn(name, other, number, isNotNull, defaultText, identity, field, missing);
   }
 
-  public Column withNotNull(boolean other) {
-    return new Column(name, type, number, other, defaultText, identity, field, missing);
+  public SqlColumn withNotNull(boolean other) {
+    return new SqlColumn(name, type, number, other, defaultText, identity, field, missing);
   }
 
-  public Column withDefault(Optional<String> text) {
-    return new Column(name, type, number, isNotNull, text, identity, field, missing);
+  public SqlColumn withDefault(Optional<String> text) {
+    return new SqlColumn(name, type, number, isNotNull, text, identity, field, missing);
   }
 
-  public Column withIdentity(Identity other) {
-    return new Column(name, type, number, isNotNull, defaultText, other, field, missing);
+  public SqlColumn withIdentity(Identity other) {
+    return new SqlColumn(name, type, number, isNotNull, defaultText, other, field, missing);
   }
 
-  public Column withMissing(Value other) {
-    return new Column(name, type, number, isNotNull, defaultText, identity, field, other);
+  public SqlColumn withMissing(Value other) {
+    return new SqlColumn(name, type, number, isNotNull, defaultText, identity, field, other);
   }
 }
