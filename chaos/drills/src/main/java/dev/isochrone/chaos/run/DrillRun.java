@@ -51,7 +51,10 @@ public final class DrillRun {
   /** How often a supervisor looks for servers that ended. */
   private static final Duration RESTART_INTERVAL = Duration.ofSeconds(2);
 
-  private static final int ADDED_ROUNDS_MAX = 20;
+  /** Before an added round. Without it, a slow machine would do little but restart servers. */
+  private static final Duration REST_MAX = Duration.ofMinutes(1);
+
+  private static final int ADDED_ROUNDS_MAX = 10;
   private static final double NANOS_PER_MILLI = 1e6;
 
   private final Drill drill;
@@ -200,10 +203,7 @@ public final class DrillRun {
   private void addRoundsUntil(CommitMinimum minimum, Nemesis nemesis)
       throws IOException, InterruptedException {
     List<TimedFault> faults = drill.repeatableFaults();
-    int left = faults.isEmpty() ? 0 : ADDED_ROUNDS_MAX;
-    for (;
-        left > 0 && !minimum.isReached(history()) && !params.stopSignal().isRequested();
-        left--) {
+    for (int added = 0; added < ADDED_ROUNDS_MAX && lacksCommitsAfterRest(minimum); added++) {
       params
           .events()
           .onNote(
@@ -214,6 +214,17 @@ public final class DrillRun {
       run(Schedule.of(faults), nemesis);
     }
     addCheckResult(minimum.check(history()));
+  }
+
+  private boolean lacksCommitsAfterRest(CommitMinimum minimum) throws InterruptedException {
+    TimeLimit rest = params.deadline(REST_MAX);
+    while (!minimum.isReached(history()) && !params.stopSignal().isRequested()) {
+      if (rest.isExpired()) {
+        return true;
+      }
+      params.stopSignal().sleep(Duration.ofSeconds(1));
+    }
+    return false;
   }
 
   /**

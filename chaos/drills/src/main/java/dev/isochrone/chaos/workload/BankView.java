@@ -28,7 +28,7 @@ final class BankView {
   static final String DROP = "DROP MATERIALIZED VIEW IF EXISTS totals";
 
   private static final Duration CATCH_UP_MAX = Duration.ofSeconds(90);
-  private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final Duration INTERVAL = Duration.ofSeconds(3);
 
   private final WorkloadContext context;
   private final AtomicLong comparisons = new AtomicLong();

@@ -42,7 +42,7 @@ sealed class BankWorkload implements WorkloadDefinition permits SqlBankWorkload 
   static final int FIRST_BALANCE = 100;
 
   private static final Duration TRANSFER_INTERVAL = Duration.ofMillis(100);
-  private static final Duration AUDIT_INTERVAL = Duration.ofMillis(500);
+  private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
   private static final int ACCOUNTS_PER_REGION = 8;
 
   private static final int AUDITS_MAX = 20_000;

@@ -33,7 +33,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * ones. Like {@link BankWorkload}, it needs drills that lose no writes.
  */
 sealed class ListWorkload implements WorkloadDefinition permits SqlListWorkload {
-  private static final Duration INTERVAL = Duration.ofMillis(200);
+  private static final Duration APPEND_INTERVAL = Duration.ofMillis(200);
+  private static final Duration READ_INTERVAL = Duration.ofSeconds(1);
   private static final int LISTS_PER_REGION = 3;
   private static final int LISTS_PER_TRANSACTION_MAX = 4;
   private static final int TRANSACTIONS_MAX = 50_000;
@@ -81,8 +82,8 @@ sealed class ListWorkload implements WorkloadDefinition permits SqlListWorkload 
       WorkerContext reader = context.newWorker(region);
       Source ofWriter = newSource(region);
       Source ofReader = newSource(region);
-      workers.add(new WorkerPool.Worker(INTERVAL, () -> append(writer, ofWriter)));
-      workers.add(new WorkerPool.Worker(INTERVAL, () -> read(reader, ofReader)));
+      workers.add(new WorkerPool.Worker(APPEND_INTERVAL, () -> append(writer, ofWriter)));
+      workers.add(new WorkerPool.Worker(READ_INTERVAL, () -> read(reader, ofReader)));
     }
     return workers;
   }
