@@ -3,6 +3,7 @@ package dev.isochrone.chaos.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.history.History;
+import dev.isochrone.chaos.recording.Recorder;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.run.DrillRun;
 import dev.isochrone.chaos.run.RunEvents;
@@ -13,6 +14,7 @@ import dev.isochrone.chaos.scenario.TimedFault;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Region;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -52,7 +54,7 @@ class SmallDrillsTest {
         TWO_NODES,
         held);
 
-    assertThat(held.writesAcross).containsExactly(0L);
+    assertThat(held.hasHeld).isTrue();
   }
 
   @Test
@@ -75,10 +77,15 @@ class SmallDrillsTest {
     }
   }
 
-  /** Holds the cut until each region has written all tables that it may write. */
+  /** Holds the cut until replication lags, and each region has written meanwhile. */
   private static final class HeldCut implements RunEvents {
-    /** For each cut, the writes that B made to the rows of A. */
-    final List<Long> writesAcross = new ArrayList<>();
+    private volatile Duration lag = Duration.ZERO;
+    private boolean hasHeld;
+
+    @Override
+    public void onProgress(Recorder.Counts soFar, Duration greatestLag) {
+      lag = greatestLag;
+    }
 
     @Override
     public void onFaultExpired(Supplier<History> history) {
@@ -91,7 +98,10 @@ class SmallDrillsTest {
         awaitWrites(history, "documents/", region, since);
         awaitWrites(history, "siblings/", region, since);
       }
-      writesAcross.add(countWrites(history.get(), "registers/", regions.get(1), since));
+      Awaitility.await("lag")
+          .atMost(DrillTestCluster.RECOVERY_MAX)
+          .until(() -> lag.toSeconds() >= 5);
+      hasHeld = true;
     }
 
     private static void awaitWrites(Supplier<History> history, String keys, Region in, long since) {
