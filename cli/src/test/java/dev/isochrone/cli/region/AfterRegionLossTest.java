@@ -4,6 +4,8 @@ import static dev.isochrone.cli.region.Outcomes.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.cli.Command;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.TableName;
 import java.io.IOException;
@@ -145,6 +147,25 @@ class AfterRegionLossTest {
     sql("INSERT INTO orders VALUES (5, 'late')");
     assertThat(run("get notes 1")).contains("served\"");
     assertThat(run("conflicts list notes")).contains("recorded");
+  }
+
+  @Tag("full")
+  @Test
+  void undrop_inARegionThatLacksAnErasure_leavesTheRowOut() {
+    sql("CREATE TABLE people (id int PRIMARY KEY, name text) WITH (home = 'us-east')");
+    sql("INSERT INTO people VALUES (1, 'Ada')");
+    run("erase people 2 --yes"); // Creates the table of erasures.
+    HlcTimestamp before = HlcTimestamp.endOf(PhysicalClock.system().millis());
+    assertThat(run("history people 1")).contains("Ada");
+    sql("SET isochrone.write_concern = 'all'; TRUNCATE people");
+    run("replication pause --from us-east --to eu-west");
+    eventually(
+        () -> {
+          assertThat(attempt("erase people 1 --yes --timeout 2").code()).isNotZero();
+          assertThat(run("history people 1")).doesNotContain("Ada");
+        });
+
+    assertThat(run("table undrop people --as-of " + before)).contains("inserted 0 of the 1 rows");
   }
 
   private void createUsers() {

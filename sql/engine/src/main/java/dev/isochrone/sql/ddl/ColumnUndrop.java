@@ -71,11 +71,20 @@ public final class ColumnUndrop {
       return List.of();
     }
     TableSpec spec = table.spec();
-    HlcTimestamp now = store.now().max(spec.load().loadedAt());
+    HlcTimestamp now = momentOfDrop(store, table).max(spec.load().loadedAt());
     List<DroppedColumn> all = new ArrayList<>(table.object().definition().droppedColumns());
     all.removeIf(old -> old.at().millis() + spec.attributes().history().toMillis() < now.millis());
     all.add(new DroppedColumn(column, spec.id(), now, lostParts, 0));
     return all.subList(Math.max(0, all.size() - REMEMBERED_MAX), all.size());
+  }
+
+  /** A drop must also work for a caller who can't read the rows, or outside their domain. */
+  private static HlcTimestamp momentOfDrop(Store store, Table table) {
+    try {
+      return store.canRead(table.spec()) ? presentMoment(store, table) : store.now();
+    } catch (SqlException unreadable) {
+      return store.now();
+    }
   }
 
   /** Undrops the last dropped column of this name. Returns notes for people. */
@@ -192,7 +201,7 @@ public final class ColumnUndrop {
     Table table = view.current(original);
     SqlColumn successor = successorIn(table);
     int at = table.position(successor.number());
-    new PastRows(backfill.store(), table.spec(), presentMoment(table))
+    new PastRows(backfill.store(), table.spec(), presentMoment(backfill.store(), table))
         .forEachBatch(
             rows -> {
               List<Key> keys =
@@ -249,12 +258,11 @@ public final class ColumnUndrop {
   }
 
   /** A moment after all commits so far, even if this node's clock is behind. */
-  private HlcTimestamp presentMoment(Table table) {
-    StoreTransaction transaction =
-        SessionTransaction.beginOwn(backfill.store(), WriteConcern.HOME, () -> {});
+  private static HlcTimestamp presentMoment(Store store, Table table) {
+    StoreTransaction transaction = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
     try {
       boolean unused = transaction.scan(table.spec(), ScanRange.ALL, Guard.NONE).hasNext();
-      return transaction.moment().orElseGet(backfill.store()::now);
+      return transaction.moment().orElseGet(store::now);
     } finally {
       transaction.rollBack();
     }

@@ -196,8 +196,9 @@ public final class RowUndrop {
     return "%s: inserted %s of the %s rows of that moment".formatted(table.name(), inserted, seen);
   }
 
-  private int insert(Context context, List<Key> keys) {
-    var unused = context.transaction().get(table.spec(), keys, Guard.LOCK);
+  /** History hides erased rows, but the copy in this region may lack the latest erasures. */
+  private int insert(Context context, List<Key> batch) {
+    List<Key> keys = context.transaction().lockUnerased(table.spec(), batch);
     List<Row> unerased =
         Streams.zip(
                 keys.stream(),

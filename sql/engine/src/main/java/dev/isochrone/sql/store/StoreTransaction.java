@@ -87,6 +87,12 @@ public interface StoreTransaction {
   /** Reads any number of rows, and returns them in the order of the keys. */
   List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard);
 
+  /** Locks rows of a transactional table. Returns the keys whose newest version is no erasure. */
+  default List<Key> lockUnerased(TableSpec table, List<Key> keys) {
+    var unused = get(table, keys, Guard.LOCK);
+    return keys;
+  }
+
   /** Reads a range lazily, in no useful order. It is cheap only within a partition key. */
   Iterator<Row> scan(TableSpec table, ScanRange range, Guard guard);
 

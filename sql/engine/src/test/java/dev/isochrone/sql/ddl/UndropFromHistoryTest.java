@@ -147,6 +147,18 @@ class UndropFromHistoryTest {
   }
 
   @Test
+  void column_droppedByANodeWhoseClockIsBehind_keepsTheLastUpdate() {
+    session.run("UPDATE users SET boss = 1");
+    session.run("UPDATE users SET boss = NULL");
+    store.setClockLag(1);
+    session.run("ALTER TABLE users DROP boss");
+
+    undropColumn("boss");
+
+    assertThat(session.run("SELECT count(boss) FROM users")).containsExactly("0");
+  }
+
+  @Test
   void column_noRowWasWritten_writesNoneAndBringsNotNull() {
     session.run("ALTER TABLE users DROP mail");
     long lastWrite = store.lastCommitOf("users");

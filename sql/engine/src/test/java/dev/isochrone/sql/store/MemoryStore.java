@@ -71,6 +71,8 @@ public final class MemoryStore implements Store {
   final Set<Integer> closed = new HashSet<>();
   long time;
 
+  private long clockLag;
+
   private final List<Region> regions;
   private final Map<Integer, NavigableMap<Bytes, Version>> rows = new HashMap<>();
   private final Map<Integer, TableSpec> specs = new TreeMap<>();
@@ -108,7 +110,12 @@ public final class MemoryStore implements Store {
 
   @Override
   public synchronized HlcTimestamp now() {
-    return new HlcTimestamp(time);
+    return new HlcTimestamp(time - clockLag);
+  }
+
+  /** Lets the node's clock be so many commits behind those of the leaders. */
+  public synchronized void setClockLag(long commits) {
+    clockLag = commits;
   }
 
   @Override

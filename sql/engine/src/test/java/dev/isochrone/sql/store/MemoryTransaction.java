@@ -136,7 +136,10 @@ final class MemoryTransaction implements StoreTransaction {
 
   private Collection<Row> read(TableSpec table, Bytes from, Bytes to, Guard guard) {
     checkUsable(table);
-    snapshot = snapshot < 0 ? options.level().moment().orElseGet(store::now).packed() : snapshot;
+    snapshot =
+        snapshot < 0
+            ? options.level().moment().map(HlcTimestamp::packed).orElse(store.time)
+            : snapshot;
     if (guard == Guard.LOCK
         && !options.isReadCommitted()
         && !isValid(new Read(table.id(), from, to, snapshot))) {

@@ -163,6 +163,18 @@ final class NodeTransaction implements StoreTransaction {
     return keys.stream().map(key -> byKey.getOrDefault(key, Optional.empty())).toList();
   }
 
+  @Override
+  public List<Key> lockUnerased(TableSpec table, List<Key> keys) {
+    grants.get(table, keys, Guard.LOCK, options.level());
+    context.requireCurrent(table);
+    List<PlacedKey> placed =
+        keys.stream().map(key -> SqlErrors.valueOf(context.place(table, key))).toList();
+    return getRows(table, placed, Guard.LOCK).stream()
+        .filter(row -> !row.isErased())
+        .map(Transaction.Row::key)
+        .toList();
+  }
+
   private List<Optional<Document>> read(TableSpec table, List<PlacedKey> placed, Guard guard) {
     List<Key> keys = Lists.transform(placed, PlacedKey::key);
     if (guard != Guard.NONE) {
@@ -177,12 +189,16 @@ final class NodeTransaction implements StoreTransaction {
         : getInTransaction(table, placed, guard);
   }
 
-  /** Asks for fewer rows at once if they don't fit into an answer. */
   private List<Optional<Document>> getInTransaction(
       TableSpec table, List<PlacedKey> keys, Guard guard) {
+    return Lists.transform(getRows(table, keys, guard), Transaction.Row::document);
+  }
+
+  /** Asks for fewer rows at once if they don't fit into an answer. */
+  private List<Transaction.Row> getRows(TableSpec table, List<PlacedKey> keys, Guard guard) {
     Transaction.View view = view(table, guard);
     Transaction transaction = begun().transaction();
-    List<Optional<Document>> rows = new ArrayList<>(keys.size());
+    List<Transaction.Row> rows = new ArrayList<>(keys.size());
     int count = TransactionLimits.ROWS_PER_STATEMENT_MAX;
     while (rows.size() < keys.size()) {
       List<PlacedKey> some = keys.subList(rows.size(), Math.min(keys.size(), rows.size() + count));
@@ -193,7 +209,7 @@ final class NodeTransaction implements StoreTransaction {
       } else {
         for (Transaction.Row row : SqlErrors.valueOf(read)) {
           PlacedKey key = keys.get(rows.size());
-          rows.add(row.document());
+          rows.add(row);
           if (guard == Guard.PRESENCE && row.document().isPresent()) {
             row.version().ifPresent(version -> transaction.dependOn(key, version));
           }

@@ -273,7 +273,10 @@ record Statements(
         document = sealer.document(key, RecordCodec.decode(key, stored.record()));
       }
       return new Transaction.Row(
-          decoded, document, Optional.ofNullable(stored).map(StoredRow::version));
+          decoded,
+          document,
+          Optional.ofNullable(stored).map(StoredRow::version),
+          stored != null && RecordCodec.isErasure(stored.record()));
     } catch (FormatException e) {
       throw Scan.corrupt().asException();
     }

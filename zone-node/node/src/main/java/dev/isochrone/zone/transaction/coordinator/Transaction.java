@@ -94,8 +94,10 @@ public final class Transaction {
    * A row that was read.
    *
    * @param version empty if the row was never written, or is the transaction's own write
+   * @param isErased whether that version is an erasure
    */
-  public record Row(Key key, Optional<Document> document, Optional<Version> version) {}
+  public record Row(
+      Key key, Optional<Document> document, Optional<Version> version, boolean isErased) {}
 
   /**
    * A page of a scan.

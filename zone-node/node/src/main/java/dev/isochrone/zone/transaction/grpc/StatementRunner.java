@@ -128,7 +128,10 @@ final class StatementRunner {
 
   private static List<Transaction.Row> show(List<Transaction.Row> rows, ColumnView view) {
     return rows.stream()
-        .map(row -> new Transaction.Row(row.key(), row.document().map(view::show), row.version()))
+        .map(
+            row ->
+                new Transaction.Row(
+                    row.key(), row.document().map(view::show), row.version(), row.isErased()))
         .toList();
   }
 
