@@ -56,7 +56,7 @@ import org.openqa.selenium.Keys;
 /**
  * The console of a cluster with TLS and access control: in Chromium, and over plain HTTP requests.
  */
-@Tag("ci")
+@Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Execution(ExecutionMode.SAME_THREAD)
 @Timeout(300)

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tables return from a backup into the cluster in which mistakes have happened to them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("ci")
+@Tag("full")
 class SqlRestoreTest {
   private Path dir;
   private WrappingKeyUri key;

@@ -3,7 +3,6 @@ package dev.isochrone.chaos.application;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.cli.Main;
@@ -143,8 +142,7 @@ final class Cluster implements AutoCloseable {
   }
 
   private NodeEntry node(Region region) {
-    return Iterables.getOnlyElement(
-        servers.directory().region(region).orElseThrow().nodes().values());
+    return servers.directory().region(region).orElseThrow().nodes().values().iterator().next();
   }
 
   @Override

@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.refusal.RefusedException;
 import java.sql.SQLException;
@@ -53,7 +52,7 @@ final class Recoveries {
       return;
     }
     result.requireDone();
-    Relation last = Iterables.getLast(wanted);
+    Relation last = List.copyOf(wanted).get(wanted.size() - 1);
     if (last.isMaterialized()) {
       checkRestoredView(life, moment, last);
       life.require("REFRESH MATERIALIZED VIEW " + last.name());

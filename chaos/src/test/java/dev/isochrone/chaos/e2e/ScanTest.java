@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -137,7 +138,8 @@ class ScanTest {
         RawGrpcClient.call(
             abroad,
             data -> {
-              var slow = data.scan(scan.build());
+              var slow =
+                  whenAvailable().until(() -> data.scan(scan.build()), pages -> pages.hasNext());
               int first = slow.next().getRowCount();
               assertThat(scanWhenAvailable(abroad, scan)).hasSize(300);
               return first + RawGrpcClient.rows(slow).size();
@@ -146,11 +148,15 @@ class ScanTest {
     assertThat(rows).isEqualTo(300);
   }
 
-  /** A relay that finds no leader asks its caller to repeat the scan. Other failures count. */
   private static List<ScanPage.Row> scanWhenAvailable(String address, ScanRequest.Builder scan) {
+    return whenAvailable().until(() -> RawGrpcClient.rows(address, scan), rows -> true);
+  }
+
+  /** A relay that finds no leader asks its caller to repeat the scan. Other failures count. */
+  private static ConditionFactory whenAvailable() {
     return ThreeRegionCluster.await()
-        .ignoreExceptionsMatching(e -> Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE)
-        .until(() -> RawGrpcClient.rows(address, scan), rows -> true);
+        .ignoreExceptionsMatching(
+            e -> Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE);
   }
 
   @Test
