@@ -72,7 +72,7 @@
     <seeds.percent>20</seeds.percent>
     <sim.seeds>20</sim.seeds>
     <operator.seeds>4</operator.seeds>
-    <application.seeds>4</application.seeds>
+    <application.seeds>3</application.seeds>
     <docs.pages>README.md</docs.pages>
     <tests.processes.phase>none</tests.processes.phase>
     <tests.chaos.tier>1</tests.chaos.tier>

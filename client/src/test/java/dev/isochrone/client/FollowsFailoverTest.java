@@ -21,11 +21,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A client whose only endpoint and own region are failed over. */
 @Timeout(120)
+@Tag("ci")
 class FollowsFailoverTest {
   private static final String[] EUROPE = {"eu-1", "eu-2", "eu-3"};
   private static final Document NAME = Document.of(Map.of("name", new Value.Text("Lyon")));

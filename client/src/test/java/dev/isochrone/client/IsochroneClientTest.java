@@ -39,6 +39,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -255,6 +256,7 @@ class IsochroneClientTest {
    * A machine that hangs accepts connections and never answers, so the write is never sent to it.
    */
   @Test
+  @Tag("ci")
   void write_nodeHangs_isSentToAnotherServer() throws Exception {
     try (ServerSocket hanging = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       cluster.move("eu-1", hanging.getLocalPort());

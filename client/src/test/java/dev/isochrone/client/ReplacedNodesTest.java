@@ -14,11 +14,13 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.wire.grpc.GrpcRefusals;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A client that was idle while all nodes were replaced. Only its endpoint leads to a new one. */
 @Timeout(60)
+@Tag("ci")
 class ReplacedNodesTest {
   private static final List<String> NODES = List.of("eu-1", "eu-2", "eu-3", "us-1", "us-2");
 

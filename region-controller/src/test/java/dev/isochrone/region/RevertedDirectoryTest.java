@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real controllers, one of which starts with an older copy of its disk. */
-@Tag("ci")
+@Tag("full")
 class RevertedDirectoryTest {
   private static final Duration DEADLINE = Duration.ofSeconds(60);
   private static final List<String> VOTERS = List.of("eu-c0", "us-c0", "sa-c0");

@@ -16,9 +16,11 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Timer;
 import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which packages may depend on which. Maven already checks the order of the modules. */
+@Tag("ci")
 class ArchitectureTest {
   /** Packages of functions and state machines: the same input gives the same output. */
   private static final String[] PURE = {

@@ -37,6 +37,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,7 @@ import picocli.CommandLine;
  * each key with its default, and the environment variable that the page's rule gives must have the
  * same effect as the key.
  */
+@Tag("ci")
 class ConfigurationPageTest {
   private static final Map<Class<?>, String> SECTIONS =
       Map.of(NodeFile.class, "Node", ControllerFile.class, "Controller");

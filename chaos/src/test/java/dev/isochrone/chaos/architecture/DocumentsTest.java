@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Every module has a README, every package a description, every ADR a row in the index, all links
  * are valid, and no file names a package registry.
  */
+@Tag("ci")
 class DocumentsTest {
   private static final Pattern ADR_ROW = Pattern.compile("(?m)^\\| \\[\\d{4}]\\(([^)]+)\\)");
 

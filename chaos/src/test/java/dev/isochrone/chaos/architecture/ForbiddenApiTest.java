@@ -13,12 +13,14 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * JDK methods that only listed classes may call. Time and randomness are passed in, so that the
  * simulator controls them. Calls and method references count alike.
  */
+@Tag("ci")
 class ForbiddenApiTest {
   /** Exceptions, as {@code class -> member}. Add one only with its reason in the commit. */
   private static final Set<String> ALLOWED =

@@ -43,8 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the tools of an operator with a real controller and node: log levels, collected diagnostic
  * files, which must not contain any row, and {@code status} after the controller was killed.
  */
-@Tag("ci")
 @Tag("processes")
+@Tag("full")
 class OperatorToolsTest {
   private static final String NODE = "eu-west-a";
   private static final String CONTROLLER = "eu-west-controller";

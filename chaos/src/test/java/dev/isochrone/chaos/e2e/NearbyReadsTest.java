@@ -63,7 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
  * resumed. The staleness that a read reports, and the guarantees of sessions, are compared with the
  * acknowledged writes.
  */
-@Tag("ci")
+@Tag("full")
 class NearbyReadsTest {
   private static final String KEY = "1";
   private static final long SEED = 20_261_122;

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * One node of three has a wrong clock. Reads and writes go on, and the others' clocks stay right.
  */
-@Tag("ci")
+@Tag("full")
 class WrongClockTest {
   private static final long HOUR_MILLIS = 3_600_000;
 

@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
  * Runs many simulated clusters, one for each seed. {@code -Dsim.seeds=N -Dsim.from=S} selects other
  * seeds.
  */
+@Tag("ci")
 class SimulatorTest {
   private static final Logger LOG = LoggerFactory.getLogger(SimulatorTest.class);
   private static final int SEEDS = 300;
@@ -64,7 +65,6 @@ class SimulatorTest {
   }
 
   @Test
-  @Tag("ci")
   void run_whileRegionsJoinAndDepart_keepsAllInvariants() {
     SimulationResult.Tally tally = run(Scenario.FIRST_SEED_WITH_STEPS, SEEDS_WITH_STEPS);
 
@@ -83,7 +83,6 @@ class SimulatorTest {
   }
 
   @Test
-  @Tag("ci")
   void run_whileHomesMove_keepsAllInvariants() {
     SimulationResult.Tally tally = run(Scenario.FIRST_SEED_WITH_MOVES, SEEDS_WITH_MOVES);
 
@@ -107,7 +106,6 @@ class SimulatorTest {
 
   /** In these seeds, a region is failed over while its former rows are on their way to a third. */
   @Test
-  @Tag("ci")
   void run_failoverDuringChainOfMoves_keepsAllInvariants() {
     List.of(2_000_063L, 2_001_599L, 2_001_701L).forEach(seed -> run(seed, 1));
   }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands against a region with a controller. Each test uses its own tables. */
+@Tag("ci")
 class TableCommandsTest {
   @TempDir static Path dir;
   private static OneRegion region;
@@ -62,7 +63,6 @@ class TableCommandsTest {
 
   /** Nodes learn after half a minute that the first release need not read their logs. */
   @Test
-  @Tag("ci")
   void drop_tableWithRows_rowsLeaveTheDisks() {
     create("visits", "--key", "id:int64", "--pinned", "eu-west");
     for (int id = 0; id < 20; id++) {

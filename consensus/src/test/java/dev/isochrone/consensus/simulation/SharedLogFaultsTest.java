@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.consensus.RecordingStateMachine;
 import dev.isochrone.testing.ForSeeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that state machines with a common log keep their guarantees under random faults. */
+@Tag("ci")
 class SharedLogFaultsTest {
   /** The same as for a state machine with its own log ({@link SimulatedGroupFaultsTest}). */
   @ForSeeds(200)

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
  * Checks that a simulated group keeps its guarantees under random faults, and that simulations are
  * reproducible.
  */
+@Tag("ci")
 class SimulatedGroupFaultsTest {
   /**
    * Crashes and restarts members, disconnects them, loses, duplicates and reorders messages, purges
@@ -27,7 +28,6 @@ class SimulatedGroupFaultsTest {
     runner.checkEverything();
   }
 
-  @Tag("ci")
   @Test
   void randomFaults_coverInstallsUnknownOutcomesAndElections() {
     int installs = 0;

@@ -164,7 +164,7 @@ class BalancePolicyTest {
   }
 
   @ForSeeds(60)
-  @Tag("ci")
+  @Tag("full")
   void decide_steadyLoadWithNoise_comesToRest_andKeepsLeadersSpread(long seed) {
     Random random = new Random(seed);
     int logs = 3 * (1 + random.nextInt(4));

@@ -72,7 +72,7 @@ class SizePolicyTest {
 
   @ParameterizedTest
   @ValueSource(ints = {4, 6, 9, 15, 21})
-  @Tag("ci")
+  @Tag("full")
   void partitions_nodesAreAdded_evenOutTheDisksOfEachZone_andThenStay(int nodes) {
     bytes = 10 * GIB;
     for (int node = 3; node < nodes; node++) {

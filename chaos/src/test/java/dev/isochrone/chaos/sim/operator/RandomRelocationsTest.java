@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs the random operator with relocations. {@code -Drelocations.seeds=N} runs more seeds of each
  * kind.
  */
-@Tag("ci")
+@Tag("full")
 class RandomRelocationsTest {
   @ParameterizedTest
   @EnumSource(names = {"DOMAINS", "RELOCATED_TRANSACTIONS"})
@@ -44,7 +44,6 @@ class RandomRelocationsTest {
         2_000_051, // A removal and the failover of its only heir waited for each other.
         2_000_286 // A link that began with a copy took its peer's position for invalid.
       })
-  @Tag("full")
   void run_seedThatOnceFailed_passes(long seed) {
     assertThat(OperatorRun.run(seed).counts()).containsKey("relocate");
   }

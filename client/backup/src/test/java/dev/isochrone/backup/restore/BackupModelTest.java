@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real writer, archive, pruning, selection and reader against a {@link ModelCluster}. */
+@Tag("ci")
 class BackupModelTest {
   private static final Directory EMPTY_CLUSTER = ModelCluster.directory(new TreeMap<>(), 0);
   private static final Schedule SCHEDULE =
@@ -63,7 +64,6 @@ class BackupModelTest {
   }
 
   @ForSeeds(3)
-  @Tag("ci")
   void backUp_killedAtEachCallOfTheStore_restoresEachListedMoment(long seed) throws Exception {
     Life whole = new Life(seed, /* crashAt= */ 0);
     whole.run(/* rounds= */ 4);

@@ -21,9 +21,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rows that are written and read again are unchanged, whatever their values are. */
+@Tag("ci")
 class RoundTripTest {
   static final ColumnMapping.Options NO_OPTIONS =
       new ColumnMapping.Options(

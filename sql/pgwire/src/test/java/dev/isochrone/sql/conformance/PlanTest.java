@@ -18,12 +18,14 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What PostgreSQL can't judge: which rows a plan reads, where, and within which limits. */
+@Tag("ci")
 class PlanTest {
   private final MemoryStore store = new MemoryStore();
   private final TestServer server = TestServer.start(store);

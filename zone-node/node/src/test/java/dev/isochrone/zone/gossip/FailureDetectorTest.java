@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Times are those of the simulation. */
+@Tag("ci")
 class FailureDetectorTest {
   private static final Duration TEN_SECONDS = Duration.ofSeconds(10);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   @ForSeeds(10)
-  @Tag("ci")
   void deadNode_among300_isSuspectedEverywhereWithinTenSecondsAndForgivenAfterItsRestart(
       long seed) {
     GossipingCluster cluster = new GossipingCluster(300, seed);
@@ -44,7 +44,6 @@ class FailureDetectorTest {
   }
 
   @Test
-  @Tag("ci")
   void traffic_ofTheBusiestOf300_isAtMostTwiceThatOf12() {
     GossipingCluster small = new GossipingCluster(12, 1);
     GossipingCluster large = new GossipingCluster(300, 1);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks on real files what the next start finds after each kind of shutdown. */
+@Tag("ci")
 class CheckpointManagerTest extends CheckpointedReplica {
   private static final int MANY_STEPS = 1_000;
 
@@ -370,7 +371,6 @@ class CheckpointManagerTest extends CheckpointedReplica {
     assertThat(reopenedAt()).isEqualTo(10);
   }
 
-  @Tag("ci")
   @Test
   void open_recoveryInterruptedAtAnyStep_isCompletedLater() throws IOException {
     boolean interrupted = true;
@@ -402,7 +402,6 @@ class CheckpointManagerTest extends CheckpointedReplica {
     return disk.hasStopped();
   }
 
-  @Tag("ci")
   @Test
   void flushed_interruptedAtAnyStep_leavesValidCheckpoint() throws IOException {
     boolean interrupted = true;

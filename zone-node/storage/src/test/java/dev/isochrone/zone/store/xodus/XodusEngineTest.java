@@ -33,9 +33,11 @@ import jetbrains.exodus.env.Environments;
 import jetbrains.exodus.log.Log;
 import jetbrains.exodus.log.LogUtil;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("ci")
 class XodusEngineTest extends KvEngineContract {
   private static final int OVERWRITTEN_ROWS = 250;
   private static final int FILE_BYTES = 8 << 20;
