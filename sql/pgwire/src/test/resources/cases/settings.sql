@@ -156,9 +156,6 @@ SET intervalstyle = iso_8601;
 SET extra_float_digits = 0;
 --> SET
 --! ERROR 0A000
-SET lock_timeout = '1s';
---> SET
---! ERROR 0A000
 SET bytea_output = escape;
 --> SET
 --! ERROR 0A000

@@ -87,7 +87,9 @@ public enum FormatFeature {
   /** The global directory has the times of the last changes of tables. */
   TABLE_HISTORY(4),
   /** A new table begins with the heirs of failed-over and removed regions. */
-  NEW_TABLES_INHERIT(4);
+  NEW_TABLES_INHERIT(4),
+  /** Row locks have modes, can be given back one by one, and outlast elections and splits. */
+  LOCK_MODES(4);
 
   private final int level;
 

@@ -219,7 +219,7 @@ public enum MutatedClass {
       private Step<Step.Ok> awaitGone(java.io.File file) {
         return !file.exists()
             ? Step.OK
-            : new Step<>(environment.after(Duration.ofMillis(5)).thenCompose(any -> awaitGone(file).future()));
+            : new Step<>(reads.environment.after(Duration.ofMillis(5)).thenCompose(any -> awaitGone(file).future()));
       }
 
       private Step<Reply> serveNow(int partition, Call call, TimeLimit deadline) {

@@ -135,6 +135,11 @@ final class TransactionNetwork implements TransactionEnvironment {
   }
 
   @Override
+  public int formatLevel() {
+    return node.formatLevel();
+  }
+
+  @Override
   public Executor disk() {
     return task -> timer.accept(scheduler.between(0, scheduler.chance(10) ? 100 : 2), task);
   }

@@ -1,6 +1,9 @@
 package dev.isochrone.sql.bind;
 
+import dev.isochrone.model.request.LockWait;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.Lock;
@@ -8,8 +11,13 @@ import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.syntax.Query;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Adds the locks of {@code FOR UPDATE}, {@code UPDATE} and {@code DELETE} above a {@code FROM}
@@ -22,6 +30,8 @@ public final class Locks {
   private final List<Node> inputs = new ArrayList<>();
 
   private final List<Scalar> conditions = new ArrayList<>();
+
+  private final Map<TableScan, Query.Locking> chosen = new LinkedHashMap<>();
 
   public Locks(Node from) {
     visit(from);
@@ -41,25 +51,71 @@ public final class Locks {
     }
   }
 
-  /** Locks the rows of one table. */
-  public Node of(Node input, TableScan scan) {
-    return new Lock(input, scan, conditions, BATCH_ROWS_MAX);
+  /**
+   * Locks the rows that a statement updates or deletes.
+   *
+   * @param values what the statement computes from each row
+   */
+  public Node ofTarget(Node input, TableScan scan, RowLockMode mode, List<Scalar> values) {
+    boolean needsSnapshot = needsSnapshot() || values.stream().anyMatch(Scalars::hasSubquery);
+    return new Lock(input, scan, conditions, mode, LockWait.WAIT, BATCH_ROWS_MAX, needsSnapshot);
+  }
+
+  /** Chooses the locks of a query. Of several clauses for one table, the strongest counts. */
+  Locks by(List<Query.Locking> clauses, List<Range> ranges) {
+    for (Query.Locking clause : clauses) {
+      List<Node> named = clause.tables().stream().map(name -> find(name, ranges)).toList();
+      for (Node each : inputs) {
+        if (each instanceof TableScan scan && (named.isEmpty() || named.contains(scan))) {
+          chosen.merge(scan, clause, Query.Locking::and);
+        } else if (named.isEmpty() && !(each instanceof Values)) {
+          throw notTable();
+        }
+      }
+    }
+    return this;
+  }
+
+  private static Node find(QualifiedName name, List<Range> ranges) {
+    return ranges.stream()
+        .filter(range -> range.name().equals(name.name()))
+        .findAny()
+        .orElseThrow(
+            () ->
+                SqlState.UNDEFINED_TABLE
+                    .error("relation \"%s\" in FOR UPDATE clause not found in FROM clause", name)
+                    .at(name.at()))
+        .scan()
+        .orElseThrow(Locks::notTable);
+  }
+
+  private static SqlException notTable() {
+    return SqlException.notSupported(
+        "FOR UPDATE over a view, a subquery, a function or a full join");
   }
 
   /**
-   * Locks the rows of all tables. Below a limit it locks one at a time, so that it takes no lock
-   * that it does not need.
+   * Adds the chosen locks. Below a limit it locks one row at a time, so that it takes no lock that
+   * it does not need.
    */
   Node ofAll(Node input, boolean isLimited) {
     Node node = input;
-    for (Node each : inputs) {
-      if (each instanceof TableScan scan) {
-        node = new Lock(node, scan, conditions, isLimited ? 1 : BATCH_ROWS_MAX);
-      } else if (!(each instanceof Values)) {
-        throw SqlException.notSupported(
-            "FOR UPDATE over a view, a subquery, a function or a full join");
-      }
+    for (Map.Entry<TableScan, Query.Locking> each : chosen.entrySet()) {
+      Query.Locking clause = each.getValue();
+      node =
+          new Lock(
+              node,
+              each.getKey(),
+              conditions,
+              clause.mode(),
+              clause.onLocked(),
+              isLimited ? 1 : BATCH_ROWS_MAX,
+              needsSnapshot());
     }
     return node;
+  }
+
+  private boolean needsSnapshot() {
+    return conditions.stream().anyMatch(each -> each.isVolatile() || Scalars.hasSubquery(each));
   }
 }

@@ -92,7 +92,10 @@ final class SelectBinder {
     return select.isDistinct()
         ? ordering.applyDistinct(rows)
         : ordering.apply(
-            rows, query.isForUpdate() ? Optional.of(new Locks(from)) : Optional.empty());
+            rows,
+            query.isForUpdate()
+                ? Optional.of(new Locks(from).by(query.locking(), scope.ranges()))
+                : Optional.empty());
   }
 
   /** A name means a column of the input, if there is one, and otherwise one of the result. */

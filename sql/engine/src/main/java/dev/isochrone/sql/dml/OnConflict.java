@@ -1,6 +1,7 @@
 package dev.isochrone.sql.dml;
 
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Execution;
@@ -45,7 +46,9 @@ record OnConflict(
       ChangedRows changed,
       Set<Key> written) {
     Table table = target.table();
-    Optional<@Nullable Object[]> existing = writer.findConflict(table, row, arbiters);
+    Optional<@Nullable Object[]> existing =
+        writer.findConflict(
+            table, row, arbiters, values.isPresent() ? RowLockMode.WRITE : RowLockMode.NONE);
     if (existing.isEmpty()) {
       changed.add(row);
       written.add(RowCodec.keyOf(writer.insert(table, Collections.singletonList(row)).get(0)));

@@ -42,6 +42,7 @@ final class PlanText {
   private final ScalarText scalars;
   private final List<String> lines = new ArrayList<>();
   private final SortedSet<Region> regions = new TreeSet<>();
+  private final Set<TableScan> lockingGets = Sets.newIdentityHashSet();
   private final Set<Object> shown = new HashSet<>();
   private int roundTrips;
   private int roundTripsPerRow;
@@ -131,6 +132,9 @@ final class PlanText {
       add(remote.input(), place.below(place.isPerRow()).in(Optional.of(remote.input())));
     } else if (node instanceof KeyLookup lookup) {
       lookup(lookup, place);
+    } else if (node instanceof Lock lock && lock.lockingGet().isPresent()) {
+      lockingGets.add(lock.lockingGet().orElseThrow());
+      add(lock.input(), place);
     } else if (node instanceof Probe probe) {
       print(probe.describe(scalars) + (place.chain().isPresent() ? ", broadcast" : ""), place);
       add(probe.input(), place.below(/* isRepeated= */ false).in(Optional.empty()));
@@ -164,7 +168,10 @@ final class PlanText {
   private void addOther(Node node, Place place) {
     String line = node.describe(scalars);
     if (node instanceof TableScan scan) {
-      line += "  at " + names(homes(scan));
+      line =
+          (lockingGets.contains(scan) ? scan.describe("Lock ", scalars) : line)
+              + " at "
+              + names(homes(scan));
       int trips = count(scan, /* isAtOnce= */ place.chain().isPresent());
       needsSurvey |= trips > 0 && scan.isWhole() && place.chain().isPresent();
       roundTripsPerRow += place.isPerRow() ? trips : 0;

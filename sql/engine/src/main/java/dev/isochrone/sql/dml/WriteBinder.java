@@ -1,6 +1,7 @@
 package dev.isochrone.sql.dml;
 
 import com.google.common.collect.Streams;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.bind.Binding;
 import dev.isochrone.sql.bind.ExprBinder;
 import dev.isochrone.sql.bind.FromBinder;
@@ -83,10 +84,10 @@ final class WriteBinder {
       FromBinder.Source from, Optional<Expr> where, List<Write.Assignment> assignments) {
     Scope scope = outer.with(from.ranges());
     Node found = Filter.of(from.node(), conditions(where, scope));
-    return new Update(
-        binding.planner().plan(new Locks(found).of(found, target.scan())),
-        target.scan(),
-        values(assignments, scope));
+    Optional<List<Scalar>> values = values(assignments, scope);
+    RowLockMode mode = values.isPresent() ? RowLockMode.WRITE : RowLockMode.KEY_WRITE;
+    Node locked = new Locks(found).ofTarget(found, target.scan(), mode, values.orElse(List.of()));
+    return new Update(binding.planner().plan(locked), target.scan(), values);
   }
 
   private List<Scalar> conditions(Optional<Expr> where, Scope scope) {

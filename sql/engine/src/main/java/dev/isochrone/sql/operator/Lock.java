@@ -1,5 +1,7 @@
 package dev.isochrone.sql.operator;
 
+import dev.isochrone.model.request.LockWait;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
@@ -8,7 +10,9 @@ import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.KeyValues;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -23,11 +27,58 @@ import org.jspecify.annotations.Nullable;
  *
  * @param scalars the conditions
  * @param batchRowsMax how many rows it locks in one request
+ * @param needsSnapshot whether the statement reads other rows, which it must see as before its wait
  */
-public record Lock(Node input, TableScan scan, List<Scalar> scalars, int batchRowsMax)
+public record Lock(
+    Node input,
+    TableScan scan,
+    List<Scalar> scalars,
+    RowLockMode mode,
+    LockWait onLocked,
+    int batchRowsMax,
+    boolean needsSnapshot)
     implements Stage {
+  /** The get of one row by its key, if that takes the lock in the same request. */
+  public Optional<TableScan> lockingGet() {
+    return !needsSnapshot
+            && input instanceof Filter filter
+            && filter.input() instanceof TableScan get
+            && get.isOneRow()
+        ? Optional.of(get)
+        : Optional.empty();
+  }
+
   @Override
   public Cursor open(Execution run) {
+    List<Optional<@Nullable Object[]>> one =
+        lockingGet()
+            .map(get -> get.path().orElseThrow().evaluate(run))
+            .flatMap(
+                lookup ->
+                    lookup.prefixes().stream()
+                        .findAny()
+                        .map(values -> TableReader.key(lookup.index(), values)))
+            .filter(KeyValues::fits)
+            .map(
+                key ->
+                    locker(run).lockUnread(key, mode, onLocked, row -> meetsConditions(row, run)))
+            .orElse(List.of());
+    return one.isEmpty()
+        ? readAndLock(run)
+        : Cursors.over(one.get(0).stream().iterator(), scan.outputs(), run);
+  }
+
+  private boolean meetsConditions(@Nullable Object[] row, Execution run) {
+    run.load(scan.outputs(), row);
+    return run.holds(scalars);
+  }
+
+  private RowLocker locker(Execution run) {
+    run.context().checkCancelled();
+    return new RowLocker(run.context().transaction(), scan.table());
+  }
+
+  private Cursor readAndLock(Execution run) {
     Cursor rows = input.open(run);
     List<ValueSlot> slots = input.outputs();
     List<@Nullable Object[]> batch = new ArrayList<>();
@@ -53,9 +104,7 @@ public record Lock(Node input, TableScan scan, List<Scalar> scalars, int batchRo
       List<ValueSlot> slots,
       Execution run) {
     Iterator<Optional<@Nullable Object[]>> newest =
-        new TableReader(run.context().transaction(), run.context())
-            .lock(scan.table(), found)
-            .iterator();
+        locker(run).lockFound(found, mode, onLocked).iterator();
     Iterator<@Nullable Object[]> before = found.iterator();
     return Cursors.where(
         Cursors.over(batch.iterator(), slots, run),
@@ -74,7 +123,7 @@ public record Lock(Node input, TableScan scan, List<Scalar> scalars, int batchRo
 
   @Override
   public Node withInput(Node other) {
-    return new Lock(other, scan, scalars, batchRowsMax);
+    return new Lock(other, scan, scalars, mode, onLocked, batchRowsMax, needsSnapshot);
   }
 
   @Override

@@ -27,27 +27,26 @@ public record TableScan(
     Table table,
     List<ValueSlot> outputs,
     Optional<IndexPath> path,
-    Optional<IndexPath.Equality> homeValues,
-    Guard guard)
+    Optional<IndexPath.Equality> homeValues)
     implements Node {
   /** Without push-down, each value of the home column costs a scan of its home. */
   private static final int HOME_VALUES_MAX = 16;
 
   public TableScan(Table table, List<ValueSlot> outputs) {
-    this(table, outputs, Optional.empty(), Optional.empty(), Guard.NONE);
+    this(table, outputs, Optional.empty(), Optional.empty());
   }
 
   @Override
   public Cursor open(Execution run) {
     return path.isPresent()
         ? open(path.get().evaluate(run), run)
-        : Cursors.over(reader(run).scan(table, homeRanges(run), guard), outputs, run);
+        : Cursors.over(reader(run).scan(table, homeRanges(run), Guard.NONE), outputs, run);
   }
 
   Cursor open(Lookup lookup, Execution run) {
     return lookup.prefixes().isEmpty()
         ? () -> false
-        : Cursors.over(reader(run).find(table, lookup, guard), outputs, run);
+        : Cursors.over(reader(run).find(table, lookup, Guard.NONE), outputs, run);
   }
 
   private static TableReader reader(Execution run) {
@@ -93,11 +92,7 @@ public record TableScan(
   }
 
   public TableScan through(Optional<IndexPath> other, Optional<IndexPath.Equality> otherHomes) {
-    return new TableScan(table, outputs, other, otherHomes, guard);
-  }
-
-  public TableScan locking() {
-    return new TableScan(table, outputs, path, homeValues, Guard.LOCK);
+    return new TableScan(table, outputs, other, otherHomes);
   }
 
   @Override
@@ -107,8 +102,10 @@ public record TableScan(
 
   @Override
   public String describe(ScalarText text) {
-    String verb =
-        guard == Guard.LOCK ? "Lock " : isGet() ? "Get " : path.isPresent() ? "Look up " : "Scan ";
+    return describe(isGet() ? "Get " : path.isPresent() ? "Look up " : "Scan ", text);
+  }
+
+  public String describe(String verb, ScalarText text) {
     return verb + table.name() + path.map(index -> " by " + index.describe(table, text)).orElse("");
   }
 }

@@ -184,7 +184,7 @@ public final class Planner {
               join.right().outputs());
       return new FullJoin(arrange(join.left()), right, join.scalars(), join.position());
     } else if (node instanceof Lock lock) {
-      return lock(lock, arrange(lock.input()));
+      return lock.withInput(arrange(lock.input()));
     }
     boolean isCorrelated = node.inputs().size() > 1 && !node.outerSlots().isEmpty();
     return node.withInputs(
@@ -193,15 +193,6 @@ public final class Planner {
                 input ->
                     isCorrelated ? plan(input, List.of(), /* isRepeated= */ true) : arrange(input))
             .toList());
-  }
-
-  /** A get by the whole key takes its lock in the same request. */
-  private static Node lock(Lock lock, Node input) {
-    return input instanceof Filter filter
-            && filter.input() instanceof TableScan scan
-            && scan.isOneRow()
-        ? filter.withInput(scan.locking())
-        : lock.withInput(input);
   }
 
   /**

@@ -12,7 +12,6 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
-import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -22,7 +21,6 @@ import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,7 +49,7 @@ public final class TableReader {
     this.environment = environment;
   }
 
-  /** Reads all rows. {@code LOCK} locks each, and returns its newest version. */
+  /** Reads all rows. */
   public Iterator<@Nullable Object[]> scan(Table table, Guard guard) {
     return scan(table, List.of(ScanRange.ALL), guard);
   }
@@ -86,11 +84,6 @@ public final class TableReader {
             && KeyValues.keepsOrder(type(lookup.index(), length))
         ? lookup
         : Lookup.of(lookup.index(), lookup.prefixes());
-  }
-
-  /** Locks rows, and returns their newest versions in the same order. */
-  public List<Optional<@Nullable Object[]>> lock(Table table, List<@Nullable Object[]> rows) {
-    return get(table, Lists.transform(rows, RowCodec::keyOf), Guard.LOCK);
   }
 
   /** Returns the rows in the order of the keys. */
@@ -177,15 +170,7 @@ public final class TableReader {
 
   private Iterator<@Nullable Object[]> findByEntries(Table table, Lookup lookup, Guard guard) {
     Index index = lookup.index();
-    Iterator<Row> entries = entries(lookup, guard == Guard.LOCK ? Guard.NONE : guard);
-    if (guard == Guard.LOCK) {
-      // The newest version may have other values than its entry, and still be wanted.
-      Set<Key> seen = new HashSet<>();
-      return fetch(
-          table,
-          Iterators.filter(Iterators.transform(entries, EntryCodec::rowOf), seen::add),
-          guard);
-    }
+    Iterator<Row> entries = entries(lookup, guard);
     return inBatches(
         entries,
         batch -> {
@@ -229,10 +214,7 @@ public final class TableReader {
 
   /** Reads at least the rows of these ranges, each once. */
   public Iterator<@Nullable Object[]> scan(Table table, List<ScanRange> ranges, Guard guard) {
-    if (guard == Guard.LOCK) {
-      return fetch(
-          table, Iterators.transform(read(table.spec(), ranges, Guard.NONE), Row::key), guard);
-    }
+
     return Iterators.transform(
         read(table.spec(), ranges, guard), row -> table.codec().decode(row.key(), row.document()));
   }

@@ -100,7 +100,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               only("lc_monetary", "C"),
               only("lc_numeric", "C"),
               only("lc_time", "C"),
-              only("lock_timeout", "0"),
+              new Setting("lock_timeout", "0", SettingValues::timeout),
               fixed("max_connections", "1000"),
               fixed("max_identifier_length", Integer.toString(Names.BYTES_MAX)),
               fixed("max_index_keys", "32"),

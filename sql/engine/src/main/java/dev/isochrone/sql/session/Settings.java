@@ -41,6 +41,7 @@ final class Settings {
       ZoneId timeZone,
       List<String> searchPath,
       Duration statementTimeout,
+      Duration lockTimeout,
       long workBytes,
       SessionTransaction.Reach reach) {}
 
@@ -80,6 +81,10 @@ final class Settings {
 
   List<String> searchPath() {
     return now.searchPath();
+  }
+
+  Duration lockTimeout() {
+    return now.lockTimeout();
   }
 
   Duration statementTimeout() {
@@ -223,6 +228,7 @@ final class Settings {
             .map(schema -> schema.equals("$user") ? user : schema)
             .toList(),
         SettingValues.duration(valueIn(current, "statement_timeout")),
+        SettingValues.duration(valueIn(current, "lock_timeout")),
         SettingValues.workBytes(valueIn(current, "work_mem")),
         new SessionTransaction.Reach(
             valueIn(current, Setting.PUSH_DOWN).equals("on"),

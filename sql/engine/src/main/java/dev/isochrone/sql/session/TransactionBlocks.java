@@ -65,7 +65,7 @@ final class TransactionBlocks {
   private final Map<String, Long> definitions = new TreeMap<>();
 
   private State state = State.IDLE;
-  private @Nullable StoreTransaction store;
+  private @Nullable SessionTransaction store;
   private Optional<ReadLevel> asOf = Optional.empty();
 
   /** Those of the transactions that have ended. */
@@ -149,7 +149,7 @@ final class TransactionBlocks {
   }
 
   StoreTransaction store() {
-    StoreTransaction open = store;
+    SessionTransaction open = store;
     if (open == null) {
       Runnable check = context::checkCancelled;
       open =
@@ -164,6 +164,7 @@ final class TransactionBlocks {
     if (needsSnapshot) {
       needsSnapshot = false;
       open.nextStatement();
+      open.setLockTimeout(settings.lockTimeout());
     }
     return open;
   }
@@ -338,6 +339,8 @@ final class TransactionBlocks {
       state = State.FAILED;
       if (store != null && savepoints.isEmpty()) {
         store.rollBack(); // Other transactions need not wait for this client's ROLLBACK.
+      } else if (store != null) {
+        store.abortTo(savepoints.get(savepoints.size() - 1).id());
       }
     }
   }

@@ -1,19 +1,23 @@
 package dev.isochrone.sql.store;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Reads and writes that take effect together. Reads see earlier writes of the transaction. */
 public interface StoreTransaction {
@@ -38,11 +42,13 @@ public interface StoreTransaction {
   enum Guard {
     /** Nothing beyond the isolation level. */
     NONE,
-    /** Reads the present, and the commit fails if a row that was found is gone. Only for gets. */
+    /** Reads the present, and keeps the rows that it finds from being removed. Only for gets. */
     PRESENCE,
     /** The commit fails if the rows have changed, at any isolation level. */
     VALIDATE,
-    /** Waits for the rows' locks, and reads their newest versions. Only for gets. */
+    /** Reads the snapshot of the last {@link StoreTransaction#searchChildren}. */
+    CHILDREN,
+    /** Locks rows in the mode WRITE, and reads their newest versions. Only for gets. */
     LOCK
   }
 
@@ -86,6 +92,41 @@ public interface StoreTransaction {
 
   /** Reads any number of rows, and returns them in the order of the keys. */
   List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard);
+
+  /**
+   * Locks rows, and returns them in the order of the keys. It may use a stronger mode.
+   *
+   * @param skipsLocked whether it passes over the rows for which it would have to wait
+   */
+  default List<LockedRow> lock(
+      TableSpec table, List<Key> keys, RowLockMode mode, boolean skipsLocked) {
+    return Lists.transform(get(table, keys, Guard.LOCK), LockedRow::held);
+  }
+
+  /** Whether {@link #unlock} has an effect, and the mode NONE takes no lock. */
+  default boolean canUnlock(TableSpec table) {
+    return false;
+  }
+
+  /** Gives back the last lock of each of these rows, unless the transaction has written it. */
+  default void unlock(TableSpec table, List<Key> keys) {}
+
+  /** Limits each later wait for a lock. Zero means no limit. */
+  default void setLockTimeout(Duration timeout) {}
+
+  /** Notes that an update has given rows other keys than these. */
+  default void onKeysChanged(TableSpec table, List<Key> former) {}
+
+  /**
+   * Prepares the search for the children of rows that the transaction has locked and removed. With
+   * the guard that it returns, reads find all children, and no further one survives the commit.
+   *
+   * @param hasOrphans searches again with a guard, if the commit is in doubt
+   */
+  default Guard searchChildren(
+      TableSpec table, List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans) {
+    return Guard.VALIDATE;
+  }
 
   /** Locks rows of a transactional table. Returns the keys whose newest version is no erasure. */
   default List<Key> lockUnerased(TableSpec table, List<Key> keys) {
@@ -136,11 +177,12 @@ public interface StoreTransaction {
 
   void savepoint(String name);
 
+  /** Undoes the writes after a savepoint, and frees the locks. */
   void rollBackTo(String savepoint);
 
   void release(String savepoint);
 
-  /** False after a conflict or deadlock, which no savepoint undoes. */
+  /** False after a failure that no savepoint undoes, such as a serializable conflict. */
   boolean isOpen();
 
   /** The round trips between regions so far. */

@@ -8,6 +8,7 @@ import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.DeclaredColumns;
 import dev.isochrone.model.table.KeyColumn;
@@ -16,6 +17,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.read.Lookup;
+import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
@@ -78,7 +80,9 @@ public final class DocumentWriter {
 
   public void delete(TableSpec spec, Key key) {
     Table table = table(spec);
-    lock(table, key).ifPresent(row -> writer.apply(table, List.of(new RowEdit(row, null))));
+    new RowLocker(context.transaction(), table)
+        .lockIf(key, RowLockMode.KEY_WRITE, any -> true)
+        .ifPresent(row -> writer.apply(table, List.of(new RowEdit(row, null))));
   }
 
   /** See {@link RowWriter#finish}. */

@@ -3,7 +3,10 @@ package dev.isochrone.sql.write;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
+import dev.isochrone.model.request.LockWait;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
@@ -14,6 +17,8 @@ import dev.isochrone.sql.syntax.Constraint.Action;
 import dev.isochrone.sql.type.Casts;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -24,9 +29,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces foreign keys at the end of a statement. A new child needs its parent at the commit, and
- * a removed parent validates the range of its children. So if two transactions race, the later
- * commit fails.
+ * Enforces foreign keys at the end of a statement. A new child locks the key of its parent, so the
+ * removal of that parent waits, and then finds the child.
  */
 final class ForeignKeys {
   /** So many new children are checked before the statement ends, to bound the memory of COPY. */
@@ -119,12 +123,19 @@ final class ForeignKeys {
     Map<List<Object>, RowEdit> byValues = new HashMap<>();
     changes.forEach(
         change -> byValues.put(references.ofParent(requireNonNull(change.before())), change));
+    Guard guard = searchChildren(reference, parents);
+    RowLocker locker = new RowLocker(context.transaction(), reference.child());
     if (action != Action.NO_ACTION && action != Action.RESTRICT) {
       List<RowEdit> cascade = new ArrayList<>();
+      RowLockMode mode =
+          action == Action.CASCADE && changes.get(0).after() == null
+              ? RowLockMode.KEY_WRITE
+              : RowLockMode.WRITE;
       for (var locked :
-          reader()
-              .lock(
-                  reference.child(), Lists.newArrayList(references.children(parents, reader())))) {
+          locker.lockFound(
+              Lists.newArrayList(references.children(parents, reader(), guard)),
+              mode,
+              LockWait.WAIT)) {
         RowEdit cause = locked.map(child -> byValues.get(references.ofChild(child))).orElse(null);
         if (cause != null) {
           cascade.add(follow(reference, action, locked.orElseThrow(), cause));
@@ -136,12 +147,48 @@ final class ForeignKeys {
       // Another row may have taken the parent's values. A default may be the old value.
       Iterator<@Nullable Object[]> children =
           references.children(
-              action == Action.RESTRICT ? parents : references.gone(parents, reader()), reader());
-      if (children.hasNext()) {
-        RowEdit cause = requireNonNull(byValues.get(references.ofChild(children.next())));
-        throw Violations.stillReferenced(reference, requireNonNull(cause.before()), context);
+              action == Action.RESTRICT ? parents : references.gone(parents, reader(), guard),
+              reader(),
+              guard);
+      while (children.hasNext()) {
+        RowEdit cause =
+            awaitRemoval(locker, children.next())
+                .map(child -> byValues.get(references.ofChild(child)))
+                .orElse(null);
+        if (cause != null) {
+          throw Violations.stillReferenced(reference, requireNonNull(cause.before()), context);
+        }
       }
     }
+  }
+
+  private Guard searchChildren(Reference reference, List<@Nullable Object[]> parents) {
+    ReferenceReader references = new ReferenceReader(reference);
+    TableReader reader = reader();
+    List<@Nullable Object[]> kept = parents.stream().map(references::onlyReferenced).toList();
+    return context
+        .transaction()
+        .searchChildren(
+            reference.parent().spec(),
+            parents.stream().map(RowCodec::keyOf).toList(),
+            reference.child().spec(),
+            guard ->
+                references.children(references.gone(kept, reader, guard), reader, guard).hasNext());
+  }
+
+  /** Returns a child as it is once a transaction that is removing it has ended. */
+  private Optional<@Nullable Object[]> awaitRemoval(RowLocker locker, @Nullable Object[] child) {
+    if (!context.transaction().canUnlock(locker.table().spec())) {
+      return Optional.of(child);
+    }
+    Optional<@Nullable Object[]> now =
+        reader().get(locker.table(), List.of(RowCodec.keyOf(child)), Guard.PRESENCE).get(0);
+    // A child that differs may live on under another key.
+    return Arrays.equals(child, now.orElse(null))
+        ? now
+        : locker
+            .lockFound(Collections.singletonList(child), RowLockMode.NONE, LockWait.WAIT)
+            .get(0);
   }
 
   private RowEdit follow(

@@ -63,14 +63,6 @@ public final class IndexWriter {
     }
   }
 
-  /** Locks the values of a new row, and the row that has them already. */
-  Optional<@Nullable Object[]> lockHolder(@Nullable Object[] row) {
-    Optional<Row> entry = newEntry(index, row).filter(each -> EntryCodec.isUnique(each.key()));
-    return entry
-        .map(each -> lock(List.of(each)).get(each.key()))
-        .flatMap(holder -> read(holder, entry.get().key(), Guard.LOCK));
-  }
-
   static Optional<Row> newEntry(Index index, @Nullable Object[] row) {
     Optional<Row> entry = index.entry(row);
     if (entry.isPresent() && !KeyValues.fits(entry.get().key())) {
@@ -112,8 +104,11 @@ public final class IndexWriter {
       Row entry = added.get(i);
       Key row = RowCodec.keyOf(addedRows.get(i));
       Key holder = EntryCodec.isUnique(entry.key()) ? holders.put(entry.key(), row) : null;
-      if (holder != null && !holder.equals(row) && holds(holder, entry.key())) {
-        return Optional.of(addedRows.get(i));
+      if (holder != null && !holder.equals(row)) {
+        batcher.flush();
+        if (holds(holder, entry.key())) {
+          return Optional.of(addedRows.get(i));
+        }
       }
       batcher.put(entry);
     }
@@ -138,11 +133,13 @@ public final class IndexWriter {
   }
 
   /**
-   * Whether a row still has the values of the entry that names it. The first read takes no lock,
-   * because a writer of that row may be waiting for the entry. The second sees a newer row.
+   * Whether a row still has the values of the entry that names it. If the entry must stay locked,
+   * the first read takes no lock, because a writer of that row may be waiting for the entry.
    */
   private boolean holds(Key row, Key entry) {
-    return read(row, entry, Guard.NONE).isPresent() || read(row, entry, Guard.LOCK).isPresent();
+    return transaction.canUnlock(spec)
+        ? new Duplicates(transaction, index.table()).isTaken(index, entry)
+        : (read(row, entry, Guard.NONE).isPresent() || read(row, entry, Guard.LOCK).isPresent());
   }
 
   private Optional<@Nullable Object[]> read(Key row, Key entry, Guard guard) {

@@ -58,9 +58,16 @@ public final class ReferenceReader {
     return referring.stream().filter(child -> !found.contains(ofChild(child))).toList();
   }
 
+  /** A copy of a parent without the values that the foreign key does not need. */
+  @Nullable Object[] onlyReferenced(@Nullable Object[] parent) {
+    @Nullable Object[] copy = new Object[Collections.max(parentColumns) + 1];
+    parentColumns.forEach(at -> copy[at] = parent[at]);
+    return copy;
+  }
+
   /** Of these former parents, those whose values no row has now. */
-  List<@Nullable Object[]> gone(List<@Nullable Object[]> parents, TableReader reader) {
-    Set<List<Object>> found = parents(parents, parentColumns, reader, Guard.VALIDATE);
+  List<@Nullable Object[]> gone(List<@Nullable Object[]> parents, TableReader reader, Guard guard) {
+    Set<List<Object>> found = parents(parents, parentColumns, reader, guard);
     return parents.stream().filter(parent -> !found.contains(ofParent(parent))).toList();
   }
 
@@ -84,8 +91,8 @@ public final class ReferenceReader {
     return index.isKey() ? TableReader.key(index, values) : index.entries().uniqueKey(values);
   }
 
-  /** The children of these parents. The commit fails if another transaction adds one. */
-  Iterator<@Nullable Object[]> children(List<@Nullable Object[]> parents, TableReader reader) {
+  Iterator<@Nullable Object[]> children(
+      List<@Nullable Object[]> parents, TableReader reader, Guard guard) {
     if (parents.isEmpty()) {
       return Collections.emptyIterator();
     }
@@ -96,13 +103,13 @@ public final class ReferenceReader {
             .max(Comparator.comparing(each -> leading(each).size()));
     Iterator<@Nullable Object[]> candidates =
         index.isEmpty()
-            ? reader.scan(reference.child(), Guard.VALIDATE)
+            ? reader.scan(reference.child(), guard)
             : reader.find(
                 reference.child(),
                 Lookup.of(
                     index.get(),
                     prefixes(parents, leading(index.get()), childColumns, parentColumns)),
-                Guard.VALIDATE);
+                guard);
     return Iterators.filter(candidates, child -> wanted.contains(ofChild(child)));
   }
 

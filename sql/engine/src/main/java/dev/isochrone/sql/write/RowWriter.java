@@ -4,13 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
-import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.Part;
@@ -18,7 +18,6 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
-import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.WriteBatcher;
 import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
@@ -105,26 +104,15 @@ public final class RowWriter {
   }
 
   /**
-   * Finds a row that has the values of a new row in one of these unique indexes, and locks it. If
-   * there is none, the values stay locked for the insert.
+   * Finds a row that has the values of a new row in one of these unique indexes, and locks it in a
+   * mode. If there is none, the values stay locked for the insert.
    */
   public Optional<@Nullable Object[]> findConflict(
-      Table planned, @Nullable Object[] row, List<Index> arbiters) {
+      Table planned, @Nullable Object[] row, List<Index> arbiters, RowLockMode mode) {
     Table table = writable(planned);
     @Nullable Object[] keyed = prepare(table, row);
-    StoreTransaction transaction = context.transaction();
-    for (Index index : arbiters) {
-      Optional<@Nullable Object[]> holder =
-          index.isKey()
-              ? new TableReader(transaction, context)
-                  .get(table, List.of(newKey(table, keyed)), Guard.LOCK)
-                  .get(0)
-              : new IndexWriter(index, transaction, context).lockHolder(keyed);
-      if (holder.isPresent()) {
-        return holder;
-      }
-    }
-    return Optional.empty();
+    return new Duplicates(context.transaction(), table)
+        .find(keyed, newKey(table, keyed), arbiters, mode);
   }
 
   /** Ends the statement: checks foreign keys, and runs their actions. */
@@ -153,6 +141,7 @@ public final class RowWriter {
   void apply(Table planned, List<RowEdit> changes) {
     Table table = writable(planned);
     StoreTransaction transaction = context.transaction();
+    lockKeys(table, changes);
     WriteBatcher batcher = new WriteBatcher(transaction, table.spec());
     List<@Nullable Object[]> arriving = new ArrayList<>();
     for (RowEdit change : changes) {
@@ -179,6 +168,30 @@ public final class RowWriter {
     foreignKeys.onChanges(table, changes);
   }
 
+  /**
+   * Deleted rows have the strongest lock already; updated ones need it if a unique column changes.
+   */
+  private void lockKeys(Table table, List<RowEdit> changes) {
+    List<@Nullable Object[]> rows = new ArrayList<>();
+    List<Key> former = new ArrayList<>();
+    for (RowEdit change : changes) {
+      if (change.before() != null && change.after() != null) {
+        if (change.affectsKey()) {
+          former.add(RowCodec.keyOf(change.before()));
+        }
+        if (change.affectsKey()
+            || table.indexes().stream()
+                .anyMatch(index -> index.isUnique() && change.affects(index.columns()))) {
+          rows.add(change.before());
+        }
+      }
+    }
+    if (!rows.isEmpty()) {
+      new RowLocker(context.transaction(), table).lockKeys(rows);
+      context.transaction().onKeysChanged(table.spec(), former);
+    }
+  }
+
   private void claimKeys(Table table, List<@Nullable Object[]> rows) {
     if (rows.isEmpty()) {
       return;
@@ -189,12 +202,9 @@ public final class RowWriter {
         throw Violations.duplicate(table.primary(), row, context);
       }
     }
-    List<Optional<Document>> found =
-        context.transaction().get(table.spec(), List.copyOf(keys), Guard.LOCK);
-    for (int i = 0; i < rows.size(); i++) {
-      if (found.get(i).isPresent()) {
-        throw Violations.duplicate(table.primary(), rows.get(i), context);
-      }
+    int taken = new RowLocker(context.transaction(), table).claim(List.copyOf(keys));
+    if (taken >= 0) {
+      throw Violations.duplicate(table.primary(), rows.get(taken), context);
     }
   }
 

@@ -14,6 +14,7 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
@@ -22,9 +23,11 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -274,6 +278,47 @@ public final class SessionTransaction implements StoreTransaction {
     return onRead(table, guard)
         ? Collections.nCopies(keys.size(), Optional.empty())
         : inner.get(table, keys, guard);
+  }
+
+  @Override
+  public List<LockedRow> lock(
+      TableSpec table, List<Key> keys, RowLockMode mode, boolean skipsLocked) {
+    checkLocal(table, Lists.transform(keys, ScanRange::of));
+    boolean unused = onRead(table, Guard.LOCK);
+    return inner.lock(table, keys, mode, skipsLocked);
+  }
+
+  @Override
+  public boolean canUnlock(TableSpec table) {
+    return inner.canUnlock(table);
+  }
+
+  @Override
+  public void unlock(TableSpec table, List<Key> keys) {
+    inner.unlock(table, keys);
+  }
+
+  @Override
+  public void setLockTimeout(Duration timeout) {
+    inner.setLockTimeout(timeout);
+  }
+
+  @Override
+  public void onKeysChanged(TableSpec table, List<Key> former) {
+    inner.onKeysChanged(table, former);
+  }
+
+  @Override
+  public Guard searchChildren(
+      TableSpec table, List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans) {
+    return inner.searchChildren(table, parents, children, hasOrphans);
+  }
+
+  /** Frees the locks after a savepoint when a statement has failed. A load keeps them. */
+  public void abortTo(String savepoint) {
+    if (load == null && isOpen()) {
+      rollBackTo(savepoint);
+    }
   }
 
   @Override

@@ -1,21 +1,19 @@
 package dev.isochrone.sql.syntax;
 
+import dev.isochrone.model.request.LockWait;
+import dev.isochrone.model.request.RowLockMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * A statement that returns rows.
- *
- * @param isForUpdate whether it has a locking clause of any strength
- */
+/** A statement that returns rows. */
 public record Query(
     With with,
     Body body,
     List<SortKey> orderBy,
     Optional<Expr> limit,
     Optional<Expr> offset,
-    boolean isForUpdate)
+    List<Locking> locking)
     implements Statement {
   /** Whether it has no clause around its body. */
   public boolean isOnlyBody() {
@@ -23,7 +21,21 @@ public record Query(
         && orderBy.isEmpty()
         && limit.isEmpty()
         && offset.isEmpty()
-        && !isForUpdate;
+        && !isForUpdate();
+  }
+
+  /** Whether it has a locking clause of any strength. */
+  public boolean isForUpdate() {
+    return !locking.isEmpty();
+  }
+
+  /** A clause such as {@code FOR UPDATE}. Without tables, it locks the rows of all. */
+  public record Locking(RowLockMode mode, LockWait onLocked, List<QualifiedName> tables) {
+    /** The stronger mode; NOWAIT before SKIP LOCKED, and that before waiting. */
+    public Locking and(Locking other) {
+      boolean isOwn = onLocked == LockWait.NOWAIT || other.onLocked == LockWait.WAIT;
+      return new Locking(mode.and(other.mode), isOwn ? onLocked : other.onLocked, tables);
+    }
   }
 
   public record With(boolean isRecursive, List<CommonTable> tables) {

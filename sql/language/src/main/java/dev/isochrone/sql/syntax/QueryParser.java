@@ -1,6 +1,8 @@
 package dev.isochrone.sql.syntax;
 
 import com.google.common.base.Ascii;
+import dev.isochrone.model.request.LockWait;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.util.ArrayList;
@@ -55,7 +57,7 @@ final class QueryParser {
       throw repeated("WITH", at);
     }
     return new Query(
-        with, query.body(), query.orderBy(), query.limit(), query.offset(), query.isForUpdate());
+        with, query.body(), query.orderBy(), query.limit(), query.offset(), query.locking());
   }
 
   /** The query that begins with a term that was already read. */
@@ -152,7 +154,8 @@ final class QueryParser {
   }
 
   private static Query of(Query.Body body) {
-    return new Query(Query.With.NONE, body, List.of(), Optional.empty(), Optional.empty(), false);
+    return new Query(
+        Query.With.NONE, body, List.of(), Optional.empty(), Optional.empty(), List.of());
   }
 
   private static Query.Select select(Tokens in) {
@@ -228,7 +231,8 @@ final class QueryParser {
       throw repeated("ORDER BY", in.at());
     }
     List<Query.SortKey> orderBy = in.is("order") ? orderBy(in) : query.orderBy();
-    boolean isForUpdate = locking(in);
+    List<Query.Locking> locking = new ArrayList<>(query.locking());
+    addLocking(in, locking);
     Optional<Expr> limit = query.limit();
     Optional<Expr> offset = query.offset();
     while (in.is("limit") || in.is("fetch") || in.is("offset")) {
@@ -243,8 +247,8 @@ final class QueryParser {
         limit = Optional.of(in.accept("limit") ? limit(in) : fetchFirst(in));
       }
     }
-    isForUpdate |= locking(in) || query.isForUpdate();
-    return new Query(query.with(), query.body(), orderBy, limit, offset, isForUpdate);
+    addLocking(in, locking);
+    return new Query(query.with(), query.body(), orderBy, limit, offset, locking);
   }
 
   private static Expr limit(Tokens in) {
@@ -275,22 +279,28 @@ final class QueryParser {
     return count;
   }
 
-  private static boolean locking(Tokens in) {
-    if (in.accept("for", "read", "only") || !in.is("for")) {
-      return false;
+  private static void addLocking(Tokens in, List<Query.Locking> clauses) {
+    while (!in.accept("for", "read", "only") && in.accept("for")) {
+      RowLockMode mode = lockMode(in);
+      List<QualifiedName> tables = in.accept("of") ? in.list(Tokens::qualifiedName) : List.of();
+      LockWait onLocked =
+          in.accept("nowait")
+              ? LockWait.NOWAIT
+              : in.accept("skip", "locked") ? LockWait.SKIP_LOCKED : LockWait.WAIT;
+      clauses.add(new Query.Locking(mode, onLocked, tables));
     }
-    while (in.accept("for")) {
-      in.require(
-          in.acceptAny("update", "share")
-              || in.accept("no", "key", "update")
-              || in.accept("key", "share"));
-      if (in.accept("of")) {
-        in.list(Tokens::qualifiedName);
-      }
-      in.refuse("NOWAIT", "nowait");
-      in.refuse("SKIP LOCKED", "skip", "locked");
+  }
+
+  private static RowLockMode lockMode(Tokens in) {
+    if (in.accept("update")) {
+      return RowLockMode.UPDATE;
+    } else if (in.accept("share")) {
+      return RowLockMode.SHARE;
+    } else if (in.accept("no", "key", "update")) {
+      return RowLockMode.NO_KEY_UPDATE;
     }
-    return true;
+    in.require(in.accept("key", "share"));
+    return RowLockMode.KEY_SHARE;
   }
 
   private static SqlException repeated(String clause, int at) {

@@ -2,6 +2,7 @@ package dev.isochrone.zone.transaction;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Outcome;
@@ -14,6 +15,7 @@ import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.transaction.coordinator.Coordinator;
 import dev.isochrone.zone.transaction.participant.FragmentServer;
 import dev.isochrone.zone.transaction.participant.Homes;
+import dev.isochrone.zone.transaction.participant.LockRecovery;
 import dev.isochrone.zone.transaction.participant.Participant;
 import dev.isochrone.zone.transaction.participant.SnapshotReads;
 import dev.isochrone.zone.transaction.protocol.Call;
@@ -46,6 +48,7 @@ public final class Transactions {
   private final Coordinator coordinator;
   private final Recovery recovery;
   private final Cuts cuts;
+  private final LockRecovery lockRecovery;
   private volatile @Nullable FragmentServer fragments;
 
   /**
@@ -65,7 +68,8 @@ public final class Transactions {
     this.homes = new Homes(self, gateway);
     this.calls = new Calls(self, gateway, replicas, environment, this::answer);
     this.reads = new SnapshotReads(homes, replicas, environment);
-    this.participant = new Participant(homes, replicas, environment);
+    this.lockRecovery = new LockRecovery(calls, self, replicas, gateway.writes().locks());
+    this.participant = new Participant(homes, replicas, environment, lockRecovery);
     this.recovery = new Recovery(calls, self, replicas, gateway.writes().locks());
     this.cuts = new Cuts(homes, replicas, new Verdicts(calls), environment);
     this.coordinator = new Coordinator(self, gateway, calls, clock, random, bytesMax);
@@ -97,6 +101,11 @@ public final class Transactions {
   private Step<Reply> answer(int partition, Call call, TimeLimit deadline) {
     if (call instanceof Call.Status status) {
       return Step.done(coordinator.status(status.id()));
+    } else if (call instanceof Call.Collect collect) {
+      return Step.done(coordinator.holdings(collect));
+    } else if (call instanceof Call.Visit visit) {
+      lockRecovery.onVisit(visit.id());
+      return Step.done(new Reply.Done(HlcTimestamp.MIN));
     } else if (call instanceof Call.Compute compute) {
       return requireNonNull(fragments).compute(partition, compute, deadline);
     } else if (call instanceof Call.Cancel cancel) {
@@ -110,7 +119,8 @@ public final class Transactions {
    * ms, from one thread.
    */
   public void tick() {
-    coordinator.rollBackExpired();
+    coordinator.tick();
+    lockRecovery.tick();
     recovery.tick();
   }
 

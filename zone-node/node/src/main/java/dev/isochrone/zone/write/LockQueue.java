@@ -1,10 +1,13 @@
 package dev.isochrone.zone.write;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.partition.rows.Mutation;
 import java.time.Duration;
@@ -20,29 +23,50 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row locks of a node's leaders, granted in the order of arrival. They make the writers of a
- * hot row wait instead of fail. Safety never depends on them: they are only in memory, and apply
- * validates each commit. Thread-safe; never blocks.
+ * The row locks of a node's leaders. They make the writers of a hot row wait instead of fail. As in
+ * PostgreSQL, a request waits only for holders, and waiters are served in the order of arrival.
+ *
+ * <p>Safety never depends on these locks: they are only in memory, and apply validates each commit.
+ * Thread-safe; never blocks.
  */
 public final class LockQueue {
   private static final Refusal LOCKED =
       Refusal.later(RefusalCode.LOCKED, "an open transaction has locked the row", Duration.ZERO);
 
   /**
-   * A place in the queue of a row.
+   * A request that waits.
    *
-   * @param isGranted false if the owner gave up its place
+   * @param isGranted false if the owner has lost its place
    */
-  public record Turn(StoredKey key, CompletableFuture<Boolean> isGranted) {}
+  public record Turn(StoredKey key, RowLockMode mode, CompletableFuture<Boolean> isGranted) {}
 
-  /** The first owner in a queue holds the row. */
-  @GuardedBy("this") private final Map<StoredKey, LinkedHashMap<TransactionId, Turn>> queues = new HashMap<>();
+  /** What one owner holds of a row, and what it waits for. */
+  private static final class Place {
+    final TransactionId owner;
+    @Nullable RowLockMode held;
+    @Nullable Turn turn;
 
-  @GuardedBy("this") private final Map<TransactionId, List<Turn>> byOwner = new LinkedHashMap<>();
+    Place(TransactionId owner) {
+      this.owner = owner;
+    }
+
+    void grant(RowLockMode mode) {
+      held = held == null ? mode : held.and(mode);
+    }
+
+    boolean blocks(TransactionId other, RowLockMode wanted) {
+      return held != null && wanted.waitsFor(held) && !owner.equals(other);
+    }
+  }
+
+  @GuardedBy("this") private final Map<StoredKey, List<Place>> queues = new HashMap<>();
+
+  @GuardedBy("this") private final Map<TransactionId, Map<StoredKey, Place>> byOwner = new LinkedHashMap<>();
 
   /** The owners that have kept another one from a row, with the id of its table. */
   @GuardedBy("this") private final Map<TransactionId, Integer> blockers = new HashMap<>();
@@ -61,28 +85,74 @@ public final class LockQueue {
   }
 
   /**
-   * Locks rows in this order, up to the first that another owner holds, and returns the place in
-   * that row's queue. Calling it again keeps the place.
+   * Locks rows in this order, up to the first that has to wait, and returns the place in that row's
+   * queue. Calling it again keeps the place.
    */
-  public synchronized Optional<Turn> acquire(TransactionId owner, List<StoredKey> keys) {
+  public synchronized Optional<Turn> acquire(
+      TransactionId owner, List<StoredKey> keys, RowLockMode mode) {
     for (StoredKey key : keys) {
-      Turn turn = enqueue(owner, key);
-      if (isHeldByOther(owner, key)) {
-        return Optional.of(turn);
+      Place place = place(owner, key);
+      if (isBlocked(owner, key, mode)) {
+        if (place.turn == null || place.turn.mode() != mode) {
+          place.turn = new Turn(key, mode, new CompletableFuture<>());
+        }
+        return Optional.of(place.turn);
       }
+      place.grant(mode);
     }
     return Optional.empty();
   }
 
-  /** Locks all rows, or none if another owner holds one. */
-  public synchronized boolean tryAcquire(TransactionId owner, List<StoredKey> keys) {
-    return keys.stream().noneMatch(key -> isHeldByOther(owner, key))
-        && acquire(owner, keys).isEmpty();
+  /** Locks the rows that need no wait, and returns the others. */
+  public synchronized List<StoredKey> acquireFree(
+      TransactionId owner, List<StoredKey> keys, RowLockMode mode) {
+    List<StoredKey> skipped = new ArrayList<>();
+    for (StoredKey key : keys) {
+      if (holders(owner, key, mode).isEmpty()) {
+        place(owner, key).grant(mode);
+      } else {
+        skipped.add(key);
+      }
+    }
+    return skipped;
   }
 
-  public synchronized Optional<TransactionId> holder(StoredKey key) {
-    Map<TransactionId, Turn> queue = queues.get(key);
-    return queue == null ? Optional.empty() : Optional.of(queue.keySet().iterator().next());
+  /** Locks all rows that a commit writes, or none if one would have to wait. */
+  public synchronized boolean tryAcquire(TransactionId owner, List<Mutation> mutations) {
+    List<Mutation> missing =
+        mutations.stream()
+            .filter(each -> !each.isCheck() && !holds(owner, each.key(), RowLockMode.WRITE))
+            .toList();
+    if (missing.stream().anyMatch(each -> isBlocked(owner, each.key(), modeOf(each)))) {
+      return false;
+    }
+    missing.forEach(each -> restore(owner, each.key(), modeOf(each)));
+    return true;
+  }
+
+  private static RowLockMode modeOf(Mutation write) {
+    return write.document().isPresent() ? RowLockMode.WRITE : RowLockMode.KEY_WRITE;
+  }
+
+  /** Grants a lock whatever others hold, because a former leader has granted it. */
+  public synchronized void restore(TransactionId owner, StoredKey key, RowLockMode mode) {
+    place(owner, key).grant(mode);
+  }
+
+  /** The owners for which this request must wait. */
+  public synchronized List<TransactionId> holders(
+      TransactionId owner, StoredKey key, RowLockMode mode) {
+    List<Place> queue = queues.get(key);
+    return queue == null || holds(owner, key, mode)
+        ? List.of()
+        : queue.stream()
+            .filter(place -> place.blocks(owner, mode))
+            .map(place -> place.owner)
+            .toList();
+  }
+
+  public synchronized boolean isLocked(StoredKey key) {
+    return queues.containsKey(key);
   }
 
   /** All that hold a lock or wait for one. */
@@ -95,28 +165,90 @@ public final class LockQueue {
     return Optional.ofNullable(blockers.get(owner));
   }
 
+  /** Ends an owner's waits for these rows, and leaves it at most these modes. */
+  public void weaken(TransactionId owner, Map<StoredKey, RowLockMode> kept) {
+    kept.forEach((key, mode) -> weaken(owner, key, mode));
+    wakeUp();
+  }
+
+  private synchronized void weaken(TransactionId owner, StoredKey key, RowLockMode kept) {
+    Place place = placesOf(owner).get(key);
+    if (place == null) {
+      return;
+    }
+    List<Place> queue = Objects.requireNonNull(queues.get(key));
+    endTurn(place, /* isGranted= */ false);
+    if (kept == RowLockMode.NONE || place.held == null) {
+      queue.remove(place);
+      placesOf(owner).remove(key);
+    } else if (place.held.covers(kept)) {
+      place.held = kept;
+    }
+    if (queue.isEmpty()) {
+      queues.remove(key);
+    }
+    if (placesOf(owner).isEmpty()) {
+      byOwner.remove(owner);
+      blockers.remove(owner);
+      plainWrites.remove(owner);
+    }
+    serve(queue);
+  }
+
+  private synchronized void serve(List<Place> queue) {
+    for (Place next : queue) {
+      Turn turn = next.turn;
+      if (turn != null && !Iterables.any(queue, other -> other.blocks(next.owner, turn.mode()))) {
+        next.grant(turn.mode());
+        endTurn(next, /* isGranted= */ true);
+      }
+    }
+  }
+
+  /** Forgets a granted request of the mode NONE. Until then, later writers don't hold it up. */
+  public void leave(TransactionId owner, List<StoredKey> keys) {
+    keys.stream()
+        .filter(key -> !holds(owner, key, RowLockMode.KEY_SHARE))
+        .forEach(key -> weaken(owner, key, RowLockMode.NONE));
+    wakeUp();
+  }
+
   /** Gives up all locks and places of an owner. */
   public void release(TransactionId owner) {
-    synchronized (this) {
-      plainWrites.remove(owner);
-      blockers.remove(owner);
-      for (Turn turn : Objects.requireNonNullElse(byOwner.remove(owner), List.<Turn>of())) {
-        Map<TransactionId, Turn> queue = Objects.requireNonNull(queues.get(turn.key()));
-        queue.remove(owner);
-        wakeUps.add(() -> turn.isGranted().complete(false));
-        if (queue.isEmpty()) {
-          queues.remove(turn.key());
-        } else {
-          Turn next = queue.values().iterator().next();
-          wakeUps.add(() -> next.isGranted().complete(true));
-        }
+    remove(owner, any -> true);
+    wakeUp();
+  }
+
+  /** Drops all locks and places of some rows. */
+  public void clear(Predicate<StoredKey> rows) {
+    owners().forEach(owner -> remove(owner, rows));
+    wakeUp();
+  }
+
+  private synchronized void remove(TransactionId owner, Predicate<StoredKey> rows) {
+    for (StoredKey key : List.copyOf(placesOf(owner).keySet())) {
+      if (rows.test(key)) {
+        weaken(owner, key, RowLockMode.NONE);
       }
+    }
+  }
+
+  private synchronized void endTurn(Place place, boolean isGranted) {
+    Turn turn = place.turn;
+    place.turn = null;
+    if (turn != null) {
+      wakeUps.add(() -> turn.isGranted().complete(isGranted));
+    }
+  }
+
+  /** In a loop, because an owner that wakes up may release its locks at once. */
+  private void wakeUp() {
+    synchronized (this) {
       if (isWaking) {
         return;
       }
       isWaking = true;
     }
-    // In a loop, because an owner that wakes up may release its locks at once.
     for (Runnable next = nextWakeUp(); next != null; next = nextWakeUp()) {
       next.run();
     }
@@ -134,8 +266,8 @@ public final class LockQueue {
    */
   <T> CompletableFuture<Outcome<T>> inTurn(
       List<Mutation> mutations, Supplier<CompletableFuture<Outcome<T>>> write) {
-    Optional<StoredKey> locked =
-        mutations.stream().map(Mutation::key).filter(this::hasTransaction).findFirst();
+    Optional<Mutation> locked =
+        mutations.stream().filter(each -> hasTransaction(each.key())).findFirst();
     if (locked.isEmpty()) {
       return write.get();
     }
@@ -153,32 +285,43 @@ public final class LockQueue {
    * Plain writes don't queue behind each other, or a busy row would never return to group commit.
    */
   private synchronized boolean hasTransaction(StoredKey key) {
-    return queues.containsKey(key) && !plainWrites.containsAll(queues.get(key).keySet());
+    List<Place> queue = queues.get(key);
+    return queue != null && !plainWrites.containsAll(Lists.transform(queue, place -> place.owner));
   }
 
   private synchronized CompletableFuture<Boolean> acquireForPlainWrite(
-      TransactionId owner, StoredKey key) {
+      TransactionId owner, Mutation write) {
     plainWrites.add(owner);
-    return acquire(owner, List.of(key))
+    return acquire(owner, List.of(write.key()), modeOf(write))
         .map(Turn::isGranted)
         .orElseGet(() -> CompletableFuture.completedFuture(true));
   }
 
-  private synchronized Turn enqueue(TransactionId owner, StoredKey key) {
-    Map<TransactionId, Turn> queue = queues.computeIfAbsent(key, any -> new LinkedHashMap<>(2));
-    Turn turn = queue.get(owner);
-    if (turn == null) {
-      turn = new Turn(key, new CompletableFuture<>());
-      queue.put(owner, turn);
-      byOwner.computeIfAbsent(owner, any -> new ArrayList<>()).add(turn);
-    }
-    return turn;
+  private synchronized Map<StoredKey, Place> placesOf(TransactionId owner) {
+    return byOwner.getOrDefault(owner, Map.of());
   }
 
-  /** Also notes the other owner as a blocker. */
-  private synchronized boolean isHeldByOther(TransactionId owner, StoredKey key) {
-    Optional<TransactionId> other = holder(key).filter(holder -> !holder.equals(owner));
-    other.ifPresent(holder -> blockers.put(holder, key.tableId()));
-    return other.isPresent();
+  private synchronized boolean holds(TransactionId owner, StoredKey key, RowLockMode mode) {
+    Place place = placesOf(owner).get(key);
+    return place != null && place.held != null && place.held.covers(mode);
+  }
+
+  private synchronized Place place(TransactionId owner, StoredKey key) {
+    Place place = placesOf(owner).get(key);
+    if (place == null) {
+      place = new Place(owner);
+      queues.computeIfAbsent(key, any -> new ArrayList<>(1)).add(place);
+      byOwner.computeIfAbsent(owner, any -> new LinkedHashMap<>()).put(key, place);
+    }
+    return place;
+  }
+
+  /** Also notes the holders as blockers. */
+  private synchronized boolean isBlocked(TransactionId owner, StoredKey key, RowLockMode mode) {
+    List<TransactionId> holders = holders(owner, key, mode);
+    for (TransactionId holder : holders) {
+      blockers.put(holder, key.tableId());
+    }
+    return !holders.isEmpty();
   }
 }

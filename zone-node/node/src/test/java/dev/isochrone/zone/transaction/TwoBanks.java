@@ -10,6 +10,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Target;
@@ -128,6 +129,7 @@ final class TwoBanks implements AutoCloseable {
 
   final List<Call> sent = new ArrayList<>();
   Directory directory = directory();
+  int formatLevel = FormatLevel.NEWEST;
   private long millis = 1_000_000;
   private final List<Timer> timers = new ArrayList<>();
   private final List<Runnable> held = new ArrayList<>();
@@ -314,6 +316,11 @@ final class TwoBanks implements AutoCloseable {
       Timer timer = new Timer(millis + pause.toMillis(), new CompletableFuture<>());
       timers.add(timer);
       return timer.over();
+    }
+
+    @Override
+    public int formatLevel() {
+      return formatLevel;
     }
 
     @Override

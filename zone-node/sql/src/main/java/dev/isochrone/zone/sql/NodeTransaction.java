@@ -7,8 +7,8 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
@@ -20,8 +20,8 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.SessionToken;
-import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableSpec;
@@ -31,6 +31,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.fragment.Fragment;
 import dev.isochrone.sql.fragment.Outputs;
 import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
 import dev.isochrone.zone.scan.Scan;
@@ -39,6 +40,7 @@ import dev.isochrone.zone.sql.fragment.Gather;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Step;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -49,6 +51,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +74,8 @@ final class NodeTransaction implements StoreTransaction {
    * @param atBegin the directory when SQL first used it
    * @param view that of the present statement
    */
-  private record Begun(Transaction transaction, Directory atBegin, Transaction.View view) {}
+  private record Begun(
+      Transaction transaction, Directory atBegin, Transaction.View view, NodeLocks locks) {}
 
   private final StoreContext context;
   private final TableGrants grants;
@@ -77,6 +83,14 @@ final class NodeTransaction implements StoreTransaction {
   private final Waiter waiter;
   private final AtomicReference<SessionToken> seen;
   private final PlainRows plain;
+
+  /** Fixed at the begin, so that no statement sees it change. */
+  private final boolean hasLockModes;
+
+  /** Whether it gives back single locks, and repeats its commit. */
+  private boolean isFlexible;
+
+  private Duration lockTimeout = Duration.ZERO;
   private @Nullable Begun begun;
   private Optional<Traffic> traffic = Optional.empty();
 
@@ -94,6 +108,8 @@ final class NodeTransaction implements StoreTransaction {
     this.waiter = waiter;
     this.seen = seen;
     this.plain = new PlainRows(context, waiter, seen);
+    this.hasLockModes = FormatFeature.LOCK_MODES.isOn(context.node().formatLevel());
+    this.isFlexible = hasLockModes && options.isReadCommitted();
   }
 
   StoreContext context() {
@@ -101,10 +117,19 @@ final class NodeTransaction implements StoreTransaction {
   }
 
   /** Continues a transaction that a caller of gRPC has begun. Returns the view of its reads. */
-  @CanIgnoreReturnValue
   Transaction.View join(Transaction transaction) {
-    begun = new Begun(transaction, context.directory(), transaction.newView());
-    return begun.view();
+    isFlexible = false;
+    use(transaction);
+    return begun().view();
+  }
+
+  private void use(Transaction transaction) {
+    begun =
+        new Begun(
+            transaction,
+            context.directory(),
+            transaction.newView(),
+            new NodeLocks(transaction, waiter, () -> lockTimeout));
   }
 
   private Transaction held() {
@@ -120,8 +145,9 @@ final class NodeTransaction implements StoreTransaction {
               Optional.empty(),
               /* locksAll= */ false,
               /* waivesStandbys= */ false,
-              options.isReadCommitted());
-      join(
+              options.isReadCommitted(),
+              /* failsAlone= */ true);
+      use(
           SqlErrors.valueOf(
               waiter.repeat(
                   waiter.deadline(),
@@ -144,23 +170,93 @@ final class NodeTransaction implements StoreTransaction {
     if (begun != null && !isHeld && !begun.transaction().isOpen()) {
       begun = null;
     } else if (begun != null) {
-      begun = new Begun(begun.transaction(), begun.atBegin(), begun.transaction().newView());
+      begun =
+          new Begun(
+              begun.transaction(), begun.atBegin(), begun.transaction().newView(), begun.locks());
+      begun.locks().nextStatement();
     }
   }
 
   @Override
   public List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard) {
     grants.get(table, keys, guard, options.level());
+    return ifPossible(table, keys, Optional.empty(), placed -> read(table, placed, guard));
+  }
+
+  /** Reads the keys that a row can have, and answers with {@code absent} for the others. */
+  private <T> List<T> ifPossible(
+      TableSpec table, List<Key> keys, T absent, Function<List<PlacedKey>, List<T>> read) {
     context.requireCurrent(table);
-    List<PlacedKey> possible =
-        keys.stream().flatMap(key -> context.place(table, key).toOptional().stream()).toList();
-    List<Optional<Document>> found = possible.isEmpty() ? List.of() : read(table, possible, guard);
+    List<PlacedKey> possible = place(table, keys);
+    List<T> found = possible.isEmpty() ? List.of() : read.apply(possible);
     if (possible.size() == keys.size()) {
       return found;
     }
-    Map<Key, Optional<Document>> byKey = new HashMap<>();
+    Map<Key, T> byKey = new HashMap<>();
     Streams.forEachPair(possible.stream().map(PlacedKey::key), found.stream(), byKey::put);
-    return keys.stream().map(key -> byKey.getOrDefault(key, Optional.empty())).toList();
+    return keys.stream().map(key -> byKey.getOrDefault(key, absent)).toList();
+  }
+
+  private List<PlacedKey> place(TableSpec table, List<Key> keys) {
+    return keys.stream().flatMap(key -> context.place(table, key).toOptional().stream()).toList();
+  }
+
+  @Override
+  public List<LockedRow> lock(
+      TableSpec table, List<Key> keys, RowLockMode mode, boolean skipsLocked) {
+    if (isPlainWrite(table)) {
+      return StoreTransaction.super.lock(table, keys, mode, skipsLocked);
+    } else if (!hasLockModes) {
+      return lockWithoutModes(table, keys, skipsLocked);
+    }
+    RowLockMode taken = mode == RowLockMode.NONE && !isFlexible ? RowLockMode.WRITE : mode;
+    grants.get(
+        table, keys, taken == RowLockMode.NONE ? Guard.PRESENCE : Guard.LOCK, options.level());
+    return ifPossible(
+        table,
+        keys,
+        LockedRow.held(Optional.empty()),
+        placed -> begun().locks().lock(placed, taken, skipsLocked, view(table, Guard.LOCK)));
+  }
+
+  private List<LockedRow> lockWithoutModes(TableSpec table, List<Key> keys, boolean skipsLocked) {
+    if (skipsLocked) {
+      throw SqlException.notSupported("NOWAIT or SKIP LOCKED during an upgrade")
+          .withHint("Run 'isochrone upgrade finalize'.");
+    }
+    return Lists.transform(get(table, keys, Guard.LOCK), LockedRow::held);
+  }
+
+  @Override
+  public boolean canUnlock(TableSpec table) {
+    return isFlexible && table.attributes().isTransactional();
+  }
+
+  @Override
+  public void unlock(TableSpec table, List<Key> keys) {
+    if (canUnlock(table)) {
+      begun().locks().unlock(place(table, keys));
+    }
+  }
+
+  @Override
+  public void setLockTimeout(Duration timeout) {
+    lockTimeout = timeout;
+  }
+
+  @Override
+  public void onKeysChanged(TableSpec table, List<Key> former) {
+    if (hasLockModes && !isPlainWrite(table)) {
+      held().locking().onKeysChanged(place(table, former));
+    }
+  }
+
+  @Override
+  public Guard searchChildren(
+      TableSpec table, List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans) {
+    return canUnlock(table)
+        ? begun().locks().searchChildren(place(table, parents), children, hasOrphans)
+        : Guard.VALIDATE;
   }
 
   @Override
@@ -191,41 +287,45 @@ final class NodeTransaction implements StoreTransaction {
 
   private List<Optional<Document>> getInTransaction(
       TableSpec table, List<PlacedKey> keys, Guard guard) {
+    if (guard == Guard.PRESENCE && hasLockModes && options.isReadCommitted()) {
+      NodeLocks locks = begun().locks();
+      List<LockedRow> rows =
+          locks.lock(
+              keys, RowLockMode.KEY_SHARE, /* skipsLocked= */ false, view(table, Guard.LOCK));
+      locks.unlock(
+          IntStream.range(0, keys.size())
+              .filter(i -> rows.get(i).isNew() && rows.get(i).document().isEmpty())
+              .mapToObj(keys::get)
+              .toList());
+      return Lists.transform(rows, LockedRow::document);
+    }
     return Lists.transform(getRows(table, keys, guard), Transaction.Row::document);
   }
 
-  /** Asks for fewer rows at once if they don't fit into an answer. */
   private List<Transaction.Row> getRows(TableSpec table, List<PlacedKey> keys, Guard guard) {
     Transaction.View view = view(table, guard);
     Transaction transaction = begun().transaction();
-    List<Transaction.Row> rows = new ArrayList<>(keys.size());
-    int count = TransactionLimits.ROWS_PER_STATEMENT_MAX;
-    while (rows.size() < keys.size()) {
-      List<PlacedKey> some = keys.subList(rows.size(), Math.min(keys.size(), rows.size() + count));
-      Outcome<List<Transaction.Row>> read =
-          guard == Guard.LOCK ? lock(some) : await(transaction.get(view, some, waiter.deadline()));
-      if (isRefused(read, RefusalCode.TOO_LARGE) && some.size() > 1) {
-        count = Math.max(1, some.size() / 8);
-      } else {
-        for (Transaction.Row row : SqlErrors.valueOf(read)) {
-          PlacedKey key = keys.get(rows.size());
-          rows.add(row);
-          if (guard == Guard.PRESENCE && row.document().isPresent()) {
-            row.version().ifPresent(version -> transaction.dependOn(key, version));
-          }
-        }
-      }
+    if (guard == Guard.LOCK || (guard == Guard.PRESENCE && hasLockModes)) {
+      RowLockMode mode = guard == Guard.LOCK ? RowLockMode.WRITE : RowLockMode.KEY_SHARE;
+      return begun().locks().lockParts(keys, mode, /* skipsLocked= */ false).stream()
+          .flatMap(part -> part.rows().stream())
+          .toList();
+    }
+    List<Transaction.Row> rows =
+        NodeLocks.inParts(keys, some -> await(transaction.get(view, some, waiter.deadline())))
+            .stream()
+            .flatMap(List::stream)
+            .toList();
+    if (guard == Guard.PRESENCE) {
+      Streams.forEachPair(
+          keys.stream(),
+          rows.stream(),
+          (key, row) ->
+              row.document()
+                  .flatMap(any -> row.version())
+                  .ifPresent(version -> transaction.dependOn(key, version)));
     }
     return rows;
-  }
-
-  /** Waits until the statement is cancelled, or the transaction is too old. */
-  private Outcome<List<Transaction.Row>> lock(List<PlacedKey> keys) {
-    Outcome<List<Transaction.Row>> read;
-    do {
-      read = await(held().lock(keys, waiter.deadline()));
-    } while (isRefused(read, RefusalCode.LOCKED));
-    return read;
   }
 
   /**
@@ -239,6 +339,8 @@ final class NodeTransaction implements StoreTransaction {
     boolean needsPresent = options.isReadCommitted() ? guard == Guard.VALIDATE : isNewIndex(table);
     if (needsPresent) {
       return transaction.renewedView();
+    } else if (guard == Guard.CHILDREN) {
+      return begun().locks().childrenView();
     }
     return guard == Guard.PRESENCE ? transaction.newView() : begun().view();
   }
@@ -431,16 +533,19 @@ final class NodeTransaction implements StoreTransaction {
   @Override
   public void savepoint(String name) {
     SqlErrors.throwIfRefused(held().savepoint(name));
+    begun().locks().savepoint(name);
   }
 
   @Override
   public void rollBackTo(String savepoint) {
     SqlErrors.throwIfRefused(begun().transaction().rollBackTo(savepoint));
+    begun().locks().rollBackTo(savepoint);
   }
 
   @Override
   public void release(String savepoint) {
     SqlErrors.throwIfRefused(begun().transaction().release(savepoint));
+    begun().locks().release(savepoint);
   }
 
   @Override
@@ -461,11 +566,14 @@ final class NodeTransaction implements StoreTransaction {
         Waiter toEnd = waiter.uncancellable();
         Transaction.Committed committed =
             SqlErrors.valueOf(
-                toEnd.await(
-                    begun
-                        .transaction()
-                        .commit(
-                            options.concern(), toEnd.deadline(begun.transaction().rowCount()))));
+                isFlexible
+                    ? begun.locks().commit(options.concern())
+                    : toEnd.await(
+                        begun
+                            .transaction()
+                            .commit(
+                                options.concern(),
+                                toEnd.deadline(begun.transaction().rowCount()))));
         committed.versions().forEach(version -> seen.updateAndGet(token -> token.with(version)));
       }
     } finally {
@@ -477,6 +585,8 @@ final class NodeTransaction implements StoreTransaction {
   public void rollBack() {
     if (begun != null) {
       begun.transaction().rollBack();
+      // A NOWAIT that follows the answer must not meet these locks.
+      boolean unused = Waiter.endsSoon(begun.transaction().unlocked());
     }
   }
 
@@ -484,17 +594,7 @@ final class NodeTransaction implements StoreTransaction {
     return SqlErrors.valueOf(await(statement));
   }
 
-  /** A statement that is given up still runs, so no other may follow it. */
   private <T> Outcome<T> await(CompletableFuture<Outcome<T>> statement) {
-    try {
-      return waiter.await(statement);
-    } catch (SqlException e) {
-      rollBack();
-      throw e;
-    }
-  }
-
-  private static boolean isRefused(Outcome<?> outcome, RefusalCode code) {
-    return outcome instanceof Outcome.Refused<?> refused && refused.refusal().code() == code;
+    return begun().locks().await(statement);
   }
 }

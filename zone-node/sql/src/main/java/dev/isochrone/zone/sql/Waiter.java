@@ -27,6 +27,7 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
   private static final Duration PER_ROW = Duration.ofMillis(2);
 
   private static final long POLL_MILLIS = 20;
+  private static final long SOON_SECONDS = 2;
 
   public Waiter(Ticker ticker, Runnable checkCancelled) {
     this(ticker, checkCancelled, new AtomicLong(ticker.nanos()));
@@ -71,6 +72,13 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
       }
     }
     return future.join();
+  }
+
+  /** Waits a moment for work that needs no answer, whatever ends the connection meanwhile. */
+  static boolean endsSoon(CompletableFuture<?> work) {
+    return work.handle((result, failure) -> true)
+        .completeOnTimeout(false, SOON_SECONDS, TimeUnit.SECONDS)
+        .join();
   }
 
   /** Repeats a request while it has had no effect, and may succeed later. */

@@ -3,6 +3,7 @@ package dev.isochrone.zone.transaction.coordinator;
 import com.google.common.collect.Streams;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.refusal.Refusal;
@@ -30,7 +31,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -55,6 +58,8 @@ import java.util.stream.Stream;
  * When COMMIT applies, all reads are current and locked. That moment orders the transaction. The
  * caller gets its answer when all participants have the writes, so stated stalenesses and session
  * tokens hold.
+ *
+ * @param id names this attempt. If it differs from the owner of the locks, an abort keeps them
  */
 record Commit(
     TransactionId id,
@@ -90,28 +95,30 @@ record Commit(
       throws RefusedException {
     Routes routes = calls.routes();
     writes.schemas().check(routes);
+    reads.parents().checkHomes(routes);
     CommitPlan plan = CommitPlan.of(routes, reads, writes, calls::isLocal, waivesStandbys);
     checkConcern(routes, plan, concern);
     plan.shares().keySet().forEach(locks::add);
     return plan.isOnePhase()
         ? inOnePhase(plan)
-        : awaitStandbys(routes, plan, reads.latest()).then(any -> inTwoPhases(plan));
+        : awaitStandbys(routes, plan, reads).then(any -> inTwoPhases(plan, reads));
   }
 
   /**
    * Waits until no cut can take away what the transaction has read. A prepare holds resolved times
    * back, so two transactions that waited after preparing could wait for each other.
    */
-  private Step<?> awaitStandbys(Routes routes, CommitPlan plan, HlcTimestamp read) {
-    if (plan.deciders().deputy().isEmpty() || read.equals(HlcTimestamp.MIN)) {
+  private Step<?> awaitStandbys(Routes routes, CommitPlan plan, Reads reads) {
+    HlcTimestamp read = reads.latest();
+    Set<Origin> regions = new TreeSet<>(reads.parents().regions());
+    plan.shares().keySet().forEach(partition -> regions.add(partition.origin()));
+    if (waivesStandbys || regions.size() == 1 || read.equals(HlcTimestamp.MIN)) {
       return Step.OK;
     }
     TimeLimit limit = calls.attempt(deadline);
     Call await = new Call.AwaitStandbys(read);
     return Step.all(
-            plan.shares().keySet().stream()
-                .map(OriginPartition::origin)
-                .distinct()
+            regions.stream()
                 .flatMap(region -> routes.anyPartition(region).stream())
                 .map(
                     partition ->
@@ -143,7 +150,7 @@ record Commit(
     return trips
         .send(
             plan.primary(),
-            new Call.Write(id, write, /* isRepeated= */ false),
+            new Call.Write(locks.owner(), write, /* isRepeated= */ false),
             calls.attempt(deadline))
         .orElse(
             refusal -> {
@@ -167,12 +174,16 @@ record Commit(
    */
   private Step<Reply> repeatWrite(
       OriginPartition partition, RowCommand.Write write, Refusal unknown) {
-    return insist(partition, new Call.Write(id, write, /* isRepeated= */ true))
+    return insist(partition, new Call.Write(locks.owner(), write, /* isRepeated= */ true))
         .mapRefusal(refusal -> isOutdated(refusal) ? refusal : unknown);
   }
 
-  private Step<Applied> inTwoPhases(CommitPlan plan) {
-    List<Call.Prepare> parts = plan.prepares(id, plan.primary());
+  private Step<Applied> inTwoPhases(CommitPlan plan, Reads reads) {
+    // The partitions of deleted children take no part, but a cut must not separate them from their
+    // parent.
+    HlcTimestamp after = plan.parents().isEmpty() ? HlcTimestamp.MIN : reads.latest();
+
+    List<Call.Prepare> parts = plan.prepares(id, locks.owner(), plan.primary());
     return trips
         .send(plan.primary(), parts.get(0), deadline)
         .orElse(
@@ -181,14 +192,15 @@ record Commit(
                     ? Step.refused(refusal)
                     : abort(List.of(plan.primary()), refusal))
         .then(first -> prepareRest(plan, parts.subList(1, parts.size()), timeOf(first)))
-        .then(prepared -> commit(plan, parts.size(), prepared));
+        .then(prepared -> commit(plan, parts.size(), prepared.max(after)));
   }
 
   /** Returns the latest time of all prepares. */
   private Step<HlcTimestamp> prepareRest(
       CommitPlan plan, List<Call.Prepare> ofPrimary, HlcTimestamp first) {
     Stream<Step<HlcTimestamp>> others =
-        plan.others().stream().map(other -> prepare(other, plan.prepares(id, other)));
+        plan.others().stream()
+            .map(other -> prepare(other, plan.prepares(id, locks.owner(), other)));
     Stream<Step<HlcTimestamp>> standbys =
         plan.intents(id).entrySet().stream()
             .map(intents -> prepare(intents.getKey(), intents.getValue()).map(any -> first));
@@ -237,7 +249,7 @@ record Commit(
   /** Returns the time of the command. */
   private Step<HlcTimestamp> commitAt(
       CommitPlan plan, OriginPartition decider, TransactionCommand.Commit commit) {
-    return insist(decider, new Call.Conclude(commit))
+    return insist(decider, conclude(commit))
         .mapRefusal(refusal -> unknown(refusal.message()))
         .then(
             verdict -> {
@@ -253,7 +265,7 @@ record Commit(
   /** Tells all participants besides the one that has written its rows with its COMMIT. */
   private Step<Applied> decide(
       CommitPlan plan, HlcTimestamp time, OriginPartition written, HlcTimestamp writtenAt) {
-    Call decide = new Call.Conclude(new TransactionCommand.Decide(id, Optional.of(time)));
+    Call decide = conclude(new TransactionCommand.Decide(id, Optional.of(time)));
     List<OriginPartition> all = List.copyOf(plan.shares().keySet());
     Step<Reply> done = Step.done(new Reply.Done(writtenAt));
     return Step.all(all.stream().map(each -> each.equals(written) ? done : insist(each, decide)))
@@ -276,6 +288,11 @@ record Commit(
     }
     stamps.keySet().forEach(locks::remove);
     return Step.done(new Applied(plan, time, stamps));
+  }
+
+  private Call conclude(TransactionCommand command) {
+    return new Call.Conclude(
+        command, Optional.of(locks.owner()).filter(owner -> !owner.equals(id)));
   }
 
   /** Repeats a call that takes effect once, however often it arrives. */

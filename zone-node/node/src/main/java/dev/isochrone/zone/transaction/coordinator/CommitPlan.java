@@ -22,6 +22,7 @@ import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,11 +39,13 @@ import java.util.function.ToIntFunction;
  *
  * @param deciders the primary is of the coordinator's region if any participant is
  * @param standbys the writes that each partition of a standby keeps; none without a deputy
+ * @param parents see {@link RemovedParents}
  */
 record CommitPlan(
     SortedMap<OriginPartition, Share> shares,
     Deciders deciders,
-    SortedMap<OriginPartition, List<Mutation>> standbys) {
+    SortedMap<OriginPartition, List<Mutation>> standbys,
+    Map<StoredKey, HlcTimestamp> parents) {
   /** The rows and ranges of one participant. */
   record Share(List<Mutation> mutations, List<Call.RangeRead> ranges) {
     int homeEpoch() {
@@ -98,7 +101,10 @@ record CommitPlan(
                       reads.condition(key),
                       Routes.routedBy(row),
                       write.writtenBy(),
-                      Optional.empty()));
+                      Optional.empty(),
+                      writes.formerKeys().contains(key)
+                          ? Mutation.Effect.KEY_CHANGE
+                          : Mutation.Effect.WRITE));
     }
     for (ScannedRange range : reads.ranges()) {
       shareOf.apply(range.partition(routes)).ranges().add(range.restated(routes));
@@ -119,7 +125,8 @@ record CommitPlan(
     return new CommitPlan(
         shares,
         new Deciders(primary, deputy, routes.homeVersion()),
-        deputy.isPresent() ? standbys(routes, shares) : Collections.emptySortedMap());
+        deputy.isPresent() ? standbys(routes, shares) : Collections.emptySortedMap(),
+        reads.parents().searchedAt());
   }
 
   private static SortedMap<OriginPartition, List<Mutation>> standbys(
@@ -150,6 +157,7 @@ record CommitPlan(
     Share only = share(primary());
     return shares.size() == 1
         && only.ranges().isEmpty()
+        && parents.isEmpty()
         && only.mutations().size() <= RowCommand.Write.MUTATIONS_MAX
         && only.mutations().stream().mapToLong(Mutation::bytesMax).sum()
             < WriteLimits.DEFAULT.writeBytesMax() - 1_024;
@@ -186,7 +194,7 @@ record CommitPlan(
   }
 
   /** The prepares of a participant; at least one. */
-  List<Call.Prepare> prepares(TransactionId id, OriginPartition partition) {
+  List<Call.Prepare> prepares(TransactionId id, TransactionId owner, OriginPartition partition) {
     Share share = share(partition);
     List<List<Mutation>> rows = divide(share.mutations(), Mutation::bytesMax);
     List<List<Call.RangeRead>> ranges =
@@ -195,10 +203,16 @@ record CommitPlan(
             read -> 64 + read.range().keys().from().length() + read.range().keys().to().length());
     List<Call.Prepare> parts = new ArrayList<>();
     for (List<Mutation> some : rows) {
+      Map<StoredKey, HlcTimestamp> unchecked = new LinkedHashMap<>();
+      for (Mutation row : some) {
+        Optional.ofNullable(parents.get(row.key())).ifPresent(at -> unchecked.put(row.key(), at));
+      }
       parts.add(
           new Call.Prepare(
               new TransactionCommand.Prepare(id, parts.size(), deciders, some, List.of()),
-              List.of()));
+              List.of(),
+              owner,
+              unchecked));
     }
     for (List<Call.RangeRead> some : ranges) {
       List<LockedRange> locked =
@@ -207,7 +221,10 @@ record CommitPlan(
               .toList();
       parts.add(
           new Call.Prepare(
-              new TransactionCommand.Prepare(id, parts.size(), deciders, List.of(), locked), some));
+              new TransactionCommand.Prepare(id, parts.size(), deciders, List.of(), locked),
+              some,
+              owner,
+              Map.of()));
     }
     return parts;
   }

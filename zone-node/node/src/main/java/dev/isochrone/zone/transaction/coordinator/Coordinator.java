@@ -21,17 +21,21 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.partition.replica.ClockRefusal;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
 import dev.isochrone.zone.transaction.protocol.OpenTransaction;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -55,6 +59,8 @@ public final class Coordinator {
   private final long bytesMax;
   private final WriteSessions sessions;
   private final Map<TransactionId, Transaction> open = new ConcurrentHashMap<>();
+  private final Set<TransactionId> attempts = ConcurrentHashMap.newKeySet();
+  private final NewLeaders newLeaders;
   private final AtomicLongMap<Ending> endings = AtomicLongMap.create();
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong latestSeen = new AtomicLong();
@@ -77,27 +83,46 @@ public final class Coordinator {
     this.calls = calls;
     this.clock = clock;
     this.bytesMax = bytesMax;
+    this.newLeaders = new NewLeaders(calls);
     this.sessions = new WriteSessions(clock, random);
   }
 
   /** Begins a transaction. The caller must commit it or roll it back. */
   public Outcome<Transaction> begin(Transaction.Options options) {
-    TickResult tick = clock.tick();
-    if (tick instanceof TickResult.Stalled stalled) {
-      return Outcome.refused(ClockRefusal.of(stalled));
-    } else if (open.size() >= OPEN_MAX) {
+    if (open.size() >= OPEN_MAX) {
       return Outcome.refused(
           Refusal.later(
               RefusalCode.OVERLOADED,
               "this node has " + OPEN_MAX + " open transactions",
               RETRY_AFTER));
     }
-    TransactionId id =
-        new TransactionId(
-            ((TickResult.Issued) tick).reading().at(), self.region().origin(), self.node());
-    Transaction transaction = new Transaction(this, id, options);
-    open.put(id, transaction);
-    return Outcome.done(transaction);
+    return newId()
+        .map(
+            id -> {
+              Transaction transaction = new Transaction(this, id, options);
+              open.put(id, transaction);
+              return transaction;
+            });
+  }
+
+  private Outcome<TransactionId> newId() {
+    TickResult tick = clock.tick();
+    return tick instanceof TickResult.Stalled stalled
+        ? Outcome.refused(ClockRefusal.of(stalled))
+        : Outcome.done(
+            new TransactionId(
+                ((TickResult.Issued) tick).reading().at(), self.region().origin(), self.node()));
+  }
+
+  /** Runs an attempt to commit under an id of its own, whose prepares recovery ends afterwards. */
+  <T> Step<T> attempt(TimeLimit deadline, Step.Next<TransactionId, T> commit) {
+    return calls
+        .repeat(Refusals::isTransient, deadline, () -> Step.of(newId()))
+        .then(
+            id -> {
+              attempts.add(id);
+              return Step.done(id).then(commit).always(() -> attempts.remove(id));
+            });
   }
 
   /**
@@ -139,11 +164,28 @@ public final class Coordinator {
   /** Answers a {@link Call.Status}. */
   public Reply status(TransactionId id) {
     Transaction transaction = open.get(id);
-    return transaction == null ? new Reply.Unknown() : new Reply.Waiting(transaction.awaited());
+    if (transaction != null) {
+      return new Reply.Waiting(transaction.locking().waits().holders());
+    }
+    return attempts.contains(id) ? new Reply.Waiting(List.of()) : new Reply.Unknown();
   }
 
-  public void rollBackExpired() {
-    open.values().forEach(Transaction::rollBackIfExpired);
+  /** Answers a new leader. */
+  public Reply holdings(Call.Collect wanted) {
+    newLeaders.onCollection();
+    SortedMap<TransactionId, Transaction> all = new TreeMap<>(open);
+    return new Reply.Holdings(
+        wanted.after().map(last -> all.tailMap(last.owner())).orElse(all).values().stream()
+            .flatMap(transaction -> transaction.locks().list(wanted).stream())
+            .limit(Routes.KEYS_PER_CALL)
+            .toList());
+  }
+
+  public void tick() {
+    for (Transaction transaction : open.values()) {
+      transaction.rollBackIfExpired();
+      transaction.locks().visitLeaders();
+    }
   }
 
   public Stream<OpenTransaction> list() {
@@ -151,7 +193,7 @@ public final class Coordinator {
   }
 
   private static OpenTransaction describe(Transaction transaction) {
-    Optional<TransactionId> holder = transaction.awaited();
+    Optional<TransactionId> holder = transaction.locking().waits().holders().stream().findFirst();
     OpenTransaction.State state =
         !transaction.isOpen()
             ? OpenTransaction.State.COMMITTING
@@ -167,6 +209,10 @@ public final class Coordinator {
   /** The number of this node's transactions that have ended so. */
   public long count(Ending ending) {
     return endings.get(ending);
+  }
+
+  NewLeaders newLeaders() {
+    return newLeaders;
   }
 
   Gateway gateway() {

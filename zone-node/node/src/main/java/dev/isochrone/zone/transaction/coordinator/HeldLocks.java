@@ -1,15 +1,19 @@
 package dev.isochrone.zone.transaction.coordinator;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.StoredKey;
-import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
-import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
@@ -17,56 +21,68 @@ import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedMap;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The row locks of one transaction. It takes them in one order, and looks for deadlocks while it
- * waits: it asks the coordinator of the holder what that transaction waits for, and so on. The
- * youngest transaction of a cycle gives up. Thread-safe.
+ * The row locks that leaders have granted to one transaction. It can give back the last ones, and
+ * list all for a new leader. Thread-safe.
  */
 final class HeldLocks {
+  /** A leader that has not answered by then is being replaced, and the next one collects. */
+  private static final Duration WEAKENING_MAX = Duration.ofSeconds(1);
 
-  /** The members of a longer cycle wait until one of their statements is out of time. */
-  private static final int CYCLE_MAX = 64;
-
-  /** With less time, the caller would not learn why its statement failed. */
-  private static final Duration TIME_LEFT_MIN = Duration.ofMillis(100);
-
-  private static final Refusal DEADLOCK =
-      Refusal.of(
-          RefusalCode.DEADLOCK,
-          "the transaction was the youngest of several that waited for each other");
+  /**
+   * The lock of a row.
+   *
+   * @param mark the number of earlier grants
+   * @param before the weaker lock that it replaces
+   */
+  private record Held(RowLockMode mode, Origin region, int mark, @Nullable Held before) {}
 
   private final TransactionId id;
   private final Calls calls;
   private final RoundTrips trips;
+  private final NewLeaders leaders;
   private final NavigableSet<OriginPartition> asked = new ConcurrentSkipListSet<>();
-  private volatile Optional<TransactionId> awaited = Optional.empty();
-  private volatile boolean isReleased;
-  private final AtomicLong count = new AtomicLong();
 
-  HeldLocks(TransactionId id, Calls calls, RoundTrips trips) {
+  @GuardedBy("this") private final NavigableMap<StoredKey, Held> held = new TreeMap<>();
+
+  @GuardedBy("this") private final List<StoredKey> grants = new ArrayList<>();
+
+  private volatile boolean isReleased;
+
+  HeldLocks(TransactionId id, Calls calls, RoundTrips trips, NewLeaders leaders) {
     this.id = id;
     this.calls = calls;
     this.trips = trips;
+    this.leaders = leaders;
   }
 
-  /** The holder of the lock that the transaction waits for. A short wait does not show. */
-  Optional<TransactionId> awaited() {
-    return awaited;
+  TransactionId owner() {
+    return id;
   }
 
-  /** The rows that were asked for, also by statements that failed. */
-  long count() {
-    return count.get();
+  synchronized long count() {
+    return held.size();
   }
 
+  /** Whether the transaction has asked for no lock. */
   boolean isEmpty() {
     return asked.isEmpty();
+  }
+
+  synchronized RowLockMode modeOf(StoredKey key) {
+    Held lock = held.get(key);
+    return lock == null ? RowLockMode.NONE : lock.mode();
   }
 
   /** Notes that a commit locks rows in this partition. */
@@ -79,71 +95,135 @@ final class HeldLocks {
     asked.remove(partition);
   }
 
-  /** Releases all locks, without waiting, and takes no more. */
-  void release() {
-    isReleased = true;
-    for (OriginPartition next = asked.pollFirst(); next != null; next = asked.pollFirst()) {
-      calls.tell(next, new Call.Unlock(id));
-    }
-  }
-
-  /** Locks rows, and returns their newest versions. */
-  Step<List<Reply.Rows>> lock(SortedMap<StoredKey, PlacedKey> keys, TimeLimit deadline) {
-    count.addAndGet(keys.size());
-    return calls.repeat(Refusals::isTransient, deadline, () -> lockInOrder(keys, deadline));
-  }
-
-  private Step<List<Reply.Rows>> lockInOrder(
-      SortedMap<StoredKey, PlacedKey> keys, TimeLimit deadline) throws RefusedException {
-    List<Reply.Rows> replies = new ArrayList<>();
-    Step<?> previous = Step.OK;
-    for (Routes.Batch batch : calls.routes().batches(keys)) {
-      previous = previous.then(any -> lock(batch, deadline)).map(replies::add);
-    }
-    return previous.map(any -> replies);
-  }
-
-  private Step<Reply.Rows> lock(Routes.Batch batch, TimeLimit deadline) {
+  /** Asks a leader once. Answers with {@link Reply.Locked} or {@link Reply.Waiting}. */
+  Step<Reply> acquire(Routes.Batch batch, RowLockMode mode, Duration patience, TimeLimit deadline) {
     if (isReleased) {
       return Step.refused(Refusals.ENDED);
     }
     asked.add(batch.partition());
+    leaders.visit(batch.partition().origin(), id);
+    long collections = leaders.collections();
+    Call call =
+        calls.isOn(FormatFeature.LOCK_MODES)
+            ? new Call.Acquire(id, batch.keys(), mode, patience, leaders.isInDoubt())
+            : new Call.Lock(id, batch.keys());
     return trips
-        .send(batch.partition(), new Call.Lock(id, batch.keys()), calls.attempt(deadline))
+        .send(batch.partition(), call, calls.attempt(deadline))
+        .map(
+            reply ->
+                reply instanceof Reply.Rows rows
+                    ? new Reply.Locked(rows, List.of(), HlcTimestamp.MIN)
+                    : reply)
         .then(
             reply ->
-                reply instanceof Reply.Waiting waiting
-                    ? keepWaiting(batch, waiting.holder(), deadline)
-                    : Step.done((Reply.Rows) reply));
+                reply instanceof Reply.Locked locked && !note(batch, mode, locked, collections)
+                    ? acquire(batch, mode, patience, deadline)
+                    : Step.done(reply));
   }
 
-  private Step<Reply.Rows> keepWaiting(
-      Routes.Batch batch, Optional<TransactionId> holder, TimeLimit deadline) {
-    if (deadline.remainingNanos() < TIME_LEFT_MIN.toNanos()) {
-      String by = holder.map(other -> " by transaction " + other).orElse("");
-      return Step.refused(Refusal.of(RefusalCode.LOCKED, "the row is locked" + by));
+  /** Returns false if a new leader has collected since the call, and so may lack these locks. */
+  private synchronized boolean note(
+      Routes.Batch batch, RowLockMode mode, Reply.Locked reply, long collections) {
+    if (collections != leaders.collections()) {
+      return false;
     }
-    awaited = holder.filter(other -> !other.equals(id));
-    return checkDeadlock(awaited, 1, deadline)
-        .then(any -> lock(batch, deadline))
-        .always(() -> awaited = Optional.empty());
+    Set<StoredKey> skipped = Set.copyOf(reply.skipped());
+    for (StoredKey key : batch.keys()) {
+      RowLockMode before = modeOf(key);
+      if (!before.covers(mode) && !skipped.contains(key)) {
+        held.put(
+            key,
+            new Held(before.and(mode), batch.partition().origin(), grants.size(), held.get(key)));
+        grants.add(key);
+      }
+    }
+    return true;
   }
 
-  /** A cycle with a younger transaction is left to that one. */
-  private Step<Step.Ok> checkDeadlock(
-      Optional<TransactionId> holder, int length, TimeLimit deadline) {
-    if (holder.isEmpty() || holder.get().compareTo(id) > 0 || length > CYCLE_MAX) {
+  /** Names the present moment for {@link #dropSince}. */
+  synchronized int mark() {
+    return grants.size();
+  }
+
+  synchronized Set<StoredKey> grantedSince(int mark) {
+    return Set.copyOf(grants.subList(mark, grants.size()));
+  }
+
+  /** Forgets the grants after a mark, and returns their rows. Leaders need a {@link #weaken}. */
+  synchronized SortedSet<StoredKey> dropSince(int mark) {
+    List<StoredKey> later = grants.subList(mark, grants.size());
+    SortedSet<StoredKey> dropped = new TreeSet<>();
+    for (StoredKey key : later) {
+      Held lock = held.get(key);
+      if (lock != null && lock.mark() >= mark) {
+        dropLast(key);
+        dropped.add(key);
+      }
+    }
+    later.clear();
+    return dropped;
+  }
+
+  /** Forgets the last grant of a row. */
+  synchronized void dropLast(StoredKey key) {
+    held.computeIfPresent(key, (same, lock) -> lock.before());
+  }
+
+  /** Tells leaders what is left of these locks. If that fails, they last until the end. */
+  Step<Step.Ok> weaken(SortedSet<StoredKey> keys) {
+    if (keys.isEmpty() || !calls.isOn(FormatFeature.LOCK_MODES)) {
       return Step.OK;
-    } else if (holder.get().equals(id)) {
-      return Step.refused(DEADLOCK);
     }
+    TimeLimit deadline = calls.in(WEAKENING_MAX);
     return calls
-        .status(holder.get(), calls.attempt(deadline))
-        .handle(
-            reply ->
-                reply instanceof Reply.Waiting waiting
-                    ? checkDeadlock(waiting.holder(), length + 1, deadline)
-                    : Step.OK,
-            unreachable -> Step.OK);
+        .repeat(
+            Refusals::isTransient,
+            deadline,
+            () ->
+                trips.sendAll(
+                    Lists.transform(calls.routes().batches(keys), this::toWeaken), deadline))
+        .handle(any -> Step.OK, refusal -> Step.OK);
+  }
+
+  private RoundTrips.Request toWeaken(Routes.Batch batch) {
+    return new RoundTrips.Request(
+        batch.partition(), new Call.Weaken(id, Maps.toMap(batch.keys(), this::modeOf)));
+  }
+
+  /** Releases all locks, and takes no more. Ends when the leaders of this region have answered. */
+  Step<?> release() {
+    isReleased = true;
+    List<Step<Reply>> local = new ArrayList<>();
+    for (OriginPartition next = asked.pollFirst(); next != null; next = asked.pollFirst()) {
+      if (calls.isLocal(next.origin())) {
+        local.add(calls.toLeader(next, new Call.Unlock(id), calls.in(WEAKENING_MAX)));
+      } else {
+        calls.tell(next, new Call.Unlock(id));
+      }
+    }
+    return local.isEmpty() ? Step.OK : Step.all(local.stream());
+  }
+
+  void visitLeaders() {
+    asked.forEach(partition -> leaders.visit(partition.origin(), id));
+  }
+
+  /** The next locks that a new leader asks for. */
+  synchronized List<Reply.Holding> list(Call.Collect wanted) {
+    Optional<Reply.Holding> after = wanted.after().filter(last -> last.owner().equals(id));
+    Map<StoredKey, Held> rest =
+        after.isPresent() ? held.tailMap(after.get().key(), /* inclusive= */ false) : held;
+    return rest.entrySet().stream()
+        .filter(
+            lock ->
+                lock.getValue().region().equals(wanted.region())
+                    && isIn(wanted.slots(), lock.getKey()))
+        .limit(Routes.KEYS_PER_CALL)
+        .map(lock -> new Reply.Holding(id, lock.getKey(), lock.getValue().mode()))
+        .toList();
+  }
+
+  private static boolean isIn(List<SlotRange> slots, StoredKey key) {
+    return slots.stream().anyMatch(range -> key.slot().map(range::contains).orElse(true));
   }
 }

@@ -31,12 +31,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * The reads of one transaction: it makes them, and remembers what they found. Not thread-safe.
@@ -71,6 +73,8 @@ final class Reads {
   private final SortedSet<StoredKey> unlocked = new TreeSet<>();
   private final List<ScannedRange> ranges = new ArrayList<>();
   private final Map<OriginPartition, HlcTimestamp> firstTimes = new HashMap<>();
+  private final RemovedParents parents = new RemovedParents();
+  private Consumer<Origin> onRegion = any -> {};
   private HlcTimestamp snapshot;
   private HlcTimestamp latest = HlcTimestamp.MIN;
   private long count;
@@ -139,6 +143,43 @@ final class Reads {
   /** The rows that must exist, but were not read. */
   Map<StoredKey, Version> needed() {
     return needed;
+  }
+
+  RemovedParents parents() {
+    return parents;
+  }
+
+  /** Passes on each region that answers from now on. */
+  void reportRegionsTo(Consumer<Origin> listener) {
+    onRegion = listener;
+  }
+
+  /** Whether a read has found no version of the row, not even a deletion. */
+  boolean wasNeverWritten(StoredKey key) {
+    return Optional.empty().equals(rows.get(key));
+  }
+
+  /** Notes that no lock keeps a row as it was read. */
+  void onUnlocked(StoredKey key) {
+    if (rows.containsKey(key)) {
+      unlocked.add(key);
+    }
+  }
+
+  /**
+   * Frees the commit from a row that was read only with a lock.
+   *
+   * @param isNeeded whether the row must still exist
+   */
+  void forget(StoredKey key, boolean isNeeded) {
+    if (unlocked.contains(key) || !(rows.containsKey(key) || needed.containsKey(key))) {
+      return;
+    }
+    Optional<Version> version =
+        Objects.requireNonNullElse(rows.remove(key), Optional.ofNullable(needed.remove(key)));
+    count--;
+    bytes -= ROW_BYTES + key.bytes().length();
+    version.filter(any -> isNeeded).ifPresent(found -> expectPresent(key, found));
   }
 
   /** Reads rows at the snapshot. */
@@ -218,6 +259,7 @@ final class Reads {
   }
 
   private void noteFirstTime(Origin region, List<Integer> confirmed, HlcTimestamp at) {
+    onRegion.accept(region);
     confirmed.forEach(
         partition -> firstTimes.putIfAbsent(new OriginPartition(region, partition), at));
   }
@@ -262,7 +304,8 @@ final class Reads {
     snapshot = isFixed() ? snapshot : readAt;
   }
 
-  private boolean isFixed() {
+  /** Whether it has read without locks. */
+  boolean isFixed() {
     return !unlocked.isEmpty() || !ranges.isEmpty() || count > TransactionLimits.ROWS_MAX;
   }
 
@@ -283,7 +326,7 @@ final class Reads {
       Optional<Version> version = Optional.ofNullable(found.get(key)).map(StoredRow::version);
       if (rows.containsKey(key) ? !rows.get(key).equals(version) : isGone(key, found)) {
         throw Refusals.CHANGED.asException();
-      } else if (!rows.containsKey(key) && hasRoomFor(1)) {
+      } else if (!rows.containsKey(key) && hasRoomFor(needed.containsKey(key) ? 0 : 1)) {
         rows.put(key, version);
         needed.remove(key);
         bytes += ROW_BYTES + key.bytes().length();

@@ -13,7 +13,7 @@ import java.util.Map;
  * the coordinator, so no commit may use one that has changed. Not thread-safe.
  */
 final class SchemaVersions {
-  private static final Refusal CHANGED =
+  static final Refusal CHANGED =
       Refusals.conflict("the definition of a table has changed during the transaction");
 
   private final Map<Integer, Integer> byTable = new HashMap<>();

@@ -41,6 +41,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,12 +74,23 @@ public final class Transaction {
    * @param waivesStandbys whether a failover may tear a commit over regions, which is then faster
    * @param isReadCommitted whether each get or scan without locks has a snapshot of its own, which
    *     the commit does not validate
+   * @param failsAlone whether a statement leaves the transaction open after a deadlock, and with
+   *     READ COMMITTED also after a conflict
    */
   public record Options(
       Optional<Region> callerRegion,
       boolean locksAll,
       boolean waivesStandbys,
-      boolean isReadCommitted) {
+      boolean isReadCommitted,
+      boolean failsAlone) {
+    public Options(
+        Optional<Region> callerRegion,
+        boolean locksAll,
+        boolean waivesStandbys,
+        boolean isReadCommitted) {
+      this(callerRegion, locksAll, waivesStandbys, isReadCommitted, /* failsAlone= */ false);
+    }
+
     public Options(Optional<Region> callerRegion, boolean locksAll) {
       this(callerRegion, locksAll, /* waivesStandbys= */ false, /* isReadCommitted= */ false);
     }
@@ -140,8 +152,10 @@ public final class Transaction {
   private final boolean locksAll;
   private final boolean isReadCommitted;
   private final boolean waivesStandbys;
+  private final boolean failsAlone;
   private final RoundTrips trips;
   private final HeldLocks locks;
+  private final Locking locking;
   private final Reads reads;
   private final WriteBuffer writes = new WriteBuffer();
   private final Statements statements;
@@ -158,14 +172,20 @@ public final class Transaction {
   private volatile TimeLimit expiry;
   private volatile Refusal ended = Refusals.ENDED;
 
+  /** How a rollback counts: as the failure of the last statement, if that had one. */
+  private volatile Ending rollback = Ending.ROLLED_BACK;
+
+  private volatile Step<?> unlocked = Step.OK;
+
   Transaction(Coordinator node, TransactionId id, Options options) {
     this.node = node;
     this.id = id;
     this.locksAll = options.locksAll();
     this.isReadCommitted = options.isReadCommitted();
     this.waivesStandbys = options.waivesStandbys();
+    this.failsAlone = options.failsAlone();
     this.trips = new RoundTrips(node.calls());
-    this.locks = new HeldLocks(id, node.calls(), trips);
+    this.locks = new HeldLocks(id, node.calls(), trips, node.newLeaders());
     this.reads = new Reads(node.calls(), trips, node.latestSeen());
     this.statements =
         new Statements(
@@ -175,6 +195,7 @@ public final class Transaction {
             node.calls(),
             reads,
             writes);
+    this.locking = new Locking(this, node, statements, locks);
     this.lastView = newView();
     this.ageLimit = node.calls().in(AGE_MAX);
     this.expiry = ageLimit;
@@ -247,18 +268,16 @@ public final class Transaction {
     if (keys.size() > ROWS_PER_STATEMENT_MAX) {
       throw Refusals.tooLarge(ROWS_PER_STATEMENT_MAX + " rows in one get").asException();
     }
-    SortedMap<StoredKey, PlacedKey> distinct = PlacedKey.sort(keys);
-    requireRoom(distinct.size(), 0, /* willWrite= */ lock);
-    distinct.keySet().removeIf(key -> !lock && writes.all().containsKey(key));
-    Step<Map<StoredKey, StoredRow>> found = Step.done(Map.of());
     if (lock) {
-      found =
-          locks
-              .lock(distinct, deadline)
-              .then(replies -> reads.locked(distinct.keySet(), replies, deadline));
-    } else if (!distinct.isEmpty()) {
-      found = get.reads().get(distinct, deadline).map(byKey -> seen(get, byKey));
+      return locking.read(keys, LockRequest.toWrite(deadline)).map(LockedRows::rows);
     }
+    SortedMap<StoredKey, PlacedKey> distinct = PlacedKey.sort(keys);
+    requireRoom(distinct.size(), 0, /* willWrite= */ false);
+    distinct.keySet().removeIf(key -> writes.all().containsKey(key));
+    Step<Map<StoredKey, StoredRow>> found =
+        distinct.isEmpty()
+            ? Step.done(Map.of())
+            : get.reads().get(distinct, deadline).map(byKey -> seen(get, byKey));
     return found.then(byKey -> Step.done(statements.rows(keys, byKey)));
   }
 
@@ -417,7 +436,9 @@ public final class Transaction {
     boolean isNew = !reads.rows().containsKey(key) && !writes.all().containsKey(key);
     requireRoom(isNew ? 1 : 0, WriteBuffer.sizeOf(key, write), /* willWrite= */ true);
     Step<?> locked =
-        locksAll && isNew ? locks.lock(PlacedKey.sort(List.of(placed)), deadline) : Step.OK;
+        locksAll && isNew
+            ? locking.acquire(PlacedKey.sort(List.of(placed)), LockRequest.toWrite(deadline))
+            : Step.OK;
     return locked.then(
         any -> {
           writes.put(write, placed.directory());
@@ -446,18 +467,49 @@ public final class Transaction {
     if (!state.compareAndSet(State.OPEN, State.COMMITTING)) {
       return CompletableFuture.completedFuture(Outcome.refused(ended));
     }
-    return Step.run(() -> startCommit(concern, deadline))
+    return Step.run(() -> startCommit(id, concern, deadline))
         .future()
         .whenComplete((outcome, failure) -> afterCommit(outcome));
   }
 
-  private Step<Committed> startCommit(WriteConcern concern, TimeLimit deadline)
-      throws RefusedException {
+  /**
+   * The same, but a conflict leaves the transaction open, with its locks, if another attempt may
+   * succeed. It needs {@code LOCK_MODES}.
+   */
+  public CompletableFuture<Outcome<Committed>> tryCommit(WriteConcern concern, TimeLimit deadline) {
+    if (!state.compareAndSet(State.OPEN, State.COMMITTING)) {
+      return CompletableFuture.completedFuture(Outcome.refused(ended));
+    }
+    return node.attempt(deadline, attempt -> startCommit(attempt, concern, deadline))
+        .future()
+        .whenComplete(
+            (outcome, failure) -> {
+              if (outcome instanceof Outcome.Refused<?> refused && mayPass(refused.refusal())) {
+                rollback = Ending.CONFLICT;
+                state.set(State.OPEN);
+              } else {
+                afterCommit(outcome);
+              }
+            });
+  }
+
+  private boolean mayPass(Refusal refusal) {
+    if (Refusals.is(Refusals.CHANGED, refusal)) {
+      return !reads.needed().isEmpty() && !reads.isFixed();
+    }
+    return refusal.code() == RefusalCode.TRANSACTION_CONFLICT
+        && Stream.of(Refusals.RANGE_MOVED, Refusals.TABLE_GONE, SchemaVersions.CHANGED)
+            .noneMatch(lasting -> Refusals.is(lasting, refusal));
+  }
+
+  private Step<Committed> startCommit(
+      TransactionId attempt, WriteConcern concern, TimeLimit deadline) throws RefusedException {
     if (isReadOnly() || (writes.all().isEmpty() && reads.count() == 0)) {
       return Step.done(new Committed(reads.snapshot(), List.of()));
     }
     requireLimits(0, 0);
-    return new Commit(id, node.calls(), trips, locks, node.sessions(), waivesStandbys, deadline)
+    return new Commit(
+            attempt, node.calls(), trips, locks, node.sessions(), waivesStandbys, deadline)
         .run(reads, writes, concern);
   }
 
@@ -475,7 +527,12 @@ public final class Transaction {
 
   /** Ends the transaction without effect, unless it is committing or has ended. */
   public void rollBack() {
-    end(State.OPEN, Ending.ROLLED_BACK);
+    end(State.OPEN, rollback);
+  }
+
+  /** After the end, completes once the leaders of this region have freed its locks. */
+  public CompletableFuture<?> unlocked() {
+    return unlocked.future();
   }
 
   void rollBackIfExpired() {
@@ -485,8 +542,12 @@ public final class Transaction {
     }
   }
 
-  Optional<TransactionId> awaited() {
-    return locks.awaited();
+  public Locking locking() {
+    return locking;
+  }
+
+  HeldLocks locks() {
+    return locks;
   }
 
   Duration age() {
@@ -497,7 +558,7 @@ public final class Transaction {
     return writes.all().isEmpty() && locks.isEmpty();
   }
 
-  private <T> CompletableFuture<Outcome<T>> statement(Step.Start<T> statement) {
+  <T> CompletableFuture<Outcome<T>> statement(Step.Start<T> statement) {
     if (!isOpen()) {
       return CompletableFuture.completedFuture(Outcome.refused(ended));
     }
@@ -514,18 +575,22 @@ public final class Transaction {
             + reads.bytes()
             + writes.bytes()
             + Reads.ROW_BYTES * (writes.count() + locks.count()));
+    rollback = Ending.ROLLED_BACK;
     if (outcome == null) {
       rollBack();
     } else if (outcome instanceof Outcome.Refused<?> refused
         && refused.refusal().kind() == RefusalKind.READ_AGAIN) {
-      end(State.OPEN, Ending.of(refused.refusal()));
+      rollback = Ending.of(refused.refusal());
+      if (!failsAlone || !(isReadCommitted || rollback == Ending.DEADLOCK)) {
+        rollBack();
+      }
     }
     if (!isOpen()) { // Another thread may have ended it during the statement.
       letGo();
     }
   }
 
-  private void requireRoom(int rows, long bytes, boolean willWrite) throws RefusedException {
+  void requireRoom(int rows, long bytes, boolean willWrite) throws RefusedException {
     if (willWrite || !isReadOnly()) {
       requireLimits(rows, bytes);
     }
@@ -550,7 +615,7 @@ public final class Transaction {
 
   private void letGo() {
     count(0);
-    locks.release();
+    unlocked = locks.release();
   }
 
   private void count(long bytes) {

@@ -15,9 +15,11 @@ import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
@@ -43,6 +45,7 @@ final class WriteBuffer {
   private final List<Undo> undos = new ArrayList<>();
   private final List<Savepoint> savepoints = new ArrayList<>();
   private final SchemaVersions schemas = new SchemaVersions();
+  private final Set<StoredKey> formerKeys = new HashSet<>();
   private long bytes;
 
   /** The directory that has placed all writes; null if there are none, or if several have. */
@@ -50,6 +53,11 @@ final class WriteBuffer {
 
   SortedMap<StoredKey, Write> all() {
     return writes;
+  }
+
+  /** The keys from which updates may have moved rows away. */
+  Set<StoredKey> formerKeys() {
+    return formerKeys;
   }
 
   SchemaVersions schemas() {

@@ -141,6 +141,11 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
   }
 
   @Override
+  public int formatLevel() {
+    return node.formatLevel();
+  }
+
+  @Override
   public Executor disk() {
     return disk;
   }

@@ -1,12 +1,10 @@
 package dev.isochrone.zone.transaction.participant;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
-import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -19,7 +17,6 @@ import dev.isochrone.placement.Standbys;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.PeerQuorum;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
-import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.routing.Answers;
@@ -40,12 +37,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Serves the calls of transactions on the leaders of this node. Thread-safe; never blocks. */
 public final class Participant {
-  /** After this wait for a lock, the coordinator looks for a deadlock. */
-  private static final Duration LOCK_WAIT = Duration.ofMillis(250);
 
   private static final Reply DONE = new Reply.Done(HlcTimestamp.MIN);
-  private static final Refusal HELD =
-      Refusals.conflict("another transaction has locked a row that this one writes");
+
   private static final Refusal OUTDATED =
       Refusal.of(RefusalCode.CONDITION_FAILED, "a read is outdated");
   private static final Refusal FAILED_OVER =
@@ -60,16 +54,22 @@ public final class Participant {
 
   private final Homes homes;
   private final LocalReplicas replicas;
-  private final TransactionEnvironment environment;
+
   private final SnapshotReads reads;
   private final LockQueue locks;
+  private final LockCalls lockCalls;
 
-  public Participant(Homes homes, LocalReplicas replicas, TransactionEnvironment environment) {
+  public Participant(
+      Homes homes,
+      LocalReplicas replicas,
+      TransactionEnvironment environment,
+      LockRecovery recovery) {
     this.homes = homes;
     this.replicas = replicas;
-    this.environment = environment;
+
     this.reads = new SnapshotReads(homes, replicas, environment);
     this.locks = homes.gateway().writes().locks();
+    this.lockCalls = new LockCalls(homes, locks, recovery, reads, environment);
   }
 
   public Step<Reply> serve(int partition, Call call, TimeLimit deadline) {
@@ -88,7 +88,11 @@ public final class Participant {
     } else if (call instanceof Call.Recheck recheck) {
       return reads.recheck(leader, recheck);
     } else if (call instanceof Call.Lock lock) {
-      return lock(leader, lock, deadline);
+      return lockCalls.lock(leader, lock, deadline);
+    } else if (call instanceof Call.Acquire acquire) {
+      return lockCalls.acquire(leader, acquire, deadline);
+    } else if (call instanceof Call.Weaken weaken) {
+      return lockCalls.weaken(leader, weaken).map(any -> DONE);
     } else if (call instanceof Call.Unlock unlock) {
       locks.release(unlock.id());
       return Step.done(DONE);
@@ -101,45 +105,24 @@ public final class Participant {
     } else if (call instanceof Call.AwaitStandbys await) {
       return awaitStandbys(leader, await.upTo(), Answers.timeToAnswer(deadline));
     } else if (call instanceof Call.Conclude conclude) {
-      return conclude(leader, conclude.command());
+      return conclude(leader, conclude.command(), conclude.owner());
     } else if (call instanceof Call.Replicate replicate) {
       return replicate(leader, replicate, Answers.timeToAnswer(deadline));
     }
     return inquire(leader, (Call.Inquire) call);
   }
 
-  private Step<Reply> lock(PartitionReplica leader, Call.Lock lock, TimeLimit deadline)
-      throws RefusedException {
-    for (StoredKey key : lock.keys()) {
-      LocatedRow unused = homes.admit(key, leader);
-    }
-    Optional<LockQueue.Turn> turn = locks.acquire(lock.id(), lock.keys());
-    if (turn.isPresent()) {
-      Duration wait = Comparators.min(LOCK_WAIT, deadline.remaining().dividedBy(2));
-      CompletableFuture<Outcome<Boolean>> isGranted =
-          turn.get()
-              .isGranted()
-              .applyToEither(environment.after(wait).thenApply(any -> false), Outcome::done);
-      Step.Start<Reply> waiting =
-          () -> Step.done(new Reply.Waiting(locks.holder(turn.get().key())));
-      return new Step<>(isGranted).then(yes -> yes ? lock(leader, lock, deadline) : waiting.run());
-    }
-    List<OpenTransactions.Prepared> prepares =
-        lock.keys().stream().flatMap(key -> leader.transactions().locking(key).stream()).toList();
-    Step<Step.Ok> decided =
-        prepares.isEmpty() ? Step.OK : Step.unless(leader.awaitDecided(prepares));
-    return decided.then(any -> reads.newest(leader, lock.keys()));
-  }
-
   private Step<Reply> write(PartitionReplica leader, Call.Write write, TimeLimit deadline)
       throws RefusedException {
     Routes routes = homes.routes();
     homes.admit(write.command().mutations(), leader);
-    if (!write.isRepeated()) {
-      lockWrites(write.id(), write.command().mutations());
-    }
+    Step<?> locked =
+        write.isRepeated()
+            ? Step.OK
+            : lockCalls.lockWrites(leader, write.id(), write.command().mutations());
     // A failed condition would carry the row to the coordinator.
-    return new Step<>(leader.write(write.command(), deadline))
+    return locked
+        .then(any -> new Step<>(leader.write(write.command(), deadline)))
         .mapRefusal(refusal -> refusal.code() == RefusalCode.CONDITION_FAILED ? OUTDATED : refusal)
         .then(version -> written(write.id(), version, routes));
   }
@@ -163,16 +146,19 @@ public final class Participant {
         || routes.isFailedOver(homes.self().region().origin())) {
       return Step.refused(FAILED_OVER); // Recovery would not wait for that region.
     }
-    lockWrites(command.id(), command.mutations());
-    return logged(leader.prepare(command, deadline))
-        .then(at -> validate(leader, prepare.ranges(), at.orElseThrow()));
+    return lockCalls
+        .lockWrites(leader, prepare.owner(), command.mutations())
+        .then(any -> logged(leader.prepare(command, deadline)))
+        .then(at -> validate(leader, prepare, at.orElseThrow()));
   }
 
   /** The part is prepared, so no refusal may invite the caller to send it again. */
   private Step<Reply> validate(
-      PartitionReplica leader, List<Call.RangeRead> ranges, HlcTimestamp preparedAt) {
+      PartitionReplica leader, Call.Prepare prepare, HlcTimestamp preparedAt)
+      throws RefusedException {
+    Step.require(LockCalls.checkUnchecked(leader, prepare.unchecked()));
     return reads
-        .validate(leader, ranges)
+        .validate(leader, prepare.ranges())
         .mapRefusal(refusal -> Refusals.conflict(refusal.message()))
         .map(any -> new Reply.Done(preparedAt));
   }
@@ -210,22 +196,15 @@ public final class Participant {
             .formatted(standby, homes.gateway().localRegion()));
   }
 
-  /** A commit does not wait for a lock: its reads would be outdated by then. */
-  private void lockWrites(TransactionId id, List<Mutation> mutations) throws RefusedException {
-    if (!locks.tryAcquire(
-        id, mutations.stream().filter(each -> !each.isCheck()).map(Mutation::key).toList())) {
-      throw HELD.asException();
-    }
-  }
-
-  private Step<Reply> conclude(PartitionReplica leader, TransactionCommand command) {
+  private Step<Reply> conclude(
+      PartitionReplica leader, TransactionCommand command, Optional<TransactionId> owner) {
     if (command instanceof TransactionCommand.Commit commit) {
       return logged(leader.log(commit, commit.after()))
-          .map(at -> committed(leader, commit.id(), at))
+          .map(at -> committed(leader, commit.id(), owner, at))
           .then(reply -> isTooLate(reply) ? Step.refused(FENCED) : Step.done(reply));
     } else if (command instanceof TransactionCommand.Decide decide) {
       return logged(leader.log(decide, decide.committedAt().orElse(HlcTimestamp.MIN)))
-          .map(at -> concluded(leader, decide.id(), at))
+          .map(at -> concluded(leader, decide.id(), owner, at))
           .map(reply -> isTooLate(reply) ? new Reply.Unknown() : reply);
     }
     return logged(leader.log(command, HlcTimestamp.MIN)).map(any -> DONE);
@@ -234,21 +213,28 @@ public final class Participant {
   /**
    * A primary that waits for its deputy keeps its locks, and writes its rows after the commit time.
    */
-  private Reply committed(PartitionReplica leader, TransactionId id, Optional<HlcTimestamp> at) {
-    if (leader.transactions().prepares(id).isEmpty()) {
-      locks.release(id);
+  private Reply committed(
+      PartitionReplica leader,
+      TransactionId id,
+      Optional<TransactionId> owner,
+      Optional<HlcTimestamp> at) {
+    if (at.isPresent() && leader.transactions().prepares(id).isEmpty()) {
+      locks.release(owner.orElse(id));
     }
-    return at.isPresent() ? new Reply.Done(at.get()) : concluded(leader, id, at);
+    return at.isPresent() ? new Reply.Done(at.get()) : concluded(leader, id, owner, at);
   }
 
   /** If the command found nothing to do, an earlier one may have ended the transaction. */
-  private Reply concluded(PartitionReplica leader, TransactionId id, Optional<HlcTimestamp> at) {
-    locks.release(id);
+  private Reply concluded(
+      PartitionReplica leader,
+      TransactionId id,
+      Optional<TransactionId> owner,
+      Optional<HlcTimestamp> at) {
     Optional<OpenTransactions.Decision> decision = leader.transactions().decision(id);
+    boolean isCommitted = decision.filter(OpenTransactions.Decision::isCommitted).isPresent();
+    locks.release(isCommitted ? owner.orElse(id) : id);
     if (decision.isPresent()) {
-      return decision.get().isCommitted()
-          ? new Reply.Done(decision.get().at())
-          : new Reply.Aborted();
+      return isCommitted ? new Reply.Done(decision.get().at()) : new Reply.Aborted();
     }
     return at.<Reply>map(Reply.Done::new).orElseGet(Reply.Unknown::new);
   }
@@ -283,7 +269,7 @@ public final class Participant {
     OriginPartition self = decider.metadata().identity().orElseThrow().self();
     if (open.prepares(id).stream()
         .anyMatch(prepared -> prepared.command().deciders().includes(self))) {
-      return new Reply.Waiting(Optional.empty());
+      return new Reply.Waiting(List.of());
     }
     return open.verdict(id)
         .<Reply>map(verdict -> new Reply.Done(verdict.committedAt()))

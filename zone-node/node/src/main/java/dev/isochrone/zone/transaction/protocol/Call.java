@@ -1,17 +1,22 @@
 package dev.isochrone.zone.transaction.protocol;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.store.record.Digest;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A request to the leader of a partition, or to the coordinator of a transaction. */
@@ -98,10 +103,39 @@ public sealed interface Call {
   record Recheck(List<Mutation> rows, List<RangeRead> ranges, HlcTimestamp at) implements Call {}
 
   /**
-   * Locks rows in this order, and reads their newest versions. Answers with {@link Reply.Rows}, or
-   * soon with {@link Reply.Waiting} and the holder; the next call keeps the place in the queue.
+   * Locks rows in this order, and reads their newest versions. Answers with {@link Reply.Locked},
+   * or with {@link Reply.Waiting} and the holders; the next call keeps the place in the queue.
+   *
+   * @param patience how long to wait for a row before answering; zero skips the locked rows
+   * @param needsLeader whether the leader must confirm that it still leads
+   */
+  record Acquire(
+      TransactionId id,
+      List<StoredKey> keys,
+      RowLockMode mode,
+      Duration patience,
+      boolean needsLeader)
+      implements Call {}
+
+  /**
+   * The same before {@code LOCK_MODES}, in the mode WRITE. Its rows are in a {@link Reply.Rows}.
    */
   record Lock(TransactionId id, List<StoredKey> keys) implements Call {}
+
+  /** Leaves a transaction at most these modes of some rows, and ends its waits for them. */
+  record Weaken(TransactionId id, Map<StoredKey, RowLockMode> kept) implements Call {}
+
+  /**
+   * Asks a node for the locks that its transactions hold in some slots. Answers with {@link
+   * Reply.Holdings}.
+   *
+   * @param after the last lock of the answer before
+   */
+  record Collect(Origin region, List<SlotRange> slots, Optional<Reply.Holding> after)
+      implements Call {}
+
+  /** Tells a node that this transaction of another region has locks in its region. */
+  record Visit(TransactionId id) implements Call {}
 
   /** Gives up the locks of a transaction on the leader's node. */
   record Unlock(TransactionId id) implements Call {}
@@ -116,8 +150,16 @@ public sealed interface Call {
   /**
    * Prepares a part, and then confirms that its ranges have not changed. Answers with {@link
    * Reply.Done}.
+   *
+   * @param owner holds the locks; the command has another id if the commit may be repeated
+   * @param unchecked rows that no other commit may have checked after these times
    */
-  record Prepare(TransactionCommand.Prepare command, List<RangeRead> ranges) implements Call {}
+  record Prepare(
+      TransactionCommand.Prepare command,
+      List<RangeRead> ranges,
+      TransactionId owner,
+      Map<StoredKey, HlcTimestamp> unchecked)
+      implements Call {}
 
   /** Logs an intent at a standby. Answers with {@link Reply.Done}. */
   record Intend(TransactionCommand.Intent command) implements Call {}
@@ -132,8 +174,15 @@ public sealed interface Call {
    * Logs a COMMIT, DECIDE or FORGET. Answers with {@link Reply.Done} if the partition has the
    * transaction's writes, {@link Reply.Aborted} if it has dropped them, and else with {@link
    * Reply.Unknown}.
+   *
+   * @param owner its locks on this node end if the transaction commits
    */
-  record Conclude(TransactionCommand command) implements Call {}
+  record Conclude(TransactionCommand command, Optional<TransactionId> owner) implements Call {
+    /** Ends only the locks under the id of the command. */
+    public Conclude(TransactionCommand command) {
+      this(command, Optional.empty());
+    }
+  }
 
   /** Waits until a version that the partition has written meets a write concern. */
   record Replicate(StoredKey key, Version version, WriteConcern concern) implements Call {}

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.transaction.protocol;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -17,7 +18,10 @@ import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Encodes calls and replies between nodes: docs/formats.md, section 25. */
@@ -41,8 +45,13 @@ public final class CallCodec {
       write.id().write(out.u8(6)).raw(write.command().encode()).u8(write.isRepeated() ? 1 : 0);
     } else if (call instanceof Call.Prepare prepare) {
       rangeReads(out.u8(7).raw(prepare.command().encode()), prepare.ranges());
+      if (!prepare.owner().equals(prepare.command().id()) || !prepare.unchecked().isEmpty()) {
+        prepare.owner().write(out).varint(prepare.unchecked().size());
+        prepare.unchecked().forEach((key, time) -> out.bytes(key.bytes()).hlc(time));
+      }
     } else if (call instanceof Call.Conclude conclude) {
       out.u8(8).raw(conclude.command().encode());
+      conclude.owner().ifPresent(owner -> owner.write(out));
     } else if (call instanceof Call.Replicate replicate) {
       write(out.u8(9).bytes(replicate.key().bytes()), replicate.version())
           .u32(replicate.concern().count());
@@ -56,6 +65,14 @@ public final class CallCodec {
       ComputeCodec.write(out.u8(14), compute);
     } else if (call instanceof Call.Cancel cancel) {
       ComputeCodec.write(out.u8(15), cancel.id());
+    } else if (call instanceof Call.Acquire acquire) {
+      LockCodec.write(out.u8(16), acquire);
+    } else if (call instanceof Call.Weaken weaken) {
+      LockCodec.write(out.u8(17), weaken);
+    } else if (call instanceof Call.Collect collect) {
+      LockCodec.write(out.u8(18), collect);
+    } else if (call instanceof Call.Visit visit) {
+      visit.id().write(out.u8(19));
     } else {
       ((Call.Status) call).id().write(out.u8(11));
     }
@@ -76,10 +93,10 @@ public final class CallCodec {
           case 6 ->
               new Call.Write(
                   TransactionId.read(in), command(in, RowCommand.Write.class), in.u8() != 0);
-          case 7 ->
-              new Call.Prepare(
-                  command(in, TransactionCommand.Prepare.class), in.list(1, CallCodec::rangeRead));
-          case 8 -> new Call.Conclude(command(in, TransactionCommand.class));
+          case 7 -> prepare(in);
+          case 8 ->
+              new Call.Conclude(
+                  command(in, TransactionCommand.class), last(in, TransactionId::read));
           case 9 ->
               new Call.Replicate(key(in), version(in), new WriteConcern(Math.max(1, in.u32())));
           case 10 -> new Call.Inquire(TransactionId.read(in), in.nonNegativeInt("home version"));
@@ -88,6 +105,10 @@ public final class CallCodec {
           case 13 -> new Call.AwaitStandbys(in.hlc());
           case 14 -> ComputeCodec.readCall(in);
           case 15 -> new Call.Cancel(ComputeCodec.readId(in));
+          case 16 -> LockCodec.readAcquire(in);
+          case 17 -> LockCodec.readWeaken(in);
+          case 18 -> LockCodec.readCollect(in);
+          case 19 -> new Call.Visit(TransactionId.read(in));
           default ->
               throw new FormatException(
                   FormatException.Problem.NEWER_FORMAT, "call of kind " + kind);
@@ -99,22 +120,18 @@ public final class CallCodec {
   public static Bytes encode(Reply reply) {
     ByteWriter out = new ByteWriter(256);
     if (reply instanceof Reply.Rows rows) {
-      out.u8(1).hlc(rows.at()).hlc(rows.since()).varint(rows.confirmed().size());
-      rows.confirmed().forEach(out::u16);
-      out.varint(rows.rows().size());
-      rows.rows()
-          .forEach(
-              row ->
-                  write(out.bytes(row.key().bytes()), row.row().version())
-                      .bytes(row.row().record()));
-      rows.cutAfter().ifPresent(key -> out.bytes(key.bytes()));
+      write(out.u8(1), rows);
+    } else if (reply instanceof Reply.Locked locked) {
+      write(keys(out.u8(7), locked.skipped()).hlc(locked.keyChangedAt()), locked.rows());
+    } else if (reply instanceof Reply.Holdings holdings) {
+      LockCodec.write(out.u8(8), holdings.locks());
     } else if (reply instanceof Reply.Computed computed) {
       ComputeCodec.write(out.u8(6), computed);
     } else if (reply instanceof Reply.Done done) {
       out.u8(2).hlc(done.at());
     } else if (reply instanceof Reply.Waiting waiting) {
       out.u8(3);
-      waiting.holder().ifPresent(holder -> holder.write(out));
+      waiting.holders().forEach(holder -> holder.write(out));
     } else {
       out.u8(reply instanceof Reply.Aborted ? 4 : 5);
     }
@@ -126,25 +143,60 @@ public final class CallCodec {
     int kind = in.u8();
     Reply reply =
         switch (kind) {
-          case 1 ->
-              new Reply.Rows(
-                  in.hlc(),
-                  in.hlc(),
-                  in.list(2, ByteReader::u16),
-                  in.list(
-                      1, row -> new KeyedRow(key(row), new StoredRow(version(row), row.bytes()))),
-                  last(in, CallCodec::key));
+          case 1 -> rows(in);
           case 2 -> new Reply.Done(in.hlc());
-          case 3 -> new Reply.Waiting(last(in, TransactionId::read));
+          case 3 -> waiting(in);
           case 4 -> new Reply.Aborted();
           case 5 -> new Reply.Unknown();
           case 6 -> ComputeCodec.readReply(in);
+          case 7 -> locked(in);
+          case 8 -> new Reply.Holdings(LockCodec.readHoldings(in));
           default ->
               throw new FormatException(
                   FormatException.Problem.NEWER_FORMAT, "reply of kind " + kind);
         };
     in.checkEnd("reply");
     return reply;
+  }
+
+  private static Call prepare(ByteReader in) throws FormatException {
+    var command = command(in, TransactionCommand.Prepare.class);
+    List<Call.RangeRead> ranges = in.list(1, CallCodec::rangeRead);
+    return in.remaining() == 0
+        ? new Call.Prepare(command, ranges, command.id(), Map.of())
+        : new Call.Prepare(command, ranges, TransactionId.read(in), byKey(in, ByteReader::hlc));
+  }
+
+  private static Reply.Rows rows(ByteReader in) throws FormatException {
+    return new Reply.Rows(
+        in.hlc(),
+        in.hlc(),
+        in.list(2, ByteReader::u16),
+        in.list(1, row -> new KeyedRow(key(row), new StoredRow(version(row), row.bytes()))),
+        last(in, CallCodec::key));
+  }
+
+  private static Reply locked(ByteReader in) throws FormatException {
+    List<StoredKey> skipped = in.list(1, CallCodec::key);
+    HlcTimestamp keyChangedAt = in.hlc();
+    return new Reply.Locked(rows(in), skipped, keyChangedAt);
+  }
+
+  private static Reply waiting(ByteReader in) throws FormatException {
+    List<TransactionId> holders = new ArrayList<>();
+    while (in.remaining() > 0) {
+      holders.add(TransactionId.read(in));
+    }
+    return new Reply.Waiting(holders);
+  }
+
+  static <T> Map<StoredKey, T> byKey(ByteReader in, ByteReader.Decoder<T> value)
+      throws FormatException {
+    Map<StoredKey, T> values = new LinkedHashMap<>();
+    for (int left = in.count(2); left > 0; left--) {
+      values.put(key(in), value.read(in));
+    }
+    return values;
   }
 
   /** A last field that may be absent. */
@@ -162,14 +214,24 @@ public final class CallCodec {
     return type.cast(command);
   }
 
-  private static ByteWriter keys(ByteWriter out, List<StoredKey> keys) {
+  static ByteWriter keys(ByteWriter out, List<StoredKey> keys) {
     out.varint(keys.size());
     keys.forEach(key -> out.bytes(key.bytes()));
     return out;
   }
 
-  private static StoredKey key(ByteReader in) throws FormatException {
+  static StoredKey key(ByteReader in) throws FormatException {
     return StoredKey.decode(in.bytes());
+  }
+
+  private static void write(ByteWriter out, Reply.Rows rows) {
+    out.hlc(rows.at()).hlc(rows.since()).varint(rows.confirmed().size());
+    rows.confirmed().forEach(out::u16);
+    out.varint(rows.rows().size());
+    for (KeyedRow row : rows.rows()) {
+      write(out.bytes(row.key().bytes()), row.row().version()).bytes(row.row().record());
+    }
+    rows.cutAfter().ifPresent(key -> out.bytes(key.bytes()));
   }
 
   private static void write(ByteWriter out, Call.Moment moment) {

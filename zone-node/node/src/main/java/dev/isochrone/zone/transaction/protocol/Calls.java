@@ -2,6 +2,8 @@ package dev.isochrone.zone.transaction.protocol;
 
 import com.google.common.collect.Comparators;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.OriginPartition;
@@ -52,6 +54,10 @@ public final class Calls {
     return new Routes(gateway.directory());
   }
 
+  public boolean isOn(FormatFeature feature) {
+    return feature.isOn(environment.formatLevel());
+  }
+
   public Origin origin() {
     return origin;
   }
@@ -88,17 +94,20 @@ public final class Calls {
 
   /** Asks the coordinator of a transaction whether it is open. */
   public Step<Reply> status(TransactionId id, TimeLimit deadline) {
-    Call status = new Call.Status(id);
-    if (isLocal(id.origin()) && id.node().equals(self.node())) {
-      return local.serve(0, status, deadline);
+    return toNode(id.origin(), id.node(), new Call.Status(id), deadline);
+  }
+
+  public Step<Reply> toNode(Origin in, NodeId to, Call call, TimeLimit deadline) {
+    if (isLocal(in) && to.equals(self.node())) {
+      return local.serve(0, call, deadline);
     }
     return gateway
         .directory()
-        .origin(id.origin())
+        .origin(in)
         .flatMap(
             region ->
-                Optional.ofNullable(region.nodes().get(id.node()))
-                    .map(node -> new Step<>(environment.toNode(region, node, status, deadline))))
+                Optional.ofNullable(region.nodes().get(to))
+                    .map(node -> new Step<>(environment.toNode(region, node, call, deadline))))
         .orElseGet(() -> Step.refused(Refusals.OTHER_DIRECTORY));
   }
 

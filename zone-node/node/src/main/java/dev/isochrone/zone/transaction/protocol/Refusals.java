@@ -9,6 +9,8 @@ import java.time.Duration;
 public final class Refusals {
   public static final Refusal CHANGED =
       conflict("another writer has changed rows that the transaction read");
+  public static final Refusal CHECKED =
+      conflict("another transaction may have referred to a row that this one removes");
   public static final Refusal TABLE_GONE =
       conflict("a table of the transaction was dropped, or replaced by a load");
   public static final Refusal RANGE_MOVED =
@@ -33,6 +35,11 @@ public final class Refusals {
   public static Refusal tooLarge(String limit) {
     return Refusal.of(
         RefusalCode.TOO_LARGE, "a transaction may have at most " + limit + "; divide the work");
+  }
+
+  /** Whether a refusal, which may have come from another node, is one of these constants. */
+  public static boolean is(Refusal constant, Refusal refusal) {
+    return refusal.message().equals(constant.message());
   }
 
   /** Whether a call had no effect, and may succeed when it is routed and sent again. */

@@ -5,6 +5,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.KeyedRow;
@@ -50,8 +51,21 @@ public sealed interface Reply {
   /** The call took effect at this time. */
   record Done(HlcTimestamp at) implements Reply {}
 
-  /** The transaction goes on, and may be waiting for the lock of another one. */
-  record Waiting(Optional<TransactionId> holder) implements Reply {}
+  /**
+   * The newest versions of rows that a transaction has asked to lock, also of the skipped ones. The
+   * time of the rows is not before the commit of any former holder.
+   *
+   * @param keyChangedAt no update has moved a row away from one of these keys after this time
+   */
+  record Locked(Rows rows, List<StoredKey> skipped, HlcTimestamp keyChangedAt) implements Reply {}
+
+  record Holding(TransactionId owner, StoredKey key, RowLockMode mode) {}
+
+  /** The next locks by owner and key. Only a full answer may be followed by more. */
+  record Holdings(List<Holding> locks) implements Reply {}
+
+  /** The transaction goes on, and may be waiting for the locks of others. */
+  record Waiting(List<TransactionId> holders) implements Reply {}
 
   /** The transaction has no effect. */
   record Aborted() implements Reply {}

@@ -62,6 +62,11 @@ public record Routes(Directory directory) {
         region(place.home().region()).layout().owner(place.slot()));
   }
 
+  public PlacedKey place(StoredKey key) throws RefusedException {
+    LocatedRow row = locate(key);
+    return new PlacedKey(directory, row.table(), keyOf(key), row.place());
+  }
+
   // Comparing the contents would cost more than placing a key again.
   @SuppressWarnings("ReferenceEquality")
   public boolean isOf(Directory other) {

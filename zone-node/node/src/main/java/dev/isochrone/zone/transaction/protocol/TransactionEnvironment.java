@@ -26,4 +26,7 @@ public interface TransactionEnvironment {
 
   /** Runs reads that may block on the disk. It may reject them. */
   Executor disk();
+
+  /** The level that all nodes have reached. */
+  int formatLevel();
 }

@@ -228,7 +228,7 @@ public final class Recovery {
         .anyMatch(cut -> cut.since() > prepare.deciders().homeVersion())) {
       return follow(own, id, new Reply.Aborted());
     }
-    Reply open = new Reply.Waiting(Optional.empty());
+    Reply open = new Reply.Waiting(List.of());
     return isAbandoned(id, watch)
         .map(yes -> yes || watch.preparedLimit.isExpired() ? new Reply.Aborted() : open)
         .then(verdict -> follow(own, id, verdict));

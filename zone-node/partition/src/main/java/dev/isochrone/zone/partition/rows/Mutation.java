@@ -29,6 +29,8 @@ public record Mutation(
   public enum Effect {
     /** It is put or deleted. */
     WRITE,
+    /** It is put or deleted, because an update has given its former content another key. */
+    KEY_CHANGE,
     /** It stays as it is. */
     CHECK,
     /** It stays as it is, and must also exist. */

@@ -23,6 +23,7 @@ public final class MutationCodec {
   private static final int PRESENCE_CHECK = 5;
   private static final int CONTEXT_GIVEN = 1;
   private static final int HAS_HOME_VERSION = 2;
+  private static final int CHANGES_KEY = 4;
   private static final int NONE = 0;
   private static final int ABSENT = 1;
   private static final int IS_VERSION = 2;
@@ -43,19 +44,19 @@ public final class MutationCodec {
 
   static int kind(Mutation mutation) {
     return switch (mutation.effect()) {
-      case WRITE -> mutation.document().isPresent() ? PUT : DELETE;
+      case WRITE, KEY_CHANGE -> mutation.document().isPresent() ? PUT : DELETE;
       case CHECK -> CHECK;
       case PRESENCE_CHECK -> PRESENCE_CHECK;
       case ERASURE -> ERASE;
     };
   }
 
-  private static Mutation.Effect effect(int kind) {
+  private static Mutation.Effect effect(int kind, int flags) {
     return switch (kind) {
       case CHECK -> Mutation.Effect.CHECK;
       case PRESENCE_CHECK -> Mutation.Effect.PRESENCE_CHECK;
       case ERASE -> Mutation.Effect.ERASURE;
-      default -> Mutation.Effect.WRITE;
+      default -> (flags & CHANGES_KEY) == 0 ? Mutation.Effect.WRITE : Mutation.Effect.KEY_CHANGE;
     };
   }
 
@@ -67,7 +68,8 @@ public final class MutationCodec {
     int homeVersion = mutation.routedBy().homeVersion();
     out.u8(
         (mutation.context().isPresent() ? CONTEXT_GIVEN : 0)
-            | (homeVersion > 0 ? HAS_HOME_VERSION : 0));
+            | (homeVersion > 0 ? HAS_HOME_VERSION : 0)
+            | (mutation.effect() == Mutation.Effect.KEY_CHANGE ? CHANGES_KEY : 0));
     condition(out, mutation.condition());
     out.u32(mutation.routedBy().ruleVersion()).u32(mutation.routedBy().homeEpoch());
     if (homeVersion > 0) {
@@ -82,7 +84,9 @@ public final class MutationCodec {
   static Mutation decode(ByteReader in) throws FormatException {
     int kind = in.u8();
     int flags = in.u8();
-    if (kind < PUT || kind > PRESENCE_CHECK || (flags & ~(CONTEXT_GIVEN | HAS_HOME_VERSION)) != 0) {
+    if (kind < PUT
+        || kind > PRESENCE_CHECK
+        || (flags & ~(CONTEXT_GIVEN | HAS_HOME_VERSION | CHANGES_KEY)) != 0) {
       throw new FormatException(
           Problem.NEWER_FORMAT, "mutation of kind " + kind + ", flags " + flags);
     }
@@ -104,7 +108,8 @@ public final class MutationCodec {
       throw FormatException.malformed("put without a document");
     }
     Optional<Bytes> document = kind == PUT ? Optional.of(in.rest()) : Optional.empty();
-    return new Mutation(key, document, condition, routedBy, writtenBy, context, effect(kind));
+    return new Mutation(
+        key, document, condition, routedBy, writtenBy, context, effect(kind, flags));
   }
 
   static void condition(ByteWriter out, Condition condition) {

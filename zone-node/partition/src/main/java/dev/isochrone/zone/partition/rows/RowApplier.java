@@ -37,7 +37,8 @@ import java.util.Optional;
  * MultiMasterRows} handles tables that every region writes; the other rows have one home region.
  * Only the apply thread may use it.
  */
-public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks locks) {
+public record RowApplier(
+    PartitionRows rows, OutboxAppender outbox, RowLocks locks, RowEvents events) {
   private static final Refusal MORE_LATE_CHANGES =
       Refusal.later(
           RefusalCode.OVERLOADED,
@@ -55,6 +56,7 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
         return refused.get();
       }
     }
+    mutations.forEach(mutation -> events.onCommit(mutation, at));
     changes.apply();
     return new ApplyResult.Written(rules.versionAt(mutations.get(0), at));
   }
@@ -179,6 +181,7 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     for (Mutation mutation : mutations) {
       StoredKey key = mutation.key();
+      events.onCommit(mutation, at);
       if (mutation.isCheck() || rules.forRow(key).orElseThrow().isDropped()) {
         continue;
       }

@@ -86,7 +86,8 @@ final class CommandDispatcher implements StateView {
     rows = new PartitionRows(store, stored, rowCounts, forgotten);
     appender = new OutboxAppender(store, stored.outbox().last());
     RowApplier applier =
-        new RowApplier(rows, appender, mutation -> !open.blocking(mutation).isEmpty());
+        new RowApplier(
+            rows, appender, mutation -> !open.blocking(mutation).isEmpty(), open.events());
     rowHandler = new RowHandler(this, applier, sessions);
     outbox = new OutboxHandler(this, rows, appender, stored.outbox().trimmed());
     preamble = new PreambleHandler(outbox);

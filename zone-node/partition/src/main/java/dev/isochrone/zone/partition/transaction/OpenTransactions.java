@@ -12,6 +12,7 @@ import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.RowEvents;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -71,6 +72,12 @@ public final class OpenTransactions {
   @GuardedBy("decisions") private final Map<TransactionId, Decision> decisions = new LinkedHashMap<>();
 
   private volatile HlcTimestamp lastDecision = HlcTimestamp.MIN;
+
+  private final RowEvents events = new RowEvents();
+
+  public RowEvents events() {
+    return events;
+  }
 
   public boolean isEmpty() {
     return byTime.isEmpty() && verdicts.isEmpty() && intents.isEmpty();

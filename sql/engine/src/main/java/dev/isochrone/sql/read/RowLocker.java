@@ -1,0 +1,154 @@
+package dev.isochrone.sql.read;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.LockWait;
+import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.LockedRow;
+import dev.isochrone.sql.store.StoreTransaction;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Locks the rows of a table as PostgreSQL does. The store locks keys, also those without a row, so
+ * this class gives back the locks that PostgreSQL would not have taken.
+ */
+public record RowLocker(StoreTransaction transaction, Table table) {
+  /**
+   * Locks rows that the statement has read. Returns their newest versions in this order; empty if a
+   * row is gone or skipped. Fails with 40001 if one has got another key, so the statement runs
+   * again.
+   */
+  public List<Optional<@Nullable Object[]>> lockFound(
+      List<@Nullable Object[]> found, RowLockMode mode, LockWait wait) {
+    List<Key> keys = Lists.transform(found, RowCodec::keyOf);
+    List<LockedRow> locked = lock(keys, mode, wait);
+    List<Optional<@Nullable Object[]>> newest = new ArrayList<>(keys.size());
+    for (int i = 0; i < keys.size(); i++) {
+      LockedRow row = locked.get(i);
+      newest.add(row.isSkipped() ? Optional.empty() : decode(keys.get(i), row));
+      if (row.mayHaveMoved()
+          && wait != LockWait.SKIP_LOCKED
+          && !Arrays.equals(found.get(i), newest.get(i).orElse(null))) {
+        throw changed();
+      }
+    }
+    giveBack(keys, locked, row -> row.document().isEmpty());
+    return newest;
+  }
+
+  /**
+   * Locks the row with a key without reading it first, which saves a request. Empty if the caller
+   * must read it after all, because it may be absent or unwanted.
+   *
+   * @return the result of {@link #lockFound} for that row
+   */
+  public List<Optional<@Nullable Object[]>> lockUnread(
+      Key key, RowLockMode mode, LockWait wait, Predicate<@Nullable Object[]> isWanted) {
+    boolean canUnlock = transaction.canUnlock(table.spec());
+    LockedRow locked = lock(List.of(key), mode, canUnlock ? LockWait.SKIP_LOCKED : wait).get(0);
+    Optional<@Nullable Object[]> row = decode(key, locked).filter(isWanted);
+    if (row.isEmpty() && canUnlock) {
+      giveBack(List.of(key), List.of(locked), any -> true);
+      return List.of();
+    }
+    return List.of(
+        row.isPresent() && locked.isSkipped()
+            ? lockFound(row.stream().toList(), mode, wait).get(0).filter(isWanted)
+            : row);
+  }
+
+  /** Waits for the row with a key, and keeps its lock only if it is there and wanted. */
+  public Optional<@Nullable Object[]> lockIf(
+      Key key, RowLockMode mode, Predicate<@Nullable Object[]> isWanted) {
+    List<LockedRow> locked = lock(List.of(key), mode, LockWait.WAIT);
+    Optional<@Nullable Object[]> row = decode(key, locked.get(0)).filter(isWanted);
+    giveBack(List.of(key), locked, any -> row.isEmpty());
+    return row;
+  }
+
+  /** Locks the keys of new rows. Returns the position of a key that has a row already, or -1. */
+  public int claim(List<Key> keys) {
+    LockWait first = transaction.canUnlock(table.spec()) ? LockWait.SKIP_LOCKED : LockWait.WAIT;
+    List<LockedRow> rows = lock(keys, RowLockMode.WRITE, first);
+    if (rows.stream().anyMatch(LockedRow::isSkipped)) {
+      giveBack(keys, rows, any -> true); // Waiting with later keys in hand could deadlock.
+      rows = lock(keys, RowLockMode.NONE, LockWait.WAIT);
+      rows = firstPresent(rows) < 0 ? lock(keys, RowLockMode.WRITE, LockWait.WAIT) : rows;
+    }
+    return firstPresent(rows);
+  }
+
+  private static int firstPresent(List<LockedRow> rows) {
+    return Iterables.indexOf(rows, row -> row.document().isPresent());
+  }
+
+  /**
+   * Strengthens the locks of rows whose unique columns change. It waits without the weaker lock,
+   * because the transactions with children of a row may still update it.
+   */
+  public void lockKeys(List<@Nullable Object[]> lockedRows) {
+    List<@Nullable Object[]> waiting = lockedRows;
+    if (transaction.canUnlock(table.spec())) {
+      List<LockedRow> tried =
+          lock(
+              Lists.transform(lockedRows, RowCodec::keyOf),
+              RowLockMode.KEY_WRITE,
+              LockWait.SKIP_LOCKED);
+      waiting =
+          IntStream.range(0, tried.size())
+              .filter(i -> tried.get(i).isSkipped())
+              .mapToObj(lockedRows::get)
+              .toList();
+      transaction.unlock(table.spec(), Lists.transform(waiting, RowCodec::keyOf));
+    }
+    List<Optional<@Nullable Object[]>> newest =
+        lockFound(waiting, RowLockMode.KEY_WRITE, LockWait.WAIT);
+    for (int i = 0; i < waiting.size(); i++) {
+      if (!Arrays.equals(waiting.get(i), newest.get(i).orElse(null))) {
+        throw changed();
+      }
+    }
+  }
+
+  private List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait wait) {
+    List<LockedRow> rows =
+        keys.isEmpty()
+            ? List.of()
+            : transaction.lock(table.spec(), keys, mode, wait != LockWait.WAIT);
+    if (wait == LockWait.NOWAIT
+        && rows.stream().anyMatch(row -> row.isSkipped() && row.document().isPresent())) {
+      throw SqlState.LOCK_NOT_AVAILABLE.error(
+          "could not obtain lock on row in relation \"%s\"", table.name());
+    }
+    return rows;
+  }
+
+  private void giveBack(List<Key> keys, List<LockedRow> rows, Predicate<LockedRow> isUnwanted) {
+    transaction.unlock(
+        table.spec(),
+        IntStream.range(0, keys.size())
+            .filter(i -> rows.get(i).isNew() && isUnwanted.test(rows.get(i)))
+            .mapToObj(keys::get)
+            .toList());
+  }
+
+  private Optional<@Nullable Object[]> decode(Key key, LockedRow row) {
+    return row.document().map(document -> table.codec().decode(key, document));
+  }
+
+  private SqlException changed() {
+    return SqlState.SERIALIZATION_FAILURE.error(
+        "a row of \"%s\" has changed while the statement waited for its key", table.name());
+  }
+}

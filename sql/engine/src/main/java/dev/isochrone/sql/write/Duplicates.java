@@ -1,0 +1,150 @@
+package dev.isochrone.sql.write;
+
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.read.RowLocker;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.LockedRow;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the row that has the unique values of a new one. The writer of that row may need its index
+ * entries, so this class holds none of them while it waits for the row.
+ */
+record Duplicates(StoreTransaction transaction, Table table) {
+  /** A key of the table, or a unique entry of an index. */
+  private record Value(Index index, Key key) {
+    TableSpec spec() {
+      return index.isKey() ? index.spec() : index.entries().spec();
+    }
+  }
+
+  /** Returns the duplicate, locked in a mode. If there is none, it locks the new row's values. */
+  Optional<@Nullable Object[]> find(
+      @Nullable Object[] row, Key key, List<Index> arbiters, RowLockMode mode) {
+    List<Value> values = new ArrayList<>();
+    if (!table.codec().hasHiddenKey()) {
+      values.add(new Value(table.primary(), key));
+    }
+    for (Index index : arbiters) {
+      if (!index.isKey()) {
+        IndexWriter.newEntry(index, row)
+            .map(Row::key)
+            .filter(EntryCodec::isUnique)
+            .ifPresent(entry -> values.add(new Value(index, entry)));
+      }
+    }
+    if (mode.isWrite() && arbiters.equals(List.of(table.primary()))) {
+      return lock(new Value(table.primary(), key), mode)
+          .document()
+          .map(document -> table.codec().decode(key, document));
+    }
+    do {
+      for (Value value : values) {
+        Optional<@Nullable Object[]> holder =
+            arbiters.contains(value.index())
+                ? findHolder(value.index(), value.key(), mode)
+                : Optional.empty();
+        if (holder.isPresent()) {
+          return holder;
+        }
+      }
+    } while (transaction.canUnlock(table.spec()) && !claim(values, arbiters));
+    return Optional.empty();
+  }
+
+  /** Locks all values in the order of an insert, or none if a row has taken that of an arbiter. */
+  private boolean claim(List<Value> values, List<Index> arbiters) {
+    List<Value> claimed = new ArrayList<>();
+    for (Value value : values) {
+      LockedRow locked = lock(value, RowLockMode.WRITE);
+      if (locked.isNew()) {
+        claimed.add(value);
+        if (locked.document().isPresent() && arbiters.contains(value.index())) {
+          claimed.forEach(this::unlock);
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Whether a row has the values of an entry that the transaction has just locked. If not, it stays
+   * locked.
+   */
+  boolean isTaken(Index index, Key entry) {
+    Value value = new Value(index, entry);
+    unlock(value);
+    while (findHolder(index, entry, RowLockMode.NONE).isEmpty()) {
+      if (claim(List.of(value), List.of(index))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** An entry whose row lacks its values is left over. It stays locked, to be replaced. */
+  private Optional<@Nullable Object[]> findHolder(Index index, Key key, RowLockMode mode) {
+    RowLocker rows = new RowLocker(transaction, table);
+    if (index.isKey()) {
+      return rows.lockIf(key, mode, any -> true);
+    }
+    Value value = new Value(index, key);
+    Predicate<@Nullable Object[]> hasEntry = row -> TableReader.hasEntry(index, row, key);
+    while (true) {
+      Optional<Key> named = rowOf(key, lock(value, RowLockMode.NONE));
+      Optional<@Nullable Object[]> holder = named.flatMap(row -> rows.lockIf(row, mode, hasEntry));
+      if (named.isEmpty() || holder.isPresent() || isLeftOver(value, hasEntry)) {
+        return holder;
+      }
+    }
+  }
+
+  private boolean isLeftOver(Value value, Predicate<@Nullable Object[]> hasEntry) {
+    LockedRow entry = lock(value, RowLockMode.WRITE);
+    boolean isLeftOver =
+        !entry.isNew()
+            || !transaction.canUnlock(table.spec())
+            || rowOf(value.key(), entry)
+                .filter(row -> peek(row).filter(hasEntry).isEmpty())
+                .isPresent();
+    if (!isLeftOver) {
+      unlock(value);
+    }
+    return isLeftOver;
+  }
+
+  /** The newest version of a row, without waiting for its holder. */
+  private Optional<@Nullable Object[]> peek(Key row) {
+    return transaction
+        .lock(table.spec(), List.of(row), RowLockMode.NONE, /* skipsLocked= */ true)
+        .get(0)
+        .document()
+        .map(document -> table.codec().decode(row, document));
+  }
+
+  private static Optional<Key> rowOf(Key entry, LockedRow found) {
+    return found.document().map(document -> EntryCodec.rowOf(new Row(entry, document)));
+  }
+
+  private LockedRow lock(Value value, RowLockMode mode) {
+    return transaction
+        .lock(value.spec(), List.of(value.key()), mode, /* skipsLocked= */ false)
+        .get(0);
+  }
+
+  private void unlock(Value value) {
+    transaction.unlock(value.spec(), List.of(value.key()));
+  }
+}

@@ -1,0 +1,141 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import com.google.common.collect.Comparators;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+
+/**
+ * Takes the locks of one request, in the order that all transactions use. If it fails, it gives
+ * them back. Only {@link #cancel} may come from another thread.
+ */
+final class Acquisition {
+  /** After this wait, others can see it, and the search for a deadlock begins. */
+  private static final Duration FIRST_PATIENCE = Duration.ofMillis(100);
+
+  private static final Duration PATIENCE = Duration.ofMillis(250);
+  private static final Duration PATIENCE_MIN = Duration.ofMillis(1);
+
+  /** With less time, the caller would not learn why its statement failed. */
+  private static final Duration TIME_LEFT_MIN = Duration.ofMillis(100);
+
+  private final Statements statements;
+  private final HeldLocks locks;
+  private final Waits waits;
+  private final SortedMap<StoredKey, PlacedKey> keys;
+  private final LockRequest request;
+  private final List<Reply.Locked> replies = new ArrayList<>();
+
+  /** Empty if the rows must be routed again. */
+  private List<Routes.Batch> batches = List.of();
+
+  private TimeLimit timeout;
+  private volatile boolean isCancelled;
+
+  Acquisition(
+      Statements statements,
+      HeldLocks locks,
+      Waits waits,
+      SortedMap<StoredKey, PlacedKey> keys,
+      LockRequest request) {
+    this.statements = statements;
+    this.locks = locks;
+    this.waits = waits;
+    this.keys = keys;
+    this.request = request;
+    this.timeout = statements.calls().in(request.timeout());
+  }
+
+  Step<List<Reply.Locked>> run() {
+    int mark = locks.mark();
+    return (keys.isEmpty() ? Step.done(replies) : next(FIRST_PATIENCE))
+        .always(waits::end)
+        .orElse(
+            refusal -> {
+              SortedSet<StoredKey> asked = locks.dropSince(mark);
+              asked.addAll(keys.keySet());
+              return locks.weaken(asked).then(any -> Step.refused(refusal));
+            });
+  }
+
+  /** Ends the wait at the leader's next answer. */
+  void cancel() {
+    isCancelled = true;
+  }
+
+  private Step<List<Reply.Locked>> next(Duration patience) {
+    TimeLimit deadline = request.deadline().get();
+    return statements
+        .calls()
+        .repeat(
+            refusal ->
+                Refusals.isTransient(refusal)
+                    && !Refusals.isForOtherDomain(refusal)
+                    && !isCancelled,
+            deadline,
+            () -> ask(patience, deadline))
+        .then(
+            reply ->
+                reply instanceof Reply.Waiting waiting
+                    ? keepWaiting(waiting.holders())
+                    : onLocked((Reply.Locked) reply));
+  }
+
+  private Step<Reply> ask(Duration patience, TimeLimit deadline) throws RefusedException {
+    if (batches.isEmpty()) {
+      statements.admit(List.copyOf(keys.values()));
+      batches = statements.calls().routes().batches(keys);
+      replies.clear();
+    }
+    return locks
+        .acquire(batches.get(replies.size()), request.mode(), limit(patience), deadline)
+        .orElse(
+            refusal -> {
+              if (refusal.code() == RefusalCode.LOCKED) {
+                return Step.done(new Reply.Waiting(List.of())); // The holder is committing.
+              }
+              batches = List.of();
+              return Step.refused(refusal);
+            });
+  }
+
+  private Duration limit(Duration patience) {
+    if (request.skipsLocked()) {
+      return Duration.ZERO;
+    }
+    return request.timeout().isZero()
+        ? patience
+        : Comparators.min(patience, Comparators.max(PATIENCE_MIN, timeout.remaining()));
+  }
+
+  private Step<List<Reply.Locked>> onLocked(Reply.Locked reply) {
+    replies.add(reply);
+    waits.end();
+    timeout = statements.calls().in(request.timeout());
+    return replies.size() == batches.size() ? Step.done(replies) : next(FIRST_PATIENCE);
+  }
+
+  private Step<List<Reply.Locked>> keepWaiting(List<TransactionId> holders) {
+    TimeLimit deadline = request.deadline().get();
+    if (isCancelled
+        || deadline.remainingNanos() < TIME_LEFT_MIN.toNanos()
+        || (!request.timeout().isZero() && timeout.isExpired())) {
+      String by = holders.isEmpty() ? "" : " by transaction " + holders.get(0);
+      return Step.refused(Refusal.of(RefusalCode.LOCKED, "the row is locked" + by));
+    }
+    return waits.await(holders, deadline).then(any -> next(PATIENCE));
+  }
+}

@@ -1,0 +1,203 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The statements of a transaction that take or give back row locks. Each lock has a condition of
+ * the commit beside it, which fails if the lock was lost and the row has changed. The rules of
+ * {@link Transaction} for threads apply.
+ */
+public final class Locking {
+  private final Transaction transaction;
+  private final Coordinator node;
+  private final Statements statements;
+  private final Reads reads;
+  private final HeldLocks locks;
+  private final Waits waits;
+  private volatile @Nullable Acquisition running;
+
+  /** All former holders of the rows that it may remove have committed up to this time. */
+  private HlcTimestamp lockedAt = HlcTimestamp.MIN;
+
+  Locking(Transaction transaction, Coordinator node, Statements statements, HeldLocks locks) {
+    this.transaction = transaction;
+    this.node = node;
+    this.statements = statements;
+    this.reads = statements.reads();
+    this.locks = locks;
+    this.waits = new Waits(locks.owner(), node.calls());
+  }
+
+  public Waits waits() {
+    return waits;
+  }
+
+  public RowLockMode modeOf(PlacedKey key) {
+    return locks.modeOf(key.stored());
+  }
+
+  /** Locks rows, and reads their newest versions. */
+  public CompletableFuture<Outcome<LockedRows>> lock(List<PlacedKey> keys, LockRequest request) {
+    return transaction.statement(() -> read(keys, request));
+  }
+
+  /** Lets a statement that waits for a lock fail soon. Thread-safe. */
+  public void cancel() {
+    Optional.ofNullable(running).ifPresent(Acquisition::cancel);
+  }
+
+  Step<LockedRows> read(List<PlacedKey> keys, LockRequest request) throws RefusedException {
+    SortedMap<StoredKey, PlacedKey> distinct = PlacedKey.sort(keys);
+    if (request.mode() == RowLockMode.WRITE) {
+      distinct.keySet().removeIf(key -> locks.modeOf(key).isWrite() && reads.wasNeverWritten(key));
+    }
+    long more =
+        distinct.keySet().stream().filter(key -> locks.modeOf(key) == RowLockMode.NONE).count();
+    transaction.requireRoom((int) more, 0, /* willWrite= */ true);
+    int mark = locks.mark();
+    return acquire(distinct, request)
+        .then(replies -> remember(keys, distinct.keySet(), request, replies, mark));
+  }
+
+  Step<List<Reply.Locked>> acquire(SortedMap<StoredKey, PlacedKey> keys, LockRequest request) {
+    Acquisition acquisition = new Acquisition(statements, locks, waits, keys, request);
+    running = acquisition;
+    return acquisition.run().always(() -> running = null);
+  }
+
+  private Step<LockedRows> remember(
+      List<PlacedKey> keys,
+      Set<StoredKey> asked,
+      LockRequest request,
+      List<Reply.Locked> replies,
+      int mark)
+      throws RefusedException {
+    Set<StoredKey> skipped = new HashSet<>();
+    replies.forEach(reply -> skipped.addAll(reply.skipped()));
+    List<Reply.Rows> rows = Lists.transform(replies, Reply.Locked::rows);
+    HlcTimestamp at = rows.stream().map(Reply.Rows::at).reduce(HlcTimestamp.MAX, HlcTimestamp::min);
+    HlcTimestamp keyChangedAt =
+        replies.stream()
+            .map(Reply.Locked::keyChangedAt)
+            .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+    node.onSeen(keyChangedAt); // A statement that runs again must find the rows at their new keys.
+    if (request.mode() == RowLockMode.KEY_WRITE) {
+      lockedAt = rows.stream().map(Reply.Rows::at).reduce(lockedAt, HlcTimestamp::max);
+    }
+    Set<StoredKey> locked = Sets.difference(asked, skipped);
+    boolean keepsVersion = request.mode().covers(RowLockMode.SHARE);
+    return reads
+        .locked(
+            keepsVersion || !transaction.isReadCommitted() ? locked : Set.of(),
+            rows,
+            request.deadline().get())
+        .then(
+            found -> {
+              if (!keepsVersion) {
+                locked.forEach(key -> onWeakLock(key, found.get(key)));
+              }
+              return Step.done(
+                  new LockedRows(
+                      statements.rows(keys, found),
+                      locks.grantedSince(mark),
+                      skipped,
+                      at,
+                      keyChangedAt));
+            });
+  }
+
+  private void onWeakLock(StoredKey key, @Nullable StoredRow row) {
+    if (!transaction.isReadCommitted()) {
+      reads.onUnlocked(key);
+    } else if (locks.modeOf(key) == RowLockMode.KEY_SHARE
+        && row != null
+        && !RecordCodec.isTombstone(row.record())) {
+      reads.expectPresent(key, row.version());
+    }
+  }
+
+  /** Names the present moment for {@link #unlockSince}. */
+  public int mark() {
+    return locks.mark();
+  }
+
+  /** Gives back the locks after a mark. The writes since then must be rolled back already. */
+  public CompletableFuture<Outcome<Step.Ok>> unlockSince(int mark) {
+    return transaction.statement(() -> giveBack(locks.dropSince(mark)));
+  }
+
+  /** Gives back the last lock of each of these rows, unless the transaction has written it. */
+  public CompletableFuture<Outcome<Step.Ok>> unlock(List<PlacedKey> keys) {
+    SortedSet<StoredKey> unwritten = new TreeSet<>(Lists.transform(keys, PlacedKey::stored));
+    unwritten.removeIf(key -> statements.writes().all().containsKey(key));
+    unwritten.forEach(locks::dropLast);
+    return transaction.statement(() -> giveBack(unwritten));
+  }
+
+  private Step<Step.Ok> giveBack(SortedSet<StoredKey> keys) {
+    for (StoredKey key : keys) {
+      RowLockMode left = locks.modeOf(key);
+      reads.parents().remove(key);
+      if (!transaction.isReadCommitted()) {
+        reads.onUnlocked(key);
+      } else if (!left.covers(RowLockMode.SHARE)) {
+        reads.forget(key, /* isNeeded= */ left == RowLockMode.KEY_SHARE);
+      }
+    }
+    return locks.weaken(keys);
+  }
+
+  /**
+   * A snapshot with all children of rows that a transaction of READ COMMITTED holds as KEY_WRITE.
+   * Its commit fails with {@link Refusals#CHECKED} if they may have got further ones.
+   */
+  public Transaction.View searchChildren(List<PlacedKey> parents, TableSpec children) {
+    parents.forEach(parent -> reads.parents().add(parent.stored(), lockedAt));
+    reads.parents().addChildren(children, node.calls().routes());
+    Transaction.View view = transaction.newView();
+    view.statements.reads().notBefore(lockedAt);
+    view.statements.reads().reportRegionsTo(reads.parents().regions()::add);
+    return view;
+  }
+
+  /** Call it before locking all parents and searching their children again. */
+  public void forgetSearches() {
+    reads.parents().clear();
+  }
+
+  /** The rows that it holds as KEY_SHARE. A commit over regions fails if one has been updated. */
+  public List<PlacedKey> needed() throws RefusedException {
+    List<PlacedKey> keys = new ArrayList<>();
+    for (StoredKey key : reads.needed().keySet()) {
+      keys.add(node.calls().routes().place(key));
+    }
+    return keys;
+  }
+
+  /** Lets the commit tell the next holders of these keys that their rows have moved. */
+  public void onKeysChanged(List<PlacedKey> former) {
+    former.forEach(key -> statements.writes().formerKeys().add(key.stored()));
+  }
+}

@@ -1,0 +1,61 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.zone.transaction.protocol.HomesVersion;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The rows that a transaction removes after it has looked for their children. The commit of a new
+ * child checks its parent, so this commit only asks whether a parent was checked after the search.
+ * The children of other parents may come and go. Not thread-safe.
+ */
+final class RemovedParents {
+  private final Map<StoredKey, HlcTimestamp> searchedAt = new HashMap<>();
+  private final Map<Integer, HomesVersion> childTables = new HashMap<>();
+  private final Set<Origin> regions = new TreeSet<>();
+
+  /** The earliest search counts, because each foreign key has its own. */
+  void add(StoredKey parent, HlcTimestamp at) {
+    searchedAt.putIfAbsent(parent, at);
+  }
+
+  void remove(StoredKey parent) {
+    searchedAt.remove(parent);
+  }
+
+  void addChildren(TableSpec table, Routes routes) {
+    childTables.putIfAbsent(table.id(), routes.homes());
+  }
+
+  /** The regions that were searched. No failover may bring their deleted children back. */
+  Set<Origin> regions() {
+    return regions;
+  }
+
+  Map<StoredKey, HlcTimestamp> searchedAt() {
+    return searchedAt;
+  }
+
+  /** Forgets all searches, which the caller must repeat. */
+  void clear() {
+    searchedAt.clear();
+    childTables.clear();
+  }
+
+  void checkHomes(Routes routes) throws RefusedException {
+    for (Map.Entry<Integer, HomesVersion> table : childTables.entrySet()) {
+      if (routes.hasMoved(routes.table(table.getKey()), table.getValue())) {
+        throw Refusals.CHECKED.asException();
+      }
+    }
+  }
+}

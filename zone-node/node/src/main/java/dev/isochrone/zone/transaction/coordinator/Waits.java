@@ -1,0 +1,82 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The holders for which one transaction waits, whatever the kind of lock. It finds deadlocks by
+ * asking their coordinators what those wait for, and so on. The youngest transaction of a cycle
+ * gives up. Thread-safe.
+ */
+public final class Waits {
+  private static final Refusal DEADLOCK =
+      Refusal.of(
+          RefusalCode.DEADLOCK,
+          "the transaction was the youngest of several that waited for each other");
+
+  private final TransactionId id;
+  private final Calls calls;
+  private volatile List<TransactionId> holders = List.of();
+
+  /** An answer can name a holder that has just given its lock back, so a cycle must show twice. */
+  private volatile boolean wasInCycle;
+
+  Waits(TransactionId id, Calls calls) {
+    this.id = id;
+    this.calls = calls;
+  }
+
+  /** Empty unless the transaction waits. A short wait does not show. */
+  public List<TransactionId> holders() {
+    return holders;
+  }
+
+  /**
+   * Notes the present holders, and refuses a deadlock. Call it four times a second during a wait.
+   */
+  public Step<Step.Ok> await(List<TransactionId> present, TimeLimit deadline) {
+    holders = List.copyOf(present);
+    return leadsBack(holders, new HashSet<>(), deadline)
+        .then(
+            isInCycle -> {
+              boolean isDeadlock = isInCycle && wasInCycle;
+              wasInCycle = isInCycle;
+              return isDeadlock ? Step.refused(DEADLOCK) : Step.OK;
+            });
+  }
+
+  public void end() {
+    holders = List.of();
+    wasInCycle = false;
+  }
+
+  /** A cycle with a younger transaction is left to that one. */
+  private Step<Boolean> leadsBack(
+      List<TransactionId> reached, Set<TransactionId> asked, TimeLimit deadline) {
+    if (reached.isEmpty() || reached.contains(id)) {
+      return Step.done(!reached.isEmpty());
+    }
+    return Step.all(
+            reached.stream()
+                .filter(other -> other.compareTo(id) < 0 && asked.add(other))
+                .map(other -> holdersOf(other, deadline)))
+        .then(next -> leadsBack(next.stream().flatMap(List::stream).toList(), asked, deadline));
+  }
+
+  private Step<List<TransactionId>> holdersOf(TransactionId other, TimeLimit deadline) {
+    return calls
+        .status(other, calls.attempt(deadline))
+        .handle(
+            reply ->
+                Step.done(reply instanceof Reply.Waiting waiting ? waiting.holders() : List.of()),
+            unreachable -> Step.done(List.of()));
+  }
+}

@@ -1,0 +1,180 @@
+package dev.isochrone.zone.transaction.participant;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterables;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.RowEvents;
+import dev.isochrone.zone.partition.transaction.OpenTransactions;
+import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
+import dev.isochrone.zone.write.LockQueue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves the calls for row locks on the leaders of this node. Thread-safe; never blocks. */
+record LockCalls(
+    Homes homes,
+    LockQueue locks,
+    LockRecovery recovery,
+    SnapshotReads reads,
+    TransactionEnvironment environment) {
+  private static final Duration PATIENCE_WITHOUT_MODES = Duration.ofMillis(250);
+  private static final Refusal HELD =
+      Refusals.conflict("another transaction has locked a row that this one writes");
+
+  Step<Reply> lock(PartitionReplica leader, Call.Lock call, TimeLimit deadline)
+      throws RefusedException {
+    var write =
+        new Call.Acquire(
+            call.id(),
+            call.keys(),
+            RowLockMode.WRITE,
+            PATIENCE_WITHOUT_MODES,
+            /* needsLeader= */ false);
+    return acquire(leader, write, deadline)
+        .map(reply -> reply instanceof Reply.Locked locked ? locked.rows() : reply);
+  }
+
+  Step<Reply> acquire(PartitionReplica leader, Call.Acquire call, TimeLimit deadline)
+      throws RefusedException {
+    admit(leader, call.keys());
+    Step<Step.Ok> recovered = recovery.await(leader);
+    if (!recovered.future().isDone()) {
+      return recovered.then(any -> acquire(leader, call, deadline));
+    } else if (call.patience().isZero()) {
+      return read(leader, call, locks.acquireFree(call.id(), call.keys(), call.mode()));
+    }
+    Optional<LockQueue.Turn> turn = locks.acquire(call.id(), call.keys(), call.mode());
+    return turn.isPresent()
+        ? await(leader, call, turn.get(), deadline)
+        : read(leader, call, List.of());
+  }
+
+  private Step<Reply> await(
+      PartitionReplica leader, Call.Acquire call, LockQueue.Turn turn, TimeLimit deadline) {
+    Duration wait = Comparators.min(call.patience(), deadline.remaining().dividedBy(2));
+    CompletableFuture<Outcome<Boolean>> isGranted =
+        turn.isGranted()
+            .applyToEither(environment.after(wait).thenApply(any -> false), Outcome::done);
+    return new Step<>(isGranted)
+        .then(
+            yes ->
+                yes
+                    ? acquire(leader, call, deadline)
+                    : Step.done(
+                        new Reply.Waiting(locks.holders(call.id(), turn.key(), call.mode()))));
+  }
+
+  private Step<Reply> read(PartitionReplica leader, Call.Acquire call, List<StoredKey> skipped) {
+    OpenTransactions open = leader.transactions();
+    List<OpenTransactions.Prepared> prepares = new ArrayList<>();
+    // With the mode NONE, the caller may have seen other rows of the holder's commit.
+    Set<StoredKey> others = call.mode() == RowLockMode.NONE ? Set.of() : Set.copyOf(skipped);
+    for (StoredKey key : Iterables.filter(call.keys(), each -> !others.contains(each))) {
+      if (call.mode() == RowLockMode.KEY_WRITE) {
+        open.events().watch(key);
+      }
+      prepares.addAll(call.mode().isWrite() ? open.locking(key) : open.writing(key));
+    }
+    if (call.mode() == RowLockMode.NONE) {
+      locks.leave(call.id(), call.keys());
+    }
+    return (prepares.isEmpty() ? Step.OK : Step.unless(leader.awaitDecided(prepares)))
+        .then(any -> answer(leader, call, skipped));
+  }
+
+  private Step<Reply> answer(PartitionReplica leader, Call.Acquire call, List<StoredKey> skipped)
+      throws RefusedException {
+    HlcTimestamp at = leader.metadata().time().last();
+    return reads
+        .newest(leader, call.keys())
+        .map(Reply.Rows.class::cast)
+        .then(
+            rows -> {
+              Reply locked =
+                  new Reply.Locked(
+                      new Reply.Rows(at, rows.since(), List.of(), rows.rows(), Optional.empty()),
+                      skipped,
+                      keyChangedAt(leader, call.keys()));
+              return call.needsLeader() || isUnvalidated(call, rows)
+                  ? Step.unless(leader.confirmLeadership(Consistency.STRONG)).map(any -> locked)
+                  : Step.done(locked);
+            });
+  }
+
+  /** Whether the caller acts on a duplicate or a missing parent, which no commit checks again. */
+  private static boolean isUnvalidated(Call.Acquire call, Reply.Rows rows) {
+    return switch (call.mode()) {
+      case NONE -> countLive(rows) > 0;
+      case KEY_SHARE -> countLive(rows) < call.keys().size();
+      default -> false;
+    };
+  }
+
+  private static long countLive(Reply.Rows rows) {
+    return rows.rows().stream()
+        .filter(each -> !RecordCodec.isTombstone(each.row().record()))
+        .count();
+  }
+
+  private static HlcTimestamp keyChangedAt(PartitionReplica leader, List<StoredKey> keys) {
+    HlcTimestamp latest = leader.lastArrival();
+    for (StoredKey key : keys) {
+      latest = latest.max(leader.transactions().events().keyChangedAt(key));
+    }
+    return latest;
+  }
+
+  /** Refuses prepared rows that another commit may have checked after these times. */
+  static Optional<Refusal> checkUnchecked(
+      PartitionReplica leader, Map<StoredKey, HlcTimestamp> rows) {
+    RowEvents events = leader.transactions().events();
+    return rows.entrySet().stream()
+        .filter(
+            row -> events.checkedAt(row.getKey()).max(leader.lastArrival()).isAfter(row.getValue()))
+        .findAny()
+        .map(any -> Refusals.CHECKED);
+  }
+
+  Step<Step.Ok> weaken(PartitionReplica leader, Call.Weaken call) throws RefusedException {
+    admit(leader, call.kept().keySet());
+    return recovery.await(leader).always(() -> locks.weaken(call.id(), call.kept()));
+  }
+
+  /** A commit does not wait for a lock: its reads would be outdated by then. */
+  Step<Step.Ok> lockWrites(PartitionReplica leader, TransactionId owner, List<Mutation> mutations) {
+    Step<Step.Ok> recovered = recovery.await(leader);
+    if (!recovered.future().isDone()) {
+      // The admission of the rows is outdated after the wait.
+      return recovered.then(any -> Step.refused(Refusals.OTHER_DIRECTORY));
+    }
+    return locks.tryAcquire(owner, mutations) ? Step.OK : Step.refused(HELD);
+  }
+
+  private void admit(PartitionReplica leader, Collection<StoredKey> keys) throws RefusedException {
+    for (StoredKey key : keys) {
+      LocatedRow unused = homes.admit(key, leader);
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package dev.isochrone.zone.transaction.participant;
+
+import com.google.common.collect.Maps;
+import dev.isochrone.consensus.GroupId;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.routing.LocalNode;
+import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.store.record.PartitionIdentity;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.write.LockQueue;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * Gives a new leader the locks that earlier leaders of its rows have granted. After an election, a
+ * split or a merge, it collects them from the coordinators before it grants any.
+ *
+ * <p>It asks the nodes of its own region, and the <b>guests</b>: nodes of other regions that have
+ * lately said that they lock rows here. A node that does not answer loses its locks, so its commits
+ * may fail. Thread-safe; never blocks.
+ */
+public final class LockRecovery {
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
+  private static final Duration VISIT_MAX = Duration.ofSeconds(5);
+
+  private record Guest(Origin region, TimeLimit end) {}
+
+  /** A time in which this node has led some slots without a break. */
+  private record Tenure(
+      GroupId log, long term, PartitionIdentity identity, Step<Step.Ok> collected) {
+    boolean covers(PartitionReplica leader, PartitionIdentity now) {
+      return term == leader.term()
+          && log.equals(leader.groupId())
+          && (now.equals(identity) || now.slots().stream().allMatch(identity::covers));
+    }
+  }
+
+  private final Calls calls;
+  private final LocalNode self;
+  private final LocalReplicas replicas;
+  private final LockQueue locks;
+  private final Map<NodeId, Guest> guests = new ConcurrentSkipListMap<>();
+  private final Map<Integer, Tenure> tenures = new ConcurrentHashMap<>();
+
+  public LockRecovery(Calls calls, LocalNode self, LocalReplicas replicas, LockQueue locks) {
+    this.calls = calls;
+    this.self = self;
+    this.replicas = replicas;
+    this.locks = locks;
+  }
+
+  public void onVisit(TransactionId guest) {
+    guests.put(guest.node(), new Guest(guest.origin(), calls.in(VISIT_MAX)));
+  }
+
+  /** Lets new leaders collect before a transaction has to wait for it. */
+  public void tick() {
+    guests.values().removeIf(guest -> guest.end().isExpired());
+    for (PartitionEntry partition : self.region().layout().partitions()) {
+      replicas
+          .find(partition.id())
+          .ifPresent(
+              replica -> {
+                replica.transactions().events().watchOnly(locks::isLocked);
+                if (replica.isReadyForWrites() && !replica.isAdopting()) {
+                  Step<?> unused = await(replica);
+                }
+              });
+    }
+  }
+
+  /** Ends once a leader that serves its rows has their locks. */
+  Step<Step.Ok> await(PartitionReplica leader) {
+    PartitionIdentity identity = leader.metadata().identity().orElse(null);
+    if (identity == null || !calls.isOn(FormatFeature.LOCK_MODES)) {
+      return Step.OK;
+    }
+    Step<Step.Ok> next = new Step<>(new CompletableFuture<>());
+    Tenure tenure =
+        tenures.compute(
+            identity.self().partition(),
+            (partition, last) ->
+                new Tenure(
+                    leader.groupId(),
+                    leader.term(),
+                    identity,
+                    last != null && last.covers(leader, identity) ? last.collected() : next));
+    if (tenure.collected().equals(next)) {
+      locks.clear(identity::contains);
+      Step<?> unused =
+          collect(identity.slots()).always(() -> next.future().complete(Outcome.done(Step.Ok.OK)));
+    }
+    return tenure.collected();
+  }
+
+  private Step<?> collect(List<SlotRange> slots) {
+    Map<NodeId, Origin> nodes = new TreeMap<>(Maps.transformValues(guests, Guest::region));
+    self.region().nodes().keySet().forEach(node -> nodes.put(node, calls.origin()));
+    return Step.all(
+        nodes.entrySet().stream()
+            .map(node -> collect(node.getValue(), node.getKey(), slots, Optional.empty())));
+  }
+
+  private Step<Step.Ok> collect(
+      Origin region, NodeId node, List<SlotRange> slots, Optional<Reply.Holding> after) {
+    return calls
+        .toNode(region, node, new Call.Collect(calls.origin(), slots, after), calls.in(SILENCE_MAX))
+        .then(
+            reply -> {
+              List<Reply.Holding> page = ((Reply.Holdings) reply).locks();
+              page.forEach(lock -> locks.restore(lock.owner(), lock.key(), lock.mode()));
+              return page.size() < Routes.KEYS_PER_CALL
+                  ? Step.OK
+                  : collect(region, node, slots, Optional.of(page.get(page.size() - 1)));
+            });
+  }
+}

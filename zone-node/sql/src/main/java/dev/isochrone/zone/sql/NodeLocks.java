@@ -1,0 +1,244 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.request.TransactionLimits;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.LockedRow;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.zone.transaction.coordinator.LockRequest;
+import dev.isochrone.zone.transaction.coordinator.LockedRows;
+import dev.isochrone.zone.transaction.coordinator.Locking;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The row locks of a transaction of SQL, and the commit that keeps them between its attempts. Its
+ * calls block. Not thread-safe.
+ */
+final class NodeLocks {
+  /**
+   * How often a commit repeats the search for children. Each time, a split or a move has met it.
+   */
+  private static final int SEARCHES_MAX = 20;
+
+  private record Savepoint(String name, int lockMark, int searchCount) {}
+
+  private record Search(List<PlacedKey> parents, TableSpec children, Predicate<Guard> hasOrphans) {}
+
+  private final Transaction transaction;
+  private final Locking locking;
+  private final Waiter waiter;
+  private final Supplier<Duration> timeout;
+  private final Deque<Savepoint> savepoints = new ArrayDeque<>();
+  private final List<Search> searches = new ArrayList<>();
+  private Optional<Transaction.View> children = Optional.empty();
+
+  /** The earliest time at which the statement has seen a row that it skipped. */
+  private HlcTimestamp skippedAt = HlcTimestamp.MAX;
+
+  NodeLocks(Transaction transaction, Waiter waiter, Supplier<Duration> timeout) {
+    this.transaction = transaction;
+    this.locking = transaction.locking();
+    this.waiter = waiter;
+    this.timeout = timeout;
+  }
+
+  void nextStatement() {
+    children = Optional.empty();
+    skippedAt = HlcTimestamp.MAX;
+  }
+
+  /** Locks any number of rows, in parts that fit into an answer. */
+  List<LockedRows> lockParts(List<PlacedKey> keys, RowLockMode mode, boolean skipsLocked) {
+    LockRequest request = new LockRequest(mode, skipsLocked, timeout.get(), waiter::deadline);
+    return inParts(
+        keys,
+        some -> {
+          Outcome<LockedRows> locked = await(locking.lock(some, request));
+          if (locked instanceof Outcome.Refused<?> refused
+              && refused.refusal().code() == RefusalCode.LOCKED) {
+            throw SqlState.LOCK_NOT_AVAILABLE
+                .error("canceling statement due to lock timeout")
+                .withDetail(refused.refusal().message());
+          }
+          return locked;
+        });
+  }
+
+  /** Asks for fewer rows at once if they don't fit into an answer. */
+  static <T> List<T> inParts(List<PlacedKey> keys, Function<List<PlacedKey>, Outcome<T>> read) {
+    List<T> parts = new ArrayList<>(1);
+    for (int done = 0, count = TransactionLimits.ROWS_PER_STATEMENT_MAX; done < keys.size(); ) {
+      List<PlacedKey> some = keys.subList(done, Math.min(keys.size(), done + count));
+      Outcome<T> part = read.apply(some);
+      if (part instanceof Outcome.Refused<?> refused
+          && refused.refusal().code() == RefusalCode.TOO_LARGE
+          && some.size() > 1) {
+        count = Math.max(1, some.size() / 8);
+      } else {
+        parts.add(SqlErrors.valueOf(part));
+        done += some.size();
+      }
+    }
+    return parts;
+  }
+
+  /** Locks rows that the statement may have found in this view. */
+  List<LockedRow> lock(
+      List<PlacedKey> keys, RowLockMode mode, boolean skipsLocked, Transaction.View view) {
+    HlcTimestamp seenAt =
+        skippedAt
+            .min(view.snapshot().orElse(HlcTimestamp.MAX))
+            .min(children.flatMap(Transaction.View::snapshot).orElse(HlcTimestamp.MAX));
+    List<LockedRow> rows = new ArrayList<>(keys.size());
+    for (LockedRows part : lockParts(keys, mode, skipsLocked)) {
+      skippedAt = part.skipped().isEmpty() ? skippedAt : skippedAt.min(part.at());
+      for (Transaction.Row row : part.rows()) {
+        StoredKey key = keys.get(rows.size()).stored();
+        rows.add(
+            new LockedRow(
+                row.document(),
+                part.granted().contains(key),
+                part.skipped().contains(key),
+                part.keyChangedAt().isAfter(seenAt)));
+      }
+    }
+    return rows;
+  }
+
+  void unlock(List<PlacedKey> keys) {
+    if (!keys.isEmpty()) {
+      Step.Ok unused = SqlErrors.valueOf(await(locking.unlock(keys)));
+    }
+  }
+
+  /** See {@link StoreTransaction#searchChildren}. */
+  Guard searchChildren(List<PlacedKey> parents, TableSpec table, Predicate<Guard> hasOrphans) {
+    var unused =
+        lockParts(
+            parents.stream().filter(key -> locking.modeOf(key) != RowLockMode.KEY_WRITE).toList(),
+            RowLockMode.KEY_WRITE,
+            /* skipsLocked= */ false);
+    searches.add(new Search(parents, table, hasOrphans));
+    children = Optional.of(locking.searchChildren(parents, table));
+    return Guard.CHILDREN;
+  }
+
+  Transaction.View childrenView() {
+    return children.orElseThrow();
+  }
+
+  void savepoint(String name) {
+    savepoints.push(new Savepoint(name, locking.mark(), searches.size()));
+  }
+
+  void rollBackTo(String name) {
+    Savepoint savepoint = popTo(name);
+    searches.subList(savepoint.searchCount(), searches.size()).clear();
+    var unused = waiter.uncancellable().await(locking.unlockSince(savepoint.lockMark()));
+  }
+
+  void release(String name) {
+    savepoints.remove(popTo(name));
+  }
+
+  private Savepoint popTo(String name) {
+    while (!savepoints.element().name().equals(name)) {
+      savepoints.pop();
+    }
+    return savepoints.element();
+  }
+
+  /**
+   * Commits at READ COMMITTED. After a conflict without effect, it tries again:
+   *
+   * <pre>
+   *   conflict                                   before the next attempt
+   *   a parent in another region was updated     lock the parents as SHARE
+   *   a removed parent may have a new child      search again
+   *   an election, a split, another commit       pause
+   * </pre>
+   */
+  Outcome<Transaction.Committed> commit(WriteConcern concern) {
+    Waiter toEnd = waiter.uncancellable();
+    for (int attempt = 0; ; attempt++) {
+      long rows = transaction.rowCount();
+      Outcome<Transaction.Committed> outcome =
+          toEnd.repeat(
+              toEnd.deadline(rows),
+              refusal -> transaction.isOpen() && !needsRepair(refusal),
+              any -> transaction.tryCommit(concern, toEnd.deadline(rows)));
+      if (!(outcome instanceof Outcome.Refused<?> refused)
+          || !transaction.isOpen()
+          || !needsRepair(refused.refusal())
+          || attempt == SEARCHES_MAX) {
+        return outcome;
+      } else if (Refusals.is(Refusals.CHANGED, refused.refusal())) {
+        shareParents();
+      } else if (findsOrphans()) {
+        return outcome;
+      }
+    }
+  }
+
+  private static boolean needsRepair(Refusal refusal) {
+    return Refusals.is(Refusals.CHANGED, refusal) || Refusals.is(Refusals.CHECKED, refusal);
+  }
+
+  private void shareParents() {
+    try {
+      var unused = lockParts(locking.needed(), RowLockMode.SHARE, /* skipsLocked= */ false);
+    } catch (RefusedException e) {
+      throw SqlErrors.of(e.refusal());
+    }
+  }
+
+  private boolean findsOrphans() {
+    locking.forgetSearches();
+    for (Search search : searches) {
+      var unused = lockParts(search.parents(), RowLockMode.KEY_WRITE, /* skipsLocked= */ false);
+      children = Optional.of(locking.searchChildren(search.parents(), search.children()));
+      if (search.hasOrphans().test(Guard.CHILDREN)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Waits for a statement. One that is cancelled still runs, and no other may follow it. So the
+   * transaction continues at a savepoint only if the statement ends soon.
+   */
+  <T> Outcome<T> await(CompletableFuture<Outcome<T>> statement) {
+    try {
+      return waiter.await(statement);
+    } catch (SqlException e) {
+      locking.cancel();
+      if (savepoints.isEmpty() || !Waiter.endsSoon(statement)) {
+        transaction.rollBack();
+      }
+      throw e;
+    }
+  }
+}
