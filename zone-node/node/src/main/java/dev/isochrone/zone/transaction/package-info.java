@@ -27,8 +27,8 @@
  * each row and a digest of each range ({@code Reads}). With READ COMMITTED, reads without locks
  * have snapshots of their own, and are validated only on request. Writes wait in the {@code
  * WriteBuffer}. A row lock is only in its leader's memory. It makes other writers wait instead of
- * fail, but safety does not depend on it: if an election loses the lock and the row changes, the
- * commit fails.
+ * fail, but safety does not depend on it: if the lock is lost and the row changes, the commit
+ * fails. A new leader collects the locks from their coordinators ({@code LockRecovery}).
  *
  * <h2>The commit</h2>
  *
