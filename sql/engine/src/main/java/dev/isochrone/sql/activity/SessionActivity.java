@@ -1,7 +1,9 @@
 package dev.isochrone.sql.activity;
 
+import dev.isochrone.sql.store.LockOwner;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** What one session does. Its own thread reports; any thread may read. */
 public final class SessionActivity {
@@ -22,6 +24,7 @@ public final class SessionActivity {
   private final int pid;
   private final String user;
   private final Instant start;
+  private volatile Supplier<Optional<LockOwner>> owner = Optional::empty;
   private volatile Now now = new Now("", "idle", Optional.empty(), Optional.empty(), "");
 
   /** The node lists the session from its first report until it is closed. */
@@ -50,6 +53,14 @@ public final class SessionActivity {
 
   public Now now() {
     return now;
+  }
+
+  public Optional<LockOwner> owner() {
+    return owner.get();
+  }
+
+  public void onTransaction(Supplier<Optional<LockOwner>> next) {
+    owner = next;
   }
 
   public void report(Now next) {

@@ -3,9 +3,12 @@ package dev.isochrone.sql.catalog;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.bytes.Utf8;
+import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.type.SqlArray;
+import java.util.List;
 import java.util.function.Predicate;
 
 /** What the sessions of this node do. Without the right to monitor, users see only their own. */
@@ -14,6 +17,12 @@ final class ActivityRows {
 
   static void define(Overloads functions) {
     functions.scalar(
+        "pg_blocking_pids(int4) int4[] volatile",
+        call ->
+            SqlArray.of(
+                blockers(
+                    Visible.of(call).context().activity().node().sessions(), call.<Long>get(0))));
+    functions.scalar(
         "pg_backend_pid() int4", call -> (long) Visible.of(call).context().activity().pid());
     functions.scalar(
         "pg_stat_statements_reset() int8 volatile",
@@ -21,6 +30,20 @@ final class ActivityRows {
           Context context = Visible.of(call).context();
           return context.activity().node().forget(context.user());
         });
+  }
+
+  private static List<Long> blockers(List<SessionActivity> sessions, long pid) {
+    List<TransactionId> holders =
+        sessions.stream()
+            .filter(session -> session.pid() == pid)
+            .flatMap(session -> session.owner().stream())
+            .flatMap(owner -> owner.blockers().stream())
+            .toList();
+    return sessions.stream()
+        .filter(
+            session -> session.owner().filter(owner -> holders.contains(owner.id())).isPresent())
+        .map(session -> (long) session.pid())
+        .toList();
   }
 
   static void sessions(Visible visible, Rows rows) {

@@ -23,6 +23,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.store.LockOwner;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -461,5 +462,10 @@ public final class SessionTransaction implements StoreTransaction {
   @Override
   public int roundTrips() {
     return inner.roundTrips();
+  }
+
+  @Override
+  public Optional<LockOwner> owner() {
+    return inner.owner();
   }
 }

@@ -31,6 +31,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.fragment.Fragment;
 import dev.isochrone.sql.fragment.Outputs;
 import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.store.LockOwner;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
@@ -91,7 +92,7 @@ final class NodeTransaction implements StoreTransaction {
   private boolean isFlexible;
 
   private Duration lockTimeout = Duration.ZERO;
-  private @Nullable Begun begun;
+  private volatile @Nullable Begun begun;
   private Optional<Traffic> traffic = Optional.empty();
 
   /**
@@ -158,6 +159,13 @@ final class NodeTransaction implements StoreTransaction {
       requireNonNull(begun).transaction().measure(traffic.map(TrafficCounter::new));
     }
     return requireNonNull(begun);
+  }
+
+  @Override
+  public Optional<LockOwner> owner() {
+    return Optional.ofNullable(begun)
+        .map(Begun::transaction)
+        .map(open -> new LockOwner(open.id(), open.locking().waits().holders()));
   }
 
   @Override
