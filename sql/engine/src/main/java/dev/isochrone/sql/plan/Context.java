@@ -35,6 +35,9 @@ public interface Context extends Environment {
 
   void notice(SqlException notice);
 
+  /** Registers how to undo an effect that outlasts a rollback, in case the statement runs again. */
+  default void onRepeat(Runnable undo) {}
+
   /** The last value that the session got from each sequence, by its OID. */
   Map<Integer, Long> currentValues();
 

@@ -35,7 +35,8 @@ record Runner(
     PreparedStatements statements,
     Portals portals) {
 
-  Output start(Prepared prepared, @Nullable Object[] parameters) {
+  /** It computes at most {@code rowsMax} rows of a query before the client takes them. */
+  Output start(Prepared prepared, @Nullable Object[] parameters, long rowsMax) {
     statements.refresh(prepared);
     Statement statement = prepared.parsed().statement();
     prepared.parsed().asOf().ifPresent(transactions::readAloneAsOf);
@@ -46,17 +47,17 @@ record Runner(
     } else if (statement instanceof Control.CopyOut copy) {
       CopyOut out =
           new CopyOut(copy.options(), prepared.command().columns().orElseThrow(), context);
-      return Output.of("COPY " + out.run(run(prepared, parameters).rows(), client));
+      return Output.of("COPY " + out.run(run(prepared, parameters, Long.MAX_VALUE).rows(), client));
     } else if (statement instanceof Control control) {
-      return control(control);
+      return control(control, rowsMax);
     }
-    Output output = Output.of(run(prepared, parameters));
+    Output output = Output.of(run(prepared, parameters, rowsMax));
     return statement instanceof Statement.Explain
         ? new Output(output.rows(), returned -> "EXPLAIN")
         : output;
   }
 
-  private Result run(Prepared prepared, @Nullable Object[] parameters) {
+  private Result run(Prepared prepared, @Nullable Object[] parameters, long rowsMax) {
     Command command = prepared.command();
     if (command.isWrite()) {
       transactions.checkWritable(
@@ -65,7 +66,17 @@ record Runner(
               : "a statement that locks rows");
     }
     transactions.onQuery(command.isWrite(), command.isOneRead());
-    return command.run(context, parameters);
+    Memory memory = context.memory();
+    int effects = context.effects().mark();
+    return transactions.attempt(
+        () ->
+            ReadAhead.of(
+                prepared.command().run(context, parameters), rowsMax, command.isWrite(), memory),
+        () -> {
+          memory.release();
+          context.effects().undoSince(effects);
+          statements.refresh(prepared);
+        });
   }
 
   private String define(Definition definition) {
@@ -88,14 +99,14 @@ record Runner(
     transactions.onQuery(/* isWrite= */ true, /* isOneRead= */ false);
   }
 
-  private Output control(Control control) {
+  private Output control(Control control, long rowsMax) {
     if (control instanceof Control.Show show) {
       return new Output(show(show.name()).iterator(), returned -> "SHOW");
     } else if (control instanceof Control.Execute execute) {
       Prepared prepared = statements.get(execute.name());
       return prepared.statement().isEmpty()
           ? Output.of("EXECUTE")
-          : start(prepared, arguments(execute, prepared.parameterTypes()));
+          : start(prepared, arguments(execute, prepared.parameterTypes()), rowsMax);
     } else if (control instanceof Control.Fetch fetch) {
       return fetch(fetch);
     } else if (control instanceof Control.CopyIn copy) {
@@ -249,7 +260,7 @@ record Runner(
     Formats formats = declare.isBinary() ? Formats.BINARY : Formats.TEXT;
     Portal cursor = new Portal(prepared, parameters, formats, prepared.command().columns());
     long bytes = prepared.text().length() + Memory.sizeOf(Arrays.asList(parameters));
-    cursor.start(context.renewMemory(), () -> Output.of(run(prepared, parameters)));
+    cursor.start(context.renewMemory(), () -> Output.of(run(prepared, parameters, 1)));
     var unused = cursor.readAhead(0); // The first row fixes the snapshot.
     portals.add(
         declare.name(), new Portals.Open(cursor, transactions.mark(), declare.isWithHold(), bytes));

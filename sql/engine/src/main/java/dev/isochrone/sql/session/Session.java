@@ -89,6 +89,7 @@ public final class Session implements AutoCloseable {
     context.forgetCancel();
     context.onStatementReceived();
     statements.beginRequest();
+    context.effects().keepAll();
     isRepeatable = transactions.state() == TransactionBlocks.State.IDLE;
     repeats = 0;
   }
@@ -225,7 +226,8 @@ public final class Session implements AutoCloseable {
   private Optional<String> run(Portal portal, long rowsMax, boolean isLast) {
     if (!portal.isStarted()) {
       portal.start(
-          context.renewMemory(), () -> runner.start(portal.prepared(), portal.parameters()));
+          context.renewMemory(),
+          () -> runner.start(portal.prepared(), portal.parameters(), rowsMax));
     } else if (portal.columns().isEmpty()) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
           "the portal has ended, and cannot be run");
@@ -298,6 +300,7 @@ public final class Session implements AutoCloseable {
     repeats++;
     transactions.fail();
     statements.undoRequest();
+    context.effects().undoSince(0);
     return true;
   }
 

@@ -36,6 +36,7 @@ final class SessionContext implements Context {
   private final BiConsumer<SqlException, Boolean> notices;
   private final Map<Integer, Long> currentValues = new HashMap<>();
   private final AtomicReference<@Nullable SqlException> interruption = new AtomicReference<>();
+  private final Effects effects = new Effects();
   private Memory memory;
   private long sampleUses;
   private Instant statementStart;
@@ -163,6 +164,15 @@ final class SessionContext implements Context {
   @Override
   public void notice(SqlException notice) {
     send(notice, /* isWarning= */ notice.state() == SqlState.WARNING);
+  }
+
+  @Override
+  public void onRepeat(Runnable undo) {
+    effects.add(undo);
+  }
+
+  Effects effects() {
+    return effects;
   }
 
   void warn(SqlException warning) {

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,7 @@ final class TransactionBlocks {
   private final SessionContext context;
   private final Settings settings;
   private final Portals portals;
+  private final Attempts attempts;
   private final List<Savepoint> savepoints = new ArrayList<>();
 
   /** The tags of the DDL that has taken effect, with the mark of the last of each. */
@@ -87,6 +89,7 @@ final class TransactionBlocks {
     this.context = context;
     this.settings = settings;
     this.portals = portals;
+    this.attempts = new Attempts(context);
   }
 
   State state() {
@@ -137,6 +140,11 @@ final class TransactionBlocks {
     settings.freeze(Setting.MODES);
   }
 
+  /** Runs the announced statement. With READ COMMITTED, it runs again after a conflict. */
+  <T> T attempt(Supplier<T> statement, Runnable beforeRepeat) {
+    return isReadCommitted() ? attempts.run(statement, beforeRepeat) : statement.get();
+  }
+
   void onDefinition(String tag) {
     definitions.put(tag, mark);
   }
@@ -167,6 +175,7 @@ final class TransactionBlocks {
       open.nextStatement();
       open.setLockTimeout(settings.lockTimeout());
     }
+    attempts.onUse(open);
     return open;
   }
 

@@ -90,6 +90,24 @@ public interface StoreTransaction {
   /** Begins a statement. With READ COMMITTED, it gets a new snapshot. */
   void nextStatement();
 
+  /**
+   * Lets {@link #undoAttempt} return to this point, until {@link #endAttempts}. It does not nest.
+   */
+  default void beginAttempts() {}
+
+  /**
+   * Undoes the writes of a statement that has met a conflict. Its rows stay locked, so that they
+   * can't fail the next attempt.
+   *
+   * @return false if the statement can't run again
+   */
+  default boolean undoAttempt() {
+    return false;
+  }
+
+  /** Frees the rows that only the undone attempts have locked. */
+  default void endAttempts() {}
+
   /** Reads any number of rows, and returns them in the order of the keys. */
   List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard);
 

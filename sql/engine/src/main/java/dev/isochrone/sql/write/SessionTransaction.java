@@ -84,6 +84,8 @@ public final class SessionTransaction implements StoreTransaction {
   private boolean hasTriedLoad;
   private long rows;
   private long bytes;
+  private long rowsBeforeAttempt;
+  private long bytesBeforeAttempt;
 
   public SessionTransaction(
       Store store, StoreTransaction inner, Supplier<Reach> reach, Runnable checkCancelled) {
@@ -447,6 +449,29 @@ public final class SessionTransaction implements StoreTransaction {
   @Override
   public void nextStatement() {
     inner.nextStatement();
+  }
+
+  @Override
+  public void beginAttempts() {
+    rowsBeforeAttempt = rows;
+    bytesBeforeAttempt = bytes;
+    inner.beginAttempts();
+  }
+
+  @Override
+  public boolean undoAttempt() {
+    if (load != null || !inner.undoAttempt()) {
+      return false;
+    }
+    rows = rowsBeforeAttempt;
+    bytes = bytesBeforeAttempt;
+    hasTriedLoad = false;
+    return true;
+  }
+
+  @Override
+  public void endAttempts() {
+    inner.endAttempts();
   }
 
   @Override

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The row locks of a transaction of SQL, and the commit that keeps them between its attempts. Its
@@ -57,6 +58,11 @@ final class NodeLocks {
   /** The earliest time at which the statement has seen a row that it skipped. */
   private HlcTimestamp skippedAt = HlcTimestamp.MAX;
 
+  /** Null unless the running statement can be repeated, and has something to undo. */
+  private @Nullable StatementUndo undo;
+
+  private int searchesBeforeAttempt;
+
   NodeLocks(Transaction transaction, Waiter waiter, Supplier<Duration> timeout) {
     this.transaction = transaction;
     this.locking = transaction.locking();
@@ -69,6 +75,29 @@ final class NodeLocks {
     skippedAt = HlcTimestamp.MAX;
   }
 
+  /** Does nothing if they have begun. */
+  void beginAttempts() {
+    if (undo == null) {
+      undo = new StatementUndo(transaction, waiter);
+      searchesBeforeAttempt = searches.size();
+    }
+  }
+
+  boolean undoAttempt() {
+    if (undo == null) {
+      return true;
+    }
+    searches.subList(searchesBeforeAttempt, searches.size()).clear();
+    return undo.undo();
+  }
+
+  void endAttempts() {
+    if (undo != null) {
+      undo.end();
+      undo = null;
+    }
+  }
+
   /** Locks any number of rows, in parts that fit into an answer. */
   List<LockedRows> lockParts(List<PlacedKey> keys, RowLockMode mode, boolean skipsLocked) {
     LockRequest request = new LockRequest(mode, skipsLocked, timeout.get(), waiter::deadline);
@@ -76,6 +105,9 @@ final class NodeLocks {
         keys,
         some -> {
           Outcome<LockedRows> locked = await(locking.lock(some, request));
+          if (undo != null) {
+            undo.onLocked(some, locked);
+          }
           if (locked instanceof Outcome.Refused<?> refused
               && refused.refusal().code() == RefusalCode.LOCKED) {
             throw SqlState.LOCK_NOT_AVAILABLE

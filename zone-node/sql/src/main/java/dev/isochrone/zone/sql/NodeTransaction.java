@@ -101,6 +101,9 @@ final class NodeTransaction implements StoreTransaction {
    */
   private boolean isHeld;
 
+  /** Whether the running statement may be undone, and run again. */
+  private boolean isAttempt;
+
   NodeTransaction(
       TableGrants grants, Options options, Waiter waiter, AtomicReference<SessionToken> seen) {
     this.context = grants.context();
@@ -136,6 +139,9 @@ final class NodeTransaction implements StoreTransaction {
   private Transaction held() {
     Transaction transaction = begun().transaction();
     isHeld = true;
+    if (isAttempt) {
+      begun().locks().beginAttempts();
+    }
     return transaction;
   }
 
@@ -182,6 +188,27 @@ final class NodeTransaction implements StoreTransaction {
           new Begun(
               begun.transaction(), begun.atBegin(), begun.transaction().newView(), begun.locks());
       begun.locks().nextStatement();
+    }
+  }
+
+  @Override
+  public void beginAttempts() {
+    isAttempt = isFlexible;
+  }
+
+  @Override
+  public boolean undoAttempt() {
+    return isAttempt
+        && !plain.hasWrites()
+        && isOpen()
+        && (begun == null || begun.locks().undoAttempt());
+  }
+
+  @Override
+  public void endAttempts() {
+    isAttempt = false;
+    if (begun != null) {
+      begun.locks().endAttempts();
     }
   }
 

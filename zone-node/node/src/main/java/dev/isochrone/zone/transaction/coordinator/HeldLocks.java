@@ -30,6 +30,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,16 +152,21 @@ final class HeldLocks {
 
   /** Forgets the grants after a mark, and returns their rows. Leaders need a {@link #weaken}. */
   synchronized SortedSet<StoredKey> dropSince(int mark) {
-    List<StoredKey> later = grants.subList(mark, grants.size());
+    SortedSet<StoredKey> dropped = dropSince(mark, any -> true);
+    grants.subList(mark, grants.size()).clear();
+    return dropped;
+  }
+
+  /** The same for some rows only. */
+  synchronized SortedSet<StoredKey> dropSince(int mark, Predicate<StoredKey> isUnwanted) {
     SortedSet<StoredKey> dropped = new TreeSet<>();
-    for (StoredKey key : later) {
+    for (StoredKey key : grants.subList(mark, grants.size())) {
       Held lock = held.get(key);
-      if (lock != null && lock.mark() >= mark) {
+      if (lock != null && lock.mark() >= mark && isUnwanted.test(key)) {
         dropLast(key);
         dropped.add(key);
       }
     }
-    later.clear();
     return dropped;
   }
 

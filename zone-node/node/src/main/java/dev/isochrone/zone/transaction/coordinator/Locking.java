@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,6 +147,12 @@ public final class Locking {
   /** Gives back the locks after a mark. The writes since then must be rolled back already. */
   public CompletableFuture<Outcome<Step.Ok>> unlockSince(int mark) {
     return transaction.statement(() -> giveBack(locks.dropSince(mark)));
+  }
+
+  /** The same for some rows only. */
+  public CompletableFuture<Outcome<Step.Ok>> unlockSince(
+      int mark, Predicate<StoredKey> isUnwanted) {
+    return transaction.statement(() -> giveBack(locks.dropSince(mark, isUnwanted)));
   }
 
   /** Gives back the last lock of each of these rows, unless the transaction has written it. */

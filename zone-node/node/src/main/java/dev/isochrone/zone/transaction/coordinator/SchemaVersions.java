@@ -5,7 +5,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -16,11 +16,20 @@ final class SchemaVersions {
   static final Refusal CHANGED =
       Refusals.conflict("the definition of a table has changed during the transaction");
 
-  private final Map<Integer, Integer> byTable = new HashMap<>();
+  private final Map<Integer, Integer> byTable = new LinkedHashMap<>();
 
   /** The earliest version of a table counts. */
   void add(TableSpec table) {
     byTable.merge(table.id(), table.versions().schema(), Math::min);
+  }
+
+  int count() {
+    return byTable.size();
+  }
+
+  /** Forgets the tables that were added after the first ones. */
+  void keepFirst(int count) {
+    byTable.keySet().stream().skip(count).toList().forEach(byTable::remove);
   }
 
   /** A table without a definition only gains columns, which earlier writes need not know. */

@@ -404,6 +404,16 @@ public final class Transaction {
     reads.expectPresent(key.stored(), found);
   }
 
+  /** The number of tables on whose definitions it depends. */
+  public int tableCount() {
+    return writes.schemas().count();
+  }
+
+  /** Frees the commit from the definitions of later tables, whose writes were rolled back. */
+  public void keepTables(int count) {
+    writes.schemas().keepFirst(count);
+  }
+
   /** The rows that its commit must write or validate. */
   public long rowCount() {
     return Math.max(writes.all().size(), isReadOnly() ? 0 : reads.count());

@@ -1,0 +1,79 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.zone.transaction.coordinator.LockedRows;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Undoes the failed attempts of one statement. The rows that they have locked stay locked, so other
+ * writers can't fail the statement forever. Keys without a row don't, because a row may be about to
+ * move there. Not thread-safe.
+ */
+final class StatementUndo {
+  /** The savepoints of sessions have numbers as names. */
+  private static final String SAVEPOINT = "statement";
+
+  private final Transaction transaction;
+  private final Waiter waiter;
+  private final int lockMark;
+  private final int tableCount;
+
+  /** The rows that the present attempt has locked. */
+  private final List<StoredKey> locked = new ArrayList<>();
+
+  /** The rows that only earlier attempts have locked. */
+  private final Set<StoredKey> kept = new HashSet<>();
+
+  private boolean hasLostLock;
+
+  StatementUndo(Transaction transaction, Waiter waiter) {
+    this.transaction = transaction;
+    this.waiter = waiter.uncancellable();
+    this.lockMark = transaction.locking().mark();
+    this.tableCount = transaction.tableCount();
+    SqlErrors.throwIfRefused(transaction.savepoint(SAVEPOINT));
+  }
+
+  void onLocked(List<PlacedKey> keys, Outcome<LockedRows> outcome) {
+    if (outcome instanceof Outcome.Refused<?> refused) {
+      hasLostLock |= Refusals.is(Refusals.CHANGED, refused.refusal());
+    } else if (outcome instanceof Outcome.Done<LockedRows> done) {
+      for (int i = 0; i < keys.size(); i++) {
+        StoredKey key = keys.get(i).stored();
+        if (kept.remove(key) || done.value().rows().get(i).document().isPresent()) {
+          locked.add(key);
+        }
+      }
+    }
+  }
+
+  /** Returns false if the transaction can't commit any more. */
+  boolean undo() {
+    if (hasLostLock || transaction.rollBackTo(SAVEPOINT).isPresent()) {
+      return false;
+    }
+    transaction.keepTables(tableCount);
+    kept.addAll(locked);
+    locked.clear();
+    unlock(key -> !kept.contains(key));
+    return true;
+  }
+
+  void end() {
+    if (transaction.release(SAVEPOINT).isEmpty() && !kept.isEmpty()) {
+      unlock(kept::contains);
+    }
+  }
+
+  private void unlock(Predicate<StoredKey> isUnwanted) {
+    var unused = waiter.await(transaction.locking().unlockSince(lockMark, isUnwanted));
+  }
+}
