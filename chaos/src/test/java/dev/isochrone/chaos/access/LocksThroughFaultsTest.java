@@ -110,6 +110,24 @@ class LocksThroughFaultsTest {
   }
 
   @Test
+  void skipLocked_ofAnUncommittedInsert_isValidatedWhenSerializable() throws SQLException {
+    try (Sql first = connect();
+        Sql second = connect()) {
+      first.run(
+          "CREATE TABLE seat (id int PRIMARY KEY)",
+          "BEGIN ISOLATION LEVEL SERIALIZABLE",
+          "INSERT INTO seat VALUES (1)");
+      second.run(
+          "BEGIN ISOLATION LEVEL SERIALIZABLE",
+          "INSERT INTO seat VALUES (2)",
+          "SELECT FROM seat WHERE id = 1 FOR UPDATE SKIP LOCKED");
+      first.run("SELECT FROM seat WHERE id = 2 FOR UPDATE SKIP LOCKED", "COMMIT");
+
+      assertThat(second.state("COMMIT")).isEqualTo("40001");
+    }
+  }
+
+  @Test
   @Tag("full")
   void pgbench_throughASplitATransferAndAKill_hasNoFailedTransaction() throws Throwable {
     try (Sql sql = connect()) {

@@ -58,7 +58,7 @@ public record RowLocker(StoreTransaction transaction, Table table) {
     boolean canUnlock = transaction.canUnlock(table.spec());
     LockedRow locked = lock(List.of(key), mode, canUnlock ? LockWait.SKIP_LOCKED : wait).get(0);
     Optional<@Nullable Object[]> row = decode(key, locked).filter(isWanted);
-    if (row.isEmpty() && canUnlock) {
+    if (canUnlock ? row.isEmpty() : locked.isSkipped()) {
       giveBack(List.of(key), List.of(locked), any -> true);
       return List.of();
     }
@@ -98,24 +98,19 @@ public record RowLocker(StoreTransaction transaction, Table table) {
    * because the transactions with children of a row may still update it.
    */
   public void lockKeys(List<@Nullable Object[]> lockedRows) {
-    List<@Nullable Object[]> waiting = lockedRows;
+    List<Key> keys = Lists.transform(lockedRows, RowCodec::keyOf);
     if (transaction.canUnlock(table.spec())) {
-      List<LockedRow> tried =
-          lock(
-              Lists.transform(lockedRows, RowCodec::keyOf),
-              RowLockMode.KEY_WRITE,
-              LockWait.SKIP_LOCKED);
-      waiting =
-          IntStream.range(0, tried.size())
-              .filter(i -> tried.get(i).isSkipped())
-              .mapToObj(lockedRows::get)
-              .toList();
-      transaction.unlock(table.spec(), Lists.transform(waiting, RowCodec::keyOf));
+      List<LockedRow> tried = lock(keys, RowLockMode.KEY_WRITE, LockWait.SKIP_LOCKED);
+      if (tried.stream().noneMatch(LockedRow::isSkipped)) {
+        return;
+      }
+      giveBack(keys, tried, any -> true);
+      transaction.unlock(table.spec(), keys);
     }
     List<Optional<@Nullable Object[]>> newest =
-        lockFound(waiting, RowLockMode.KEY_WRITE, LockWait.WAIT);
-    for (int i = 0; i < waiting.size(); i++) {
-      if (!Arrays.equals(waiting.get(i), newest.get(i).orElse(null))) {
+        lockFound(lockedRows, RowLockMode.KEY_WRITE, LockWait.WAIT);
+    for (int i = 0; i < keys.size(); i++) {
+      if (!Arrays.equals(lockedRows.get(i), newest.get(i).orElse(null))) {
         throw changed();
       }
     }

@@ -170,7 +170,23 @@ public final class TableReader {
 
   private Iterator<@Nullable Object[]> findByEntries(Table table, Lookup lookup, Guard guard) {
     Index index = lookup.index();
-    Iterator<Row> entries = entries(lookup, guard);
+    if (guard != Guard.PRESENCE) {
+      return rowsOf(table, index, entries(lookup, guard), guard);
+    }
+    // The holder for which a row's lock has waited may have changed the entry.
+    for (List<Row> entries = Lists.newArrayList(entries(lookup, guard)); ; ) {
+      List<@Nullable Object[]> rows =
+          Lists.newArrayList(rowsOf(table, index, entries.iterator(), guard));
+      List<Row> now = Lists.newArrayList(entries(lookup, guard));
+      if (now.equals(entries)) {
+        return rows.iterator();
+      }
+      entries = now;
+    }
+  }
+
+  private Iterator<@Nullable Object[]> rowsOf(
+      Table table, Index index, Iterator<Row> entries, Guard guard) {
     return inBatches(
         entries,
         batch -> {

@@ -126,7 +126,10 @@ public interface StoreTransaction {
     return false;
   }
 
-  /** Gives back the last lock of each of these rows, unless the transaction has written it. */
+  /**
+   * Gives back the statement's last lock of each of these rows, unless the transaction has written
+   * it.
+   */
   default void unlock(TableSpec table, List<Key> keys) {}
 
   /** Limits each later wait for a lock. Zero means no limit. */

@@ -65,8 +65,11 @@ final class ForeignKeys {
       List<Integer> columns = reference.childColumns();
       List<@Nullable Object[]> children =
           newChildren.computeIfAbsent(reference, same -> new ArrayList<>());
+      // During an upgrade, the removal of a parent may not learn that its child has another key.
+      boolean checksMoved = !context.transaction().canUnlock(table.spec());
       for (RowEdit change : changes) {
-        if (change.after() != null && change.affects(columns)) {
+        if (change.after() != null
+            && (change.affects(columns) || (checksMoved && change.affectsKey()))) {
           children.add(change.after());
         }
       }

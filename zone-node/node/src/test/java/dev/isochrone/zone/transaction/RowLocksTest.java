@@ -89,6 +89,33 @@ class RowLocksTest extends BankFixture {
   }
 
   @Test
+  void commit_ofAnUpdatedParent_doesNotWaitForAPreparedChild() {
+    Transaction child = begin(banks.asia);
+    done(lock(child, ann, RowLockMode.KEY_SHARE));
+    put(child, bob, 1);
+    banks.network =
+        call -> call instanceof Call.Conclude ? TwoBanks.Fate.HOLD : TwoBanks.Fate.DELIVER;
+    var prepared = tryCommit(child);
+
+    done(commit(transfer(begin(banks.eu), ann, amy)));
+
+    assertThat(prepared).isNotDone();
+    banks.heal();
+    done(prepared);
+  }
+
+  @Test
+  void unlock_lockOfAnEarlierStatement_stays() {
+    Transaction holder = begin(banks.eu);
+    done(lock(holder, ann, RowLockMode.WRITE));
+
+    done(holder.locking().unlock(List.of(place(ann)), holder.locking().mark()));
+
+    assertThat(banks.eu.gateway.writes().locks().owners()).containsExactly(holder.id());
+    holder.rollBack();
+  }
+
+  @Test
   void lock_afterAChangeOfTheKey_namesItsTime() {
     Transaction mover = begin(banks.asia);
     LockedRows before = done(lock(mover, ann, RowLockMode.KEY_WRITE));

@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
  * calls block. Not thread-safe.
  */
 final class NodeLocks {
-  /**
-   * How often a commit repeats the search for children. Each time, a split or a move has met it.
-   */
-  private static final int SEARCHES_MAX = 20;
+  private static final int REPAIRS_MAX = 20;
+
+  /** Waiting for the writers of a parent can deadlock, so only later repairs do it. */
+  private static final int IMPATIENT_REPAIRS = 2;
 
   private record Savepoint(String name, int lockMark, int searchCount) {}
 
@@ -58,6 +58,9 @@ final class NodeLocks {
   /** The earliest time at which the statement has seen a row that it skipped. */
   private HlcTimestamp skippedAt = HlcTimestamp.MAX;
 
+  /** The locks before it are those of earlier statements. */
+  private int statementMark;
+
   /** Null unless the running statement can be repeated, and has something to undo. */
   private @Nullable StatementUndo undo;
 
@@ -71,6 +74,7 @@ final class NodeLocks {
   }
 
   void nextStatement() {
+    statementMark = locking.mark();
     children = Optional.empty();
     skippedAt = HlcTimestamp.MAX;
   }
@@ -161,7 +165,7 @@ final class NodeLocks {
 
   void unlock(List<PlacedKey> keys) {
     if (!keys.isEmpty()) {
-      Step.Ok unused = SqlErrors.valueOf(await(locking.unlock(keys)));
+      Step.Ok unused = SqlErrors.valueOf(await(locking.unlock(keys, statementMark)));
     }
   }
 
@@ -187,6 +191,7 @@ final class NodeLocks {
 
   void rollBackTo(String name) {
     Savepoint savepoint = popTo(name);
+    statementMark = Math.min(statementMark, savepoint.lockMark());
     searches.subList(savepoint.searchCount(), searches.size()).clear();
     var unused = waiter.uncancellable().await(locking.unlockSince(savepoint.lockMark()));
   }
@@ -207,7 +212,7 @@ final class NodeLocks {
    *
    * <pre>
    *   conflict                                   before the next attempt
-   *   a parent in another region was updated     lock the parents as SHARE
+   *   a parent in another region was updated     read the parents again, and lock them as SHARE
    *   a removed parent may have a new child      search again
    *   an election, a split, another commit       pause
    * </pre>
@@ -224,10 +229,10 @@ final class NodeLocks {
       if (!(outcome instanceof Outcome.Refused<?> refused)
           || !transaction.isOpen()
           || !needsRepair(refused.refusal())
-          || attempt == SEARCHES_MAX) {
+          || attempt == REPAIRS_MAX) {
         return outcome;
       } else if (Refusals.is(Refusals.CHANGED, refused.refusal())) {
-        shareParents();
+        shareParents(/* waits= */ attempt >= IMPATIENT_REPAIRS);
       } else if (findsOrphans()) {
         return outcome;
       }
@@ -238,9 +243,10 @@ final class NodeLocks {
     return Refusals.is(Refusals.CHANGED, refusal) || Refusals.is(Refusals.CHECKED, refusal);
   }
 
-  private void shareParents() {
+  private void shareParents(boolean waits) {
     try {
-      var unused = lockParts(locking.needed(), RowLockMode.SHARE, /* skipsLocked= */ false);
+      var unused = lockParts(locking.needed(), RowLockMode.SHARE, /* skipsLocked= */ !waits);
+      unused = lockParts(locking.needed(), RowLockMode.KEY_SHARE, /* skipsLocked= */ false);
     } catch (RefusedException e) {
       throw SqlErrors.of(e.refusal());
     }

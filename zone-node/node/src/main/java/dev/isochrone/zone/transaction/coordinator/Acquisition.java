@@ -19,8 +19,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * Takes the locks of one request, in the order that all transactions use. If it fails, it gives
- * them back. Only {@link #cancel} may come from another thread.
+ * Takes the locks of one request, in the order that all transactions use. If it fails in time, it
+ * gives them back. Only {@link #cancel} may come from another thread.
  */
 final class Acquisition {
   /** After this wait, others can see it, and the search for a deadlock begins. */
@@ -65,6 +65,9 @@ final class Acquisition {
         .always(waits::end)
         .orElse(
             refusal -> {
+              if (isOutOfTime()) {
+                return Step.refused(refusal);
+              }
               SortedSet<StoredKey> asked = locks.dropSince(mark);
               asked.addAll(keys.keySet());
               return locks.weaken(asked).then(any -> Step.refused(refusal));
@@ -107,9 +110,14 @@ final class Acquisition {
               if (refusal.code() == RefusalCode.LOCKED) {
                 return Step.done(new Reply.Waiting(List.of())); // The holder is committing.
               }
+              waits.end();
               batches = List.of();
               return Step.refused(refusal);
             });
+  }
+
+  private boolean isOutOfTime() {
+    return request.deadline().get().remainingNanos() < TIME_LEFT_MIN.toNanos();
   }
 
   private Duration limit(Duration patience) {
@@ -130,9 +138,7 @@ final class Acquisition {
 
   private Step<List<Reply.Locked>> keepWaiting(List<TransactionId> holders) {
     TimeLimit deadline = request.deadline().get();
-    if (isCancelled
-        || deadline.remainingNanos() < TIME_LEFT_MIN.toNanos()
-        || (!request.timeout().isZero() && timeout.isExpired())) {
+    if (isCancelled || isOutOfTime() || (!request.timeout().isZero() && timeout.isExpired())) {
       String by = holders.isEmpty() ? "" : " by transaction " + holders.get(0);
       return Step.refused(Refusal.of(RefusalCode.LOCKED, "the row is locked" + by));
     }

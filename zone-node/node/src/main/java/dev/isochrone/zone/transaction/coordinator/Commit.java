@@ -3,6 +3,7 @@ package dev.isochrone.zone.transaction.coordinator;
 import com.google.common.collect.Streams;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
@@ -96,7 +97,14 @@ record Commit(
     Routes routes = calls.routes();
     writes.schemas().check(routes);
     reads.parents().checkHomes(routes);
-    CommitPlan plan = CommitPlan.of(routes, reads, writes, calls::isLocal, waivesStandbys);
+    CommitPlan plan =
+        CommitPlan.of(
+            routes,
+            reads,
+            writes,
+            calls::isLocal,
+            waivesStandbys,
+            calls.isOn(FormatFeature.LOCK_MODES));
     checkConcern(routes, plan, concern);
     plan.shares().keySet().forEach(locks::add);
     return plan.isOnePhase()

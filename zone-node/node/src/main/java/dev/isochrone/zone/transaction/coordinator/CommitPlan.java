@@ -10,6 +10,8 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.partition.replica.WriteLimits;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.RowCommand;
@@ -56,11 +58,11 @@ record CommitPlan(
       return mutations.stream().filter(each -> !each.isCheck()).toList();
     }
 
-    private void checkOnlyPresence(Set<StoredKey> keys) {
+    private void checkOnlyPresence(Set<StoredKey> keys, Mutation.Effect check) {
       mutations.replaceAll(
           each ->
               each.isCheck() && keys.contains(each.key())
-                  ? Mutation.presenceCheck(each.key(), each.routedBy())
+                  ? Mutation.presenceCheck(each.key(), each.routedBy(), check)
                   : each);
     }
 
@@ -77,7 +79,8 @@ record CommitPlan(
       Reads reads,
       WriteBuffer writes,
       Predicate<Origin> isLocal,
-      boolean waivesStandbys)
+      boolean waivesStandbys,
+      boolean hasKeyChecks)
       throws RefusedException {
     SortedMap<OriginPartition, Share> shares = new TreeMap<>();
     Function<OriginPartition, Share> shareOf =
@@ -102,9 +105,7 @@ record CommitPlan(
                       Routes.routedBy(row),
                       write.writtenBy(),
                       Optional.empty(),
-                      writes.formerKeys().contains(key)
-                          ? Mutation.Effect.KEY_CHANGE
-                          : Mutation.Effect.WRITE));
+                      effect(key, write, reads, writes)));
     }
     for (ScannedRange range : reads.ranges()) {
       shareOf.apply(range.partition(routes)).ranges().add(range.restated(routes));
@@ -120,13 +121,33 @@ record CommitPlan(
             .findFirst();
     // A cut could revert the return of a deleted row, so over regions the version must hold.
     if (deputy.isEmpty()) {
-      shares.values().forEach(share -> share.checkOnlyPresence(reads.needed().keySet()));
+      Set<StoredKey> rows =
+          Sets.filter(
+              reads.needed().keySet(),
+              key -> routes.directory().table(key.tableId()).filter(CommitPlan::isIndex).isEmpty());
+      Mutation.Effect check =
+          hasKeyChecks ? Mutation.Effect.KEY_CHECK : Mutation.Effect.PRESENCE_CHECK;
+      shares.values().forEach(share -> share.checkOnlyPresence(rows, check));
     }
     return new CommitPlan(
         shares,
         new Deciders(primary, deputy, routes.homeVersion()),
         deputy.isPresent() ? standbys(routes, shares) : Collections.emptySortedMap(),
         reads.parents().searchedAt());
+  }
+
+  /** An entry must keep its version, because the next one may name another row. */
+  static boolean isIndex(TableSpec table) {
+    return table.attributes().links().kind() == Links.Kind.INDEX;
+  }
+
+  private static Mutation.Effect effect(
+      StoredKey key, WriteBuffer.Write write, Reads reads, WriteBuffer writes) {
+    boolean isUpdatedParent =
+        write.payload().isPresent() && reads.parents().searchedAt().containsKey(key);
+    return isUpdatedParent || writes.formerKeys().contains(key)
+        ? Mutation.Effect.KEY_CHANGE
+        : Mutation.Effect.WRITE;
   }
 
   private static SortedMap<OriginPartition, List<Mutation>> standbys(

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldLocks {
   /** A leader that has not answered by then is being replaced, and the next one collects. */
-  private static final Duration WEAKENING_MAX = Duration.ofSeconds(1);
+  private static final Duration WEAKENING_MAX = Duration.ofSeconds(3);
 
   /**
    * The lock of a row.
@@ -161,18 +161,21 @@ final class HeldLocks {
   synchronized SortedSet<StoredKey> dropSince(int mark, Predicate<StoredKey> isUnwanted) {
     SortedSet<StoredKey> dropped = new TreeSet<>();
     for (StoredKey key : grants.subList(mark, grants.size())) {
-      Held lock = held.get(key);
-      if (lock != null && lock.mark() >= mark && isUnwanted.test(key)) {
-        dropLast(key);
+      if (isUnwanted.test(key) && dropLast(key, mark)) {
         dropped.add(key);
       }
     }
     return dropped;
   }
 
-  /** Forgets the last grant of a row. */
-  synchronized void dropLast(StoredKey key) {
+  /** Forgets the last grant of a row, and returns true, if it came after a mark. */
+  synchronized boolean dropLast(StoredKey key, int mark) {
+    Held last = held.get(key);
+    if (last == null || last.mark() < mark) {
+      return false;
+    }
     held.computeIfPresent(key, (same, lock) -> lock.before());
+    return true;
   }
 
   /** Tells leaders what is left of these locks. If that fails, they last until the end. */

@@ -155,11 +155,14 @@ public final class Locking {
     return transaction.statement(() -> giveBack(locks.dropSince(mark, isUnwanted)));
   }
 
-  /** Gives back the last lock of each of these rows, unless the transaction has written it. */
-  public CompletableFuture<Outcome<Step.Ok>> unlock(List<PlacedKey> keys) {
+  /**
+   * Gives back the last lock of each of these rows, if it came after a mark and the row is
+   * unwritten.
+   */
+  public CompletableFuture<Outcome<Step.Ok>> unlock(List<PlacedKey> keys, int mark) {
     SortedSet<StoredKey> unwritten = new TreeSet<>(Lists.transform(keys, PlacedKey::stored));
     unwritten.removeIf(key -> statements.writes().all().containsKey(key));
-    unwritten.forEach(locks::dropLast);
+    unwritten.removeIf(key -> !locks.dropLast(key, mark));
     return transaction.statement(() -> giveBack(unwritten));
   }
 
@@ -200,6 +203,7 @@ public final class Locking {
     for (StoredKey key : reads.needed().keySet()) {
       keys.add(node.calls().routes().place(key));
     }
+    keys.removeIf(key -> CommitPlan.isIndex(key.table()));
     return keys;
   }
 

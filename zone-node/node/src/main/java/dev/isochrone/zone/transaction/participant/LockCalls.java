@@ -95,7 +95,12 @@ record LockCalls(
       if (call.mode() == RowLockMode.KEY_WRITE) {
         open.events().watch(key);
       }
-      prepares.addAll(call.mode().isWrite() ? open.locking(key) : open.writing(key));
+      prepares.addAll(
+          switch (call.mode()) {
+            case KEY_WRITE -> open.locking(key);
+            case WRITE -> open.lockingVersion(key);
+            default -> open.writing(key);
+          });
     }
     if (call.mode() == RowLockMode.NONE) {
       locks.leave(call.id(), call.keys());
@@ -157,9 +162,13 @@ record LockCalls(
         .map(any -> Refusals.CHECKED);
   }
 
-  Step<Step.Ok> weaken(PartitionReplica leader, Call.Weaken call) throws RefusedException {
+  /** After its deadline, the owner may have asked for these locks again. */
+  Step<Step.Ok> weaken(PartitionReplica leader, Call.Weaken call, TimeLimit deadline)
+      throws RefusedException {
     admit(leader, call.kept().keySet());
-    return recovery.await(leader).always(() -> locks.weaken(call.id(), call.kept()));
+    return recovery
+        .await(leader)
+        .always(() -> locks.weaken(call.id(), deadline.isExpired() ? Map.of() : call.kept()));
   }
 
   /** A commit does not wait for a lock: its reads would be outdated by then. */

@@ -16,6 +16,7 @@ import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
@@ -39,6 +40,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
  */
 public final class LockRecovery {
   private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
+
+  /** Short, because the node whose death has caused an election refuses each attempt at once. */
+  private static final Duration REPEATS_MAX = Duration.ofMillis(300);
+
   private static final Duration VISIT_MAX = Duration.ofSeconds(5);
 
   private record Guest(Origin region, TimeLimit end) {}
@@ -90,10 +95,11 @@ public final class LockRecovery {
   /** Ends once a leader that serves its rows has their locks. */
   Step<Step.Ok> await(PartitionReplica leader) {
     PartitionIdentity identity = leader.metadata().identity().orElse(null);
-    if (identity == null || !calls.isOn(FormatFeature.LOCK_MODES)) {
+    if (identity == null) {
       return Step.OK;
     }
     Step<Step.Ok> next = new Step<>(new CompletableFuture<>());
+    Step<Step.Ok> first = calls.isOn(FormatFeature.LOCK_MODES) ? next : Step.OK;
     Tenure tenure =
         tenures.compute(
             identity.self().partition(),
@@ -102,7 +108,7 @@ public final class LockRecovery {
                     leader.groupId(),
                     leader.term(),
                     identity,
-                    last != null && last.covers(leader, identity) ? last.collected() : next));
+                    last != null && last.covers(leader, identity) ? last.collected() : first));
     if (tenure.collected().equals(next)) {
       locks.clear(identity::contains);
       Step<?> unused =
@@ -121,8 +127,12 @@ public final class LockRecovery {
 
   private Step<Step.Ok> collect(
       Origin region, NodeId node, List<SlotRange> slots, Optional<Reply.Holding> after) {
+    Call collect = new Call.Collect(calls.origin(), slots, after);
     return calls
-        .toNode(region, node, new Call.Collect(calls.origin(), slots, after), calls.in(SILENCE_MAX))
+        .repeat(
+            Refusals::isTransient,
+            calls.in(REPEATS_MAX),
+            () -> calls.toNode(region, node, collect, calls.in(SILENCE_MAX)))
         .then(
             reply -> {
               List<Reply.Holding> page = ((Reply.Holdings) reply).locks();

@@ -92,7 +92,7 @@ public final class Participant {
     } else if (call instanceof Call.Acquire acquire) {
       return lockCalls.acquire(leader, acquire, deadline);
     } else if (call instanceof Call.Weaken weaken) {
-      return lockCalls.weaken(leader, weaken).map(any -> DONE);
+      return lockCalls.weaken(leader, weaken, deadline).map(any -> DONE);
     } else if (call instanceof Call.Unlock unlock) {
       locks.release(unlock.id());
       return Step.done(DONE);

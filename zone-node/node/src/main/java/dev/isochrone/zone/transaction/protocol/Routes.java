@@ -28,6 +28,7 @@ import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.scan.Scan;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -139,10 +140,17 @@ public record Routes(Directory directory) {
     return group(rows);
   }
 
+  /** Orders partitions by their slots, so that a split keeps the order of the rows. */
   private List<Batch> group(List<LocatedRow> rows) {
-    SortedMap<OriginPartition, List<StoredKey>> groups = new TreeMap<>();
+    Map<OriginPartition, Integer> firstSlots = new HashMap<>();
+    SortedMap<OriginPartition, List<StoredKey>> groups =
+        new TreeMap<>(
+            Comparator.comparing(OriginPartition::origin)
+                .thenComparingInt(each -> firstSlots.getOrDefault(each, 0)));
     for (LocatedRow row : rows) {
-      groups.computeIfAbsent(partition(row), any -> new ArrayList<>()).add(row.place().key());
+      OriginPartition partition = partition(row);
+      firstSlots.putIfAbsent(partition, row.partition().slots().get(0).first());
+      groups.computeIfAbsent(partition, any -> new ArrayList<>()).add(row.place().key());
     }
     List<Batch> batches = new ArrayList<>();
     groups.forEach(

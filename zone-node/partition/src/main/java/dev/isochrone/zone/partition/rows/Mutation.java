@@ -29,12 +29,16 @@ public record Mutation(
   public enum Effect {
     /** It is put or deleted. */
     WRITE,
-    /** It is put or deleted, because an update has given its former content another key. */
+    /**
+     * It is put or deleted, because an update changes its key, or a column that children refer to.
+     */
     KEY_CHANGE,
     /** It stays as it is. */
     CHECK,
     /** It stays as it is, and must also exist. */
     PRESENCE_CHECK,
+    /** The same, but while either is prepared, it excludes only a deletion or a KEY_CHANGE. */
+    KEY_CHECK,
     /** It is deleted with the cause {@link Cause#ERASURE}. */
     ERASURE
   }
@@ -59,19 +63,22 @@ public record Mutation(
   }
 
   /** A check that the row exists, in any version. */
-  public static Mutation presenceCheck(StoredKey key, RoutedBy routedBy) {
+  public static Mutation presenceCheck(StoredKey key, RoutedBy routedBy, Effect check) {
     return new Mutation(
-        key,
-        Optional.empty(),
-        Condition.None.NONE,
-        routedBy,
-        NOT_WRITTEN,
-        Optional.empty(),
-        Effect.PRESENCE_CHECK);
+        key, Optional.empty(), Condition.None.NONE, routedBy, NOT_WRITTEN, Optional.empty(), check);
   }
 
   public boolean isCheck() {
-    return effect == Effect.CHECK || effect == Effect.PRESENCE_CHECK;
+    return effect == Effect.CHECK || needsPresence();
+  }
+
+  boolean needsPresence() {
+    return effect == Effect.PRESENCE_CHECK || effect == Effect.KEY_CHECK;
+  }
+
+  /** Whether it may leave children of the row without a parent. */
+  public boolean removesKey() {
+    return effect == Effect.KEY_CHANGE || (!isCheck() && document.isEmpty());
   }
 
   RowVersion.CauseOf cause() {

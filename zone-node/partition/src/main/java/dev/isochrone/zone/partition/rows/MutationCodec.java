@@ -21,6 +21,7 @@ public final class MutationCodec {
   private static final int CHECK = 3;
   private static final int ERASE = 4;
   private static final int PRESENCE_CHECK = 5;
+  private static final int KEY_CHECK = 6;
   private static final int CONTEXT_GIVEN = 1;
   private static final int HAS_HOME_VERSION = 2;
   private static final int CHANGES_KEY = 4;
@@ -47,6 +48,7 @@ public final class MutationCodec {
       case WRITE, KEY_CHANGE -> mutation.document().isPresent() ? PUT : DELETE;
       case CHECK -> CHECK;
       case PRESENCE_CHECK -> PRESENCE_CHECK;
+      case KEY_CHECK -> KEY_CHECK;
       case ERASURE -> ERASE;
     };
   }
@@ -55,6 +57,7 @@ public final class MutationCodec {
     return switch (kind) {
       case CHECK -> Mutation.Effect.CHECK;
       case PRESENCE_CHECK -> Mutation.Effect.PRESENCE_CHECK;
+      case KEY_CHECK -> Mutation.Effect.KEY_CHECK;
       case ERASE -> Mutation.Effect.ERASURE;
       default -> (flags & CHANGES_KEY) == 0 ? Mutation.Effect.WRITE : Mutation.Effect.KEY_CHANGE;
     };
@@ -85,7 +88,7 @@ public final class MutationCodec {
     int kind = in.u8();
     int flags = in.u8();
     if (kind < PUT
-        || kind > PRESENCE_CHECK
+        || kind > KEY_CHECK
         || (flags & ~(CONTEXT_GIVEN | HAS_HOME_VERSION | CHANGES_KEY)) != 0) {
       throw new FormatException(
           Problem.NEWER_FORMAT, "mutation of kind " + kind + ", flags " + flags);

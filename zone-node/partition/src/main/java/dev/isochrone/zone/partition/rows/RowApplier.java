@@ -472,7 +472,7 @@ public record RowApplier(
     } else if (mutation.condition() == Condition.Absent.ABSENT) {
       return !exists(newest);
     }
-    return mutation.effect() != Mutation.Effect.PRESENCE_CHECK || exists(newest);
+    return !mutation.needsPresence() || exists(newest);
   }
 
   private static boolean exists(Optional<StoredRow> newest) {

@@ -1,10 +1,12 @@
 package dev.isochrone.zone.partition.rows;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.StoredKey;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Predicate;
 
 /**
@@ -13,10 +15,12 @@ import java.util.function.Predicate;
  * row. Apply must not read them. Thread-safe.
  */
 public final class RowEvents {
-  private static final int BUCKETS = 256;
+  private static final int KEY_CHANGES_MAX = 1_024;
 
-  /** By the hashes of the former keys, because such updates are rare. */
-  private final AtomicLongArray keyChanges = new AtomicLongArray(BUCKETS);
+  /** By the hashes of the former keys, the oldest first. */
+  @GuardedBy("this") private final Map<Integer, HlcTimestamp> keyChanges = new LinkedHashMap<>();
+
+  @GuardedBy("this") private HlcTimestamp forgottenKeyChange = HlcTimestamp.MIN;
 
   /** Checks are frequent, so only watched rows have times of their own. */
   private final Map<StoredKey, HlcTimestamp> watched = new ConcurrentHashMap<>();
@@ -26,7 +30,7 @@ public final class RowEvents {
   /** Call it before readers can see the mutation. */
   void onCommit(Mutation mutation, HlcTimestamp at) {
     if (mutation.effect() == Mutation.Effect.KEY_CHANGE) {
-      keyChanges.set(bucket(mutation.key()), at.packed());
+      onKeyChange(mutation.key().hashCode(), at);
     } else if (mutation.isCheck()) {
       synchronized (this) {
         lastCheck = at;
@@ -35,8 +39,18 @@ public final class RowEvents {
     }
   }
 
-  public HlcTimestamp keyChangedAt(StoredKey key) {
-    return new HlcTimestamp(keyChanges.get(bucket(key)));
+  private synchronized void onKeyChange(int hash, HlcTimestamp at) {
+    keyChanges.remove(hash);
+    keyChanges.put(hash, at);
+    if (keyChanges.size() > KEY_CHANGES_MAX) {
+      Iterator<HlcTimestamp> oldest = keyChanges.values().iterator();
+      forgottenKeyChange = oldest.next();
+      oldest.remove();
+    }
+  }
+
+  public synchronized HlcTimestamp keyChangedAt(StoredKey key) {
+    return keyChanges.getOrDefault(key.hashCode(), forgottenKeyChange);
   }
 
   public HlcTimestamp checkedAt(StoredKey key) {
@@ -51,9 +65,5 @@ public final class RowEvents {
 
   public void watchOnly(Predicate<StoredKey> isNeeded) {
     watched.keySet().removeIf(isNeeded.negate());
-  }
-
-  private static int bucket(StoredKey key) {
-    return Math.floorMod(key.hashCode(), BUCKETS);
   }
 }

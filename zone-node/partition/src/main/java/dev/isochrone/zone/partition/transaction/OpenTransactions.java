@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -65,6 +66,8 @@ public final class OpenTransactions {
   private final Map<TransactionId, List<Prepared>> byId = new ConcurrentHashMap<>();
   private final NavigableMap<Bytes, Prepared> writers = new ConcurrentSkipListMap<>();
   private final Map<StoredKey, List<Prepared>> readers = new ConcurrentHashMap<>();
+  private final Map<StoredKey, List<Prepared>> keyReaders = new ConcurrentHashMap<>();
+  private final Set<StoredKey> removedKeys = ConcurrentHashMap.newKeySet();
   private final NavigableMap<HlcTimestamp, Scanner> scanners = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, Verdict> verdicts = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, List<Intended>> intents = new ConcurrentSkipListMap<>();
@@ -169,8 +172,14 @@ public final class OpenTransactions {
     return List.copyOf(distinct.values());
   }
 
-  /** The prepares that keep others from writing the row. */
+  /** The prepares that keep others from deleting the row. */
   public List<Prepared> locking(StoredKey key) {
+    List<Prepared> children = keyReaders.get(key);
+    return children == null ? lockingVersion(key) : concat(children, lockingVersion(key));
+  }
+
+  /** The prepares that keep others from any write of the row. */
+  public List<Prepared> lockingVersion(StoredKey key) {
     if (byId.isEmpty()) {
       return List.of();
     }
@@ -186,7 +195,13 @@ public final class OpenTransactions {
 
   /** The prepares whose locks keep the mutation from being applied. */
   public List<Prepared> blocking(Mutation mutation) {
-    return mutation.isCheck() ? writing(mutation.key()) : locking(mutation.key());
+    StoredKey key = mutation.key();
+    if (mutation.isCheck()) {
+      return (mutation.effect() != Mutation.Effect.KEY_CHECK || removedKeys.contains(key))
+          ? writing(key)
+          : List.of();
+    }
+    return mutation.removesKey() ? locking(key) : lockingVersion(key);
   }
 
   /** The latest time up to this one below which no prepared transaction can commit. */
@@ -200,9 +215,12 @@ public final class OpenTransactions {
     byId.merge(prepared.id(), List.of(prepared), OpenTransactions::concat);
     for (Mutation mutation : prepared.command().mutations()) {
       if (mutation.isCheck()) {
-        readers.merge(mutation.key(), List.of(prepared), OpenTransactions::concat);
+        readersOf(mutation).merge(mutation.key(), List.of(prepared), OpenTransactions::concat);
       } else {
         writers.put(mutation.key().bytes(), prepared);
+        if (mutation.removesKey()) {
+          removedKeys.add(mutation.key());
+        }
       }
     }
     if (!prepared.command().ranges().isEmpty()) {
@@ -226,9 +244,10 @@ public final class OpenTransactions {
     for (Prepared prepared : prepares(id)) {
       for (Mutation mutation : prepared.command().mutations()) {
         if (mutation.isCheck()) {
-          readers.computeIfPresent(mutation.key(), (key, all) -> without(id, all));
+          readersOf(mutation).computeIfPresent(mutation.key(), (key, all) -> without(id, all));
         } else {
           writers.remove(mutation.key().bytes());
+          removedKeys.remove(mutation.key());
         }
       }
       scanners.remove(prepared.at());
@@ -254,6 +273,10 @@ public final class OpenTransactions {
   void forget(TransactionId id) {
     verdicts.remove(id);
     intents.remove(id);
+  }
+
+  private Map<StoredKey, List<Prepared>> readersOf(Mutation check) {
+    return check.effect() == Mutation.Effect.KEY_CHECK ? keyReaders : readers;
   }
 
   private static <T> List<T> concat(List<T> first, List<T> second) {
