@@ -21,13 +21,10 @@ public final class TransactionLimits {
   /** A transaction that only reads may be idle for so long instead. */
   public static final Duration AGE_MAX = Duration.ofMinutes(5);
 
-  public static final int SAVEPOINTS_MAX = 4_096;
+  public static final int SAVEPOINTS_MAX = 100_000;
 
-  /**
-   * SQL passes its savepoints on when the transaction first uses a table. Until then it may have so
-   * many.
-   */
-  public static final int PENDING_SAVEPOINTS_MAX = 100_000;
+  /** The writes that a transaction has replaced, but keeps for its open savepoints and cursors. */
+  public static final int REPLACED_WRITES_MAX = 4 * ROWS_MAX;
 
   /**
    * SQL turns a transaction that fills empty tables into a load before it reaches {@link

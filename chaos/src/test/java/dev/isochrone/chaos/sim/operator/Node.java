@@ -286,7 +286,7 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
                 bound.clock(),
                 new TransactionNetwork(this),
                 scheduler.random()::nextLong,
-                MemoryBudget.DEFAULT.writeBytes()),
+                MemoryBudget.DEFAULT.transactionBytes()),
             new Feeds(
                 local,
                 gateway,

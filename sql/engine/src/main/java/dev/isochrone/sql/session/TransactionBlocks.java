@@ -357,10 +357,9 @@ final class TransactionBlocks {
 
   void savepoint(String name) {
     checkInBlock("SAVEPOINT");
-    if (savepoints.size() >= TransactionLimits.PENDING_SAVEPOINTS_MAX) {
+    if (savepoints.size() >= TransactionLimits.SAVEPOINTS_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED
-          .error(
-              "a transaction has at most %s savepoints", TransactionLimits.PENDING_SAVEPOINTS_MAX)
+          .error("a transaction has at most %s savepoints", TransactionLimits.SAVEPOINTS_MAX)
           .withHint("RELEASE those that are no longer needed.");
     }
     Savepoint savepoint = new Savepoint(name, ++mark, settings.snapshot());

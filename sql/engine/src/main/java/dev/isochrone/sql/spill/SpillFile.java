@@ -19,9 +19,9 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The temporary file of one statement. It is encrypted by AES in counter mode, with a key that only
- * this object has. Linux removes its name when it is opened, so a crash leaves nothing behind. Not
- * thread-safe.
+ * The temporary file of one statement or transaction. It is encrypted by AES in counter mode, with
+ * a key that only this object has. Linux removes its name when it is opened, so a crash leaves
+ * nothing behind. Not thread-safe.
  */
 public final class SpillFile implements AutoCloseable {
   private static final int AES_BYTES = 16;
@@ -89,14 +89,21 @@ public final class SpillFile implements AutoCloseable {
     }
   }
 
-  private void flush() {
-    space.reserve(buffer.size());
-    flushed += buffer.size();
-    ByteBuffer encrypted = ByteBuffer.wrap(encryption.update(buffer.toArray()));
-    buffer = new ByteWriter(2 * BUFFER_BYTES);
+  /**
+   * Writes the appended bytes. A failure loses them; the file stays usable, with all earlier ones.
+   */
+  public void flush() {
+    if (buffer.size() == 0) {
+      return;
+    }
+    byte[] plain = buffer.toArray();
+    buffer = new ByteWriter();
+    space.reserve(plain.length);
+    flushed += plain.length;
+    ByteBuffer encrypted = ByteBuffer.wrap(encryption.update(plain));
     try {
       while (encrypted.hasRemaining()) {
-        channel.write(encrypted);
+        channel.write(encrypted, flushed - encrypted.remaining());
       }
     } catch (IOException e) {
       throw failed(e);
@@ -109,7 +116,7 @@ public final class SpillFile implements AutoCloseable {
 
   private static SqlException failed(Exception cause) {
     return SqlState.SYSTEM_ERROR
-        .error("the temporary file of the statement has failed: %s", cause.getMessage())
+        .error("a temporary file has failed: %s", cause.getMessage())
         .withHint("Check the node's disk, or use another node.");
   }
 

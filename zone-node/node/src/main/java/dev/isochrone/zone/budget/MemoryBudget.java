@@ -65,6 +65,11 @@ public record MemoryBudget(long heapBytes, long engineCacheBytes) {
     return rest() / 32;
   }
 
+  /** Open transactions besides the largest, and as much again for their commits. */
+  public long transactionBytes() {
+    return rest() / 8;
+  }
+
   /** Changes of other regions that were received and are not applied yet. */
   public long linkBytes() {
     return rest() / 32;

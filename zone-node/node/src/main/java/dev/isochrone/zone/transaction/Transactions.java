@@ -55,7 +55,7 @@ public final class Transactions {
    * Starts no threads.
    *
    * @param random supplies the ids of write sessions
-   * @param bytesMax a large transaction grows only while all others together use less memory
+   * @param bytesMax the memory of all open transactions besides the largest
    */
   public Transactions(
       LocalNode self,
@@ -72,7 +72,8 @@ public final class Transactions {
     this.participant = new Participant(homes, replicas, environment, lockRecovery);
     this.recovery = new Recovery(calls, self, replicas, gateway.writes().locks());
     this.cuts = new Cuts(homes, replicas, new Verdicts(calls), environment);
-    this.coordinator = new Coordinator(self, gateway, calls, clock, random, bytesMax);
+    this.coordinator =
+        new Coordinator(self, gateway, calls, environment.spills(), clock, random, bytesMax);
   }
 
   public Coordinator coordinator() {

@@ -590,24 +590,6 @@ class TransactionsTest extends BankFixture {
   }
 
   @Test
-  void write_othersHaveUsedUpTheMemory_isRefusedOnlyToLargeTransactions() {
-    Optional<Document> large = Optional.of(Document.of(Map.of("filler", "x".repeat(1_000_000))));
-    List<Transaction> others = List.of(banks.eu.begin(), banks.eu.begin());
-    for (int i = 0; i < 50; i++) {
-      done(others.get(i % 2).write(name("eu-west/" + (1_000 + i)), large, banks.deadline()));
-    }
-    Transaction growing = banks.eu.begin();
-
-    done(commit(transfer(banks.eu, ann, bob)));
-    done(growing.write(name(ann), large, banks.deadline()));
-    assertThat(codeOf(growing.write(name(bob), large, banks.deadline())))
-        .isEqualTo(RefusalCode.OVERLOADED);
-
-    growing.rollBack();
-    others.forEach(Transaction::rollBack);
-  }
-
-  @Test
   void begin_tooManyAreOpen_isRefused() {
     List<Transaction> open =
         Stream.generate(banks.eu::begin).limit(TransactionLimits.OPEN_MAX).toList();

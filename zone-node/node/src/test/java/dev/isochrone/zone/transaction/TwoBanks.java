@@ -75,6 +75,7 @@ import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.history.HistoryConfig;
 import dev.isochrone.zone.store.history.MemoryHistoryFiles;
 import dev.isochrone.zone.store.kv.MemoryEngine;
+import dev.isochrone.zone.transaction.coordinator.MemoryFiles;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.CallCodec;
@@ -106,6 +107,7 @@ import java.util.stream.Stream;
 final class TwoBanks implements AutoCloseable {
   static final TableName ACCOUNTS = TableName.parse("accounts");
   static final TableName PLAIN = TableName.parse("plain");
+  private static final long MEMORY_BYTES = 8 << 20;
   private static final Duration TICK = Duration.ofMillis(50);
   private static final Refusal UNREACHABLE =
       Refusal.later(RefusalCode.HOME_UNREACHABLE, "no answer", TICK);
@@ -143,6 +145,7 @@ final class TwoBanks implements AutoCloseable {
     final HybridClock clock;
     final Gateway gateway;
     final Transactions transactions;
+    final MemoryFiles files = new MemoryFiles();
     long offsetMillis;
     boolean isDiskFull;
 
@@ -178,7 +181,8 @@ final class TwoBanks implements AutoCloseable {
               new MemoryBudget(256L << 20, 32L << 20),
               Runnable::run);
       transactions =
-          new Transactions(self, gateway, local, clock, this, () -> ids.addAndGet(2), 40L << 20);
+          new Transactions(self, gateway, local, clock, this, () -> ids.addAndGet(2), MEMORY_BYTES);
+      transactions.coordinator().spillTo(files);
     }
 
     Transaction begin() {
@@ -264,7 +268,8 @@ final class TwoBanks implements AutoCloseable {
     }
 
     boolean isClean() {
-      return replicas.stream().allMatch(replica -> replica.transactions().isEmpty())
+      return files.open.isEmpty()
+          && replicas.stream().allMatch(replica -> replica.transactions().isEmpty())
           && gateway.writes().locks().owners().isEmpty();
     }
 
@@ -321,6 +326,11 @@ final class TwoBanks implements AutoCloseable {
     @Override
     public int formatLevel() {
       return formatLevel;
+    }
+
+    @Override
+    public Executor spills() {
+      return files;
     }
 
     @Override

@@ -84,9 +84,13 @@ record Commit(
   private record Applied(
       CommitPlan plan, HlcTimestamp time, Map<OriginPartition, HlcTimestamp> stamps) {}
 
-  Step<Transaction.Committed> run(Reads reads, WriteBuffer writes, WriteConcern concern) {
+  Step<Transaction.Committed> run(
+      Reads reads, WriteBuffer writes, TransactionMemory memory, WriteConcern concern) {
     return calls
-        .repeat(Refusals::isTransient, deadline, () -> attempt(reads, writes, concern))
+        .repeat(
+            Refusals::isTransient,
+            deadline,
+            () -> memory.committing(reads, writes, () -> attempt(reads, writes, concern)))
         .mapRefusal(refusal -> isOutdated(refusal) ? Refusals.CHANGED : refusal)
         .then(applied -> replicate(applied, concern));
   }

@@ -37,7 +37,7 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
- * What each partition must validate and write for a commit, by one directory. Pure.
+ * What each partition must validate and write for a commit, by one directory.
  *
  * @param deciders the primary is of the coordinator's region if any participant is
  * @param standbys the writes that each partition of a standby keeps; none without a deputy
@@ -74,6 +74,7 @@ record CommitPlan(
     }
   }
 
+  /** Reads all payloads, so it must run in {@link PayloadFile#reading}. */
   static CommitPlan of(
       Routes routes,
       Reads reads,
@@ -88,9 +89,8 @@ record CommitPlan(
             shares.computeIfAbsent(
                 partition, any -> new Share(new ArrayList<>(), new ArrayList<>()));
     for (StoredKey key :
-        Sets.union(
-            writes.all().keySet(), Sets.union(reads.rows().keySet(), reads.needed().keySet()))) {
-      WriteBuffer.Write write = writes.all().get(key);
+        Sets.union(writes.keys(), Sets.union(reads.rows().keySet(), reads.needed().keySet()))) {
+      BufferedWrite write = writes.find(key, WriteBuffer.NEWEST);
       LocatedRow row = write == null ? routes.locate(key) : writes.locate(write, routes);
       shareOf
           .apply(routes.partition(row))
@@ -100,10 +100,10 @@ record CommitPlan(
                   ? Mutation.check(key, reads.condition(key), Routes.routedBy(row))
                   : new Mutation(
                       key,
-                      write.payload(),
+                      writes.payloads().read(write),
                       reads.condition(key),
                       Routes.routedBy(row),
-                      write.writtenBy(),
+                      write.target.writtenBy(),
                       Optional.empty(),
                       effect(key, write, reads, writes)));
     }
@@ -142,9 +142,8 @@ record CommitPlan(
   }
 
   private static Mutation.Effect effect(
-      StoredKey key, WriteBuffer.Write write, Reads reads, WriteBuffer writes) {
-    boolean isUpdatedParent =
-        write.payload().isPresent() && reads.parents().searchedAt().containsKey(key);
+      StoredKey key, BufferedWrite write, Reads reads, WriteBuffer writes) {
+    boolean isUpdatedParent = !write.isDeletion() && reads.parents().searchedAt().containsKey(key);
     return isUpdatedParent || writes.formerKeys().contains(key)
         ? Mutation.Effect.KEY_CHANGE
         : Mutation.Effect.WRITE;

@@ -31,6 +31,7 @@ import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -38,17 +39,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Begins the transactions that this node coordinates, and keeps what they share. Thread-safe; never
  * blocks.
  */
 public final class Coordinator {
-  /** Small transactions always have room. A large one of SQL needs them, as for its sequences. */
-  private static final long SMALL_BYTES_MAX = 8 << 10;
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
@@ -56,25 +57,27 @@ public final class Coordinator {
   private final Gateway gateway;
   private final Calls calls;
   private final HybridClock clock;
-  private final long bytesMax;
+  private final Executor spills;
+  private final TransactionMemory memory;
   private final WriteSessions sessions;
   private final Map<TransactionId, Transaction> open = new ConcurrentHashMap<>();
   private final Set<TransactionId> attempts = ConcurrentHashMap.newKeySet();
   private final NewLeaders newLeaders;
   private final AtomicLongMap<Ending> endings = AtomicLongMap.create();
-  private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong latestSeen = new AtomicLong();
+  private volatile TemporaryFile.@Nullable Factory files;
 
   /**
    * Starts no threads.
    *
    * @param random supplies the ids of write sessions
-   * @param bytesMax a large transaction grows only while all others together use less memory
+   * @param bytesMax the memory of all open transactions besides the largest
    */
   public Coordinator(
       LocalNode self,
       Gateway gateway,
       Calls calls,
+      Executor spills,
       HybridClock clock,
       LongSupplier random,
       long bytesMax) {
@@ -82,9 +85,15 @@ public final class Coordinator {
     this.gateway = gateway;
     this.calls = calls;
     this.clock = clock;
-    this.bytesMax = bytesMax;
+    this.spills = spills;
+    this.memory = new TransactionMemory(bytesMax);
     this.newLeaders = new NewLeaders(calls);
     this.sessions = new WriteSessions(clock, random);
+  }
+
+  /** Names the files for the writes of large transactions. Call it before the node's ports open. */
+  public void spillTo(TemporaryFile.Factory factory) {
+    files = factory;
   }
 
   /** Begins a transaction. The caller must commit it or roll it back. */
@@ -247,18 +256,12 @@ public final class Coordinator {
     }
   }
 
-  Optional<Refusal> checkMemory(long own) {
-    return own < SMALL_BYTES_MAX || bytes.get() - own < bytesMax
-        ? Optional.empty()
-        : Optional.of(
-            Refusal.later(
-                RefusalCode.OVERLOADED,
-                "other transactions use this node's memory for transactions",
-                RETRY_AFTER));
+  TransactionMemory memory() {
+    return memory;
   }
 
-  void onMemory(long more) {
-    bytes.addAndGet(more);
+  WriteBuffer newWriteBuffer() {
+    return new WriteBuffer(new PayloadFile(() -> Objects.requireNonNull(files).create(), spills));
   }
 
   void onEnd(TransactionId id, Ending ending) {

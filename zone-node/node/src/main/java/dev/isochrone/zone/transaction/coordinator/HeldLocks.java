@@ -81,6 +81,12 @@ final class HeldLocks {
     return asked.isEmpty();
   }
 
+  /** An equal key: that of the row's lock if there is one, so that the heap has it only once. */
+  synchronized StoredKey share(StoredKey key) {
+    StoredKey locked = held.ceilingKey(key);
+    return locked != null && locked.equals(key) ? locked : key;
+  }
+
   synchronized RowLockMode modeOf(StoredKey key) {
     Held lock = held.get(key);
     return lock == null ? RowLockMode.NONE : lock.mode();

@@ -119,13 +119,12 @@ public final class Locking {
               if (!keepsVersion) {
                 locked.forEach(key -> onWeakLock(key, found.get(key)));
               }
-              return Step.done(
-                  new LockedRows(
-                      statements.rows(keys, found),
-                      locks.grantedSince(mark),
-                      skipped,
-                      at,
-                      keyChangedAt));
+              return statements
+                  .rows(keys, found)
+                  .map(
+                      read ->
+                          new LockedRows(
+                              read, locks.grantedSince(mark), skipped, at, keyChangedAt));
             });
   }
 
@@ -161,7 +160,7 @@ public final class Locking {
    */
   public CompletableFuture<Outcome<Step.Ok>> unlock(List<PlacedKey> keys, int mark) {
     SortedSet<StoredKey> unwritten = new TreeSet<>(Lists.transform(keys, PlacedKey::stored));
-    unwritten.removeIf(key -> statements.writes().all().containsKey(key));
+    unwritten.removeIf(key -> statements.writes().contains(key));
     unwritten.removeIf(key -> !locks.dropLast(key, mark));
     return transaction.statement(() -> giveBack(unwritten));
   }

@@ -46,10 +46,13 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the names and documents of a transaction's statements into stored keys and records, and
  * back. Its own writes hide what it reads. Not thread-safe.
+ *
+ * @param mark its reads see the writes with lower numbers
  */
 record Statements(
     Gateway gateway,
@@ -57,9 +60,19 @@ record Statements(
     Region caller,
     Calls calls,
     Reads reads,
-    WriteBuffer writes) {
+    WriteBuffer writes,
+    long mark) {
   Statements with(Reads other) {
-    return new Statements(gateway, sealer, caller, calls, other, writes);
+    return new Statements(gateway, sealer, caller, calls, other, writes, mark);
+  }
+
+  Statements asOf(WriteMark other) {
+    return new Statements(gateway, sealer, caller, calls, reads, writes, other.number());
+  }
+
+  /** The transaction's write that hides a stored row. */
+  @Nullable BufferedWrite findOwn(StoredKey key) {
+    return writes.find(key, mark);
   }
 
   /** A table that transactions of this node may use. */
@@ -169,16 +182,26 @@ record Statements(
     TableSpec table = key.table();
     writes.schemas().add(table);
     return new WriteBuffer.Write(
-        key.place(),
+        key.stored(),
+        new BufferedWrite.Target(
+            key.place().home(),
+            new RowVersion.WrittenBy(table.versions().schema(), table.versions().policy())),
         document.isEmpty()
             ? Optional.empty()
             : Optional.of(
-                WriteCommandBuilder.payload(table, key.stored(), document.get(), sealer).orThrow()),
-        new RowVersion.WrittenBy(table.versions().schema(), table.versions().policy()));
+                WriteCommandBuilder.payload(table, key.stored(), document.get(), sealer)
+                    .orThrow()));
   }
 
   /** The rows of a get, in the order of its keys. */
-  List<Transaction.Row> rows(List<PlacedKey> keys, Map<StoredKey, StoredRow> found)
+  Step<List<Transaction.Row>> rows(List<PlacedKey> keys, Map<StoredKey, StoredRow> found) {
+    Step.Start<List<Transaction.Row>> decode = () -> Step.done(decode(keys, found));
+    return keys.stream().anyMatch(key -> writes.contains(key.stored()))
+        ? writes.payloads().reading(decode)
+        : Step.run(decode);
+  }
+
+  private List<Transaction.Row> decode(List<PlacedKey> keys, Map<StoredKey, StoredRow> found)
       throws RefusedException {
     List<Transaction.Row> rows = new ArrayList<>(keys.size());
     long bytes = 0;
@@ -224,7 +247,8 @@ record Statements(
             at ->
                 reads.scan(
                     cursor.partition(), cursor.slot(), cursor.range(), readMax, at, deadline))
-        .then(scanned -> Step.done(page(cursor, scanned, rowsMax)));
+        .then(
+            scanned -> writes.payloads().reading(() -> Step.done(page(cursor, scanned, rowsMax))));
   }
 
   private Transaction.Page page(ScanCursor cursor, Reads.Scanned scanned, int rowsMax)
@@ -234,7 +258,7 @@ record Statements(
     NavigableSet<StoredKey> keys = new TreeSet<>(found.keySet());
     Optional<StoredKey> cutAfter = scanned.cutAfter();
     int ownCount = 0;
-    for (StoredKey own : writes.within(scanned.covered()).keySet()) {
+    for (StoredKey own : writes.within(scanned.covered())) {
       if (calls.routes().locate(own).home().region().equals(cursor.home().region())) {
         keys.add(own);
       }
@@ -263,12 +287,12 @@ record Statements(
 
   private Transaction.Row row(StoredKey key, Key decoded, Map<StoredKey, StoredRow> found)
       throws RefusedException {
-    WriteBuffer.Write own = writes.all().get(key);
+    BufferedWrite own = findOwn(key);
     StoredRow stored = own == null ? found.get(key) : null;
     try {
       Optional<Document> document = Optional.empty();
-      if (own != null && own.payload().isPresent()) {
-        document = sealer.document(key, own.payload().get());
+      if (own != null && !own.isDeletion()) {
+        document = sealer.document(key, writes.payloads().read(own).orElseThrow());
       } else if (stored != null) {
         document = sealer.document(key, RecordCodec.decode(key, stored.record()));
       }
@@ -283,10 +307,10 @@ record Statements(
   }
 
   private long sizeOf(StoredKey key, Map<StoredKey, StoredRow> found) {
-    WriteBuffer.Write own = writes.all().get(key);
+    BufferedWrite own = findOwn(key);
     StoredRow stored = found.get(key);
     return own != null
-        ? WriteBuffer.sizeOf(key, own)
+        ? own.bytes()
         : key.bytes().length() + (stored == null ? 0 : stored.record().length());
   }
 }

@@ -10,6 +10,7 @@ import com.google.common.primitives.Longs;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.SharedMemory;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
@@ -39,7 +40,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -134,6 +134,11 @@ public final class Transaction {
       this.statements = statements;
     }
 
+    /** The same snapshot, without the transaction's writes after a mark that is still open. */
+    public View asOf(WriteMark mark) {
+      return new View(statements.asOf(mark));
+    }
+
     /** The time of its reads so far; empty before the first. */
     public Optional<HlcTimestamp> snapshot() {
       return Optional.of(statements.reads().snapshot())
@@ -157,13 +162,12 @@ public final class Transaction {
   private final HeldLocks locks;
   private final Locking locking;
   private final Reads reads;
-  private final WriteBuffer writes = new WriteBuffer();
+  private final WriteBuffer writes;
+  private final Savepoints savepoints;
+  private final SharedMemory.Share memory;
   private final Statements statements;
   private final TimeLimit ageLimit;
   private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
-
-  /** What the node has counted of this transaction's memory. */
-  private final AtomicLong countedBytes = new AtomicLong();
 
   /** That of the last scan, or of the last get that was given one. */
   private View lastView;
@@ -187,6 +191,9 @@ public final class Transaction {
     this.trips = new RoundTrips(node.calls());
     this.locks = new HeldLocks(id, node.calls(), trips, node.newLeaders());
     this.reads = new Reads(node.calls(), trips, node.latestSeen());
+    this.writes = node.newWriteBuffer();
+    this.savepoints = new Savepoints(writes);
+    this.memory = node.memory().newShare();
     this.statements =
         new Statements(
             node.gateway(),
@@ -194,7 +201,8 @@ public final class Transaction {
             options.callerRegion().orElse(node.gateway().localRegion()),
             node.calls(),
             reads,
-            writes);
+            writes,
+            WriteBuffer.NEWEST);
     this.locking = new Locking(this, node, statements, locks);
     this.lastView = newView();
     this.ageLimit = node.calls().in(AGE_MAX);
@@ -273,12 +281,12 @@ public final class Transaction {
     }
     SortedMap<StoredKey, PlacedKey> distinct = PlacedKey.sort(keys);
     requireRoom(distinct.size(), 0, /* willWrite= */ false);
-    distinct.keySet().removeIf(key -> writes.all().containsKey(key));
+    distinct.keySet().removeIf(key -> get.findOwn(key) != null);
     Step<Map<StoredKey, StoredRow>> found =
         distinct.isEmpty()
             ? Step.done(Map.of())
             : get.reads().get(distinct, deadline).map(byKey -> seen(get, byKey));
-    return found.then(byKey -> Step.done(statements.rows(keys, byKey)));
+    return found.then(byKey -> get.rows(keys, byKey));
   }
 
   /**
@@ -375,7 +383,8 @@ public final class Transaction {
   /** Puts a row, or deletes it if there is no document. Returns its complete key. */
   public CompletableFuture<Outcome<Key>> write(
       RowName row, Optional<Document> document, TimeLimit deadline) {
-    return statement(() -> buffer(statements.place(row), document, deadline));
+    return statement(
+        () -> writes.makeRoom().then(any -> buffer(statements.place(row), document, deadline)));
   }
 
   /**
@@ -386,7 +395,7 @@ public final class Transaction {
     return statement(
         () -> {
           statements.admit(Lists.transform(rows, Write::key));
-          Step<?> previous = Step.OK;
+          Step<?> previous = writes.makeRoom();
           for (Write row : rows) {
             previous = previous.then(any -> buffer(row.key(), row.document(), deadline));
           }
@@ -416,7 +425,7 @@ public final class Transaction {
 
   /** The rows that its commit must write or validate. */
   public long rowCount() {
-    return Math.max(writes.all().size(), isReadOnly() ? 0 : reads.count());
+    return Math.max(writes.keys().size(), isReadOnly() ? 0 : reads.count());
   }
 
   public Region callerRegion() {
@@ -443,21 +452,35 @@ public final class Transaction {
       throws RefusedException {
     WriteBuffer.Write write = statements.write(placed, document);
     StoredKey key = placed.stored();
-    boolean isNew = !reads.rows().containsKey(key) && !writes.all().containsKey(key);
-    requireRoom(isNew ? 1 : 0, WriteBuffer.sizeOf(key, write), /* willWrite= */ true);
+    BufferedWrite replaced = statements.findOwn(key);
+    boolean isNew = replaced == null && !reads.rows().containsKey(key);
+    requireRoom(
+        isNew ? 1 : 0,
+        write.bytes() - (replaced == null ? 0 : replaced.bytes()),
+        /* willWrite= */ true);
     Step<?> locked =
         locksAll && isNew
             ? locking.acquire(PlacedKey.sort(List.of(placed)), LockRequest.toWrite(deadline))
             : Step.OK;
     return locked.then(
         any -> {
-          writes.put(write, placed.directory());
+          writes.put(write.withKey(locks.share(key)), placed.directory());
           return Step.done(placed.key());
         });
   }
 
+  /** Marks the present moment for {@link View#asOf}. Marks may be closed in any order. */
+  public WriteMark markWrites() {
+    return writes.mark();
+  }
+
+  public boolean isWrittenSince(WriteMark mark, PlacedKey key) {
+    BufferedWrite last = statements.findOwn(key.stored());
+    return last != null && last.number >= mark.number();
+  }
+
   public Optional<Refusal> savepoint(String name) {
-    return isOpen() ? writes.savepoint(name) : Optional.of(ended);
+    return isOpen() ? reserve(HeapSizes.MARK).or(() -> savepoints.add(name)) : Optional.of(ended);
   }
 
   /**
@@ -465,11 +488,11 @@ public final class Transaction {
    * them.
    */
   public Optional<Refusal> rollBackTo(String name) {
-    return isOpen() ? writes.rollBackTo(name) : Optional.of(ended);
+    return isOpen() ? savepoints.rollBackTo(name) : Optional.of(ended);
   }
 
   public Optional<Refusal> release(String name) {
-    return isOpen() ? writes.release(name) : Optional.of(ended);
+    return isOpen() ? savepoints.release(name) : Optional.of(ended);
   }
 
   /** Commits and ends the transaction. Unless a refusal has the kind UNKNOWN, it had no effect. */
@@ -514,13 +537,13 @@ public final class Transaction {
 
   private Step<Committed> startCommit(
       TransactionId attempt, WriteConcern concern, TimeLimit deadline) throws RefusedException {
-    if (isReadOnly() || (writes.all().isEmpty() && reads.count() == 0)) {
+    if (isReadOnly() || (writes.isEmpty() && reads.count() == 0)) {
       return Step.done(new Committed(reads.snapshot(), List.of()));
     }
     requireLimits(0, 0);
     return new Commit(
             attempt, node.calls(), trips, locks, node.sessions(), waivesStandbys, deadline)
-        .run(reads, writes, concern);
+        .run(reads, writes, node.memory(), concern);
   }
 
   /** The outcome is null after an exception. */
@@ -565,7 +588,7 @@ public final class Transaction {
   }
 
   private boolean isReadOnly() {
-    return writes.all().isEmpty() && locks.isEmpty();
+    return writes.isEmpty() && locks.isEmpty();
   }
 
   <T> CompletableFuture<Outcome<T>> statement(Step.Start<T> statement) {
@@ -579,12 +602,7 @@ public final class Transaction {
   private void afterStatement(@Nullable Outcome<?> outcome) {
     expiry = isReadOnly() ? node.calls().in(AGE_MAX) : ageLimit;
     node.onSeen(reads.latest());
-    long scanBytes = lastView.statements.reads() == reads ? 0 : lastView.statements.reads().bytes();
-    count(
-        scanBytes
-            + reads.bytes()
-            + writes.bytes()
-            + Reads.ROW_BYTES * (writes.count() + locks.count()));
+    memory.resize(heapBytes());
     rollback = Ending.ROLLED_BACK;
     if (outcome == null) {
       rollBack();
@@ -604,11 +622,26 @@ public final class Transaction {
     if (willWrite || !isReadOnly()) {
       requireLimits(rows, bytes);
     }
-    Step.require(node.checkMemory(countedBytes.get()));
+    Step.require(reserve(rows * (Reads.ROW_BYTES + HeapSizes.LOCK) + bytes));
+  }
+
+  private Optional<Refusal> reserve(long moreBytes) {
+    return memory.tryResize(heapBytes() + moreBytes)
+        ? Optional.empty()
+        : Optional.of(TransactionMemory.USED_UP);
+  }
+
+  /** An estimate of what the transaction keeps on this node's heap. */
+  public long heapBytes() {
+    Reads viewed = lastView.statements.reads();
+    return reads.bytes()
+        + (viewed == reads ? 0 : viewed.bytes())
+        + writes.heapBytes()
+        + locks.count() * HeapSizes.LOCK;
   }
 
   private void requireLimits(int moreRows, long moreBytes) throws RefusedException {
-    if (Longs.max(reads.count(), writes.count(), locks.count()) + moreRows > ROWS_MAX) {
+    if (Longs.max(reads.count(), writes.keys().size(), locks.count()) + moreRows > ROWS_MAX) {
       throw Refusals.tooLarge(ROWS_MAX + " rows that it reads, and as many that it writes")
           .asException();
     } else if (writes.bytes() + moreBytes > BYTES_MAX) {
@@ -624,11 +657,8 @@ public final class Transaction {
   }
 
   private void letGo() {
-    count(0);
+    memory.close();
+    writes.payloads().close();
     unlocked = locks.release();
-  }
-
-  private void count(long bytes) {
-    node.onMemory(bytes - countedBytes.getAndSet(bytes));
   }
 }

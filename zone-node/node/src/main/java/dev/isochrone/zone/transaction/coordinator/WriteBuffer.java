@@ -1,58 +1,83 @@
 package dev.isochrone.zone.transaction.coordinator;
 
-import static dev.isochrone.model.request.TransactionLimits.SAVEPOINTS_MAX;
+import static dev.isochrone.model.request.TransactionLimits.REPLACED_WRITES_MAX;
 
+import com.google.common.collect.Sets;
+import com.google.common.collect.SortedMultiset;
+import com.google.common.collect.TreeMultiset;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
-import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The writes of one transaction until its commit, with its savepoints. Not thread-safe. */
+/**
+ * The writes of one transaction until its commit. Not thread-safe.
+ *
+ * <p>Writes are numbered, and each points to the write that it has replaced. A {@link WriteMark} is
+ * a number: a read as of the mark skips the writes from that number on, and a rollback removes
+ * them. Whenever the buffer has grown by a quarter, a sweep drops the replaced writes that no open
+ * mark sees. Keys stay on the heap; payloads move to a {@link PayloadFile}.
+ */
 final class WriteBuffer {
-  private static final int NAME_CHARACTERS_MAX = 63;
+  /** The number of a mark after all writes. */
+  static final long NEWEST = Long.MAX_VALUE;
+
+  static final int HEAP_PAYLOAD_BYTES_MAX = 1 << 20;
+  private static final int SWEPT_WRITES_MIN = 64;
 
   /**
-   * The last write of a row.
+   * A new write.
    *
    * @param payload the encoded and sealed document; empty deletes the row
    */
-  record Write(RowPlace place, Optional<Bytes> payload, RowVersion.WrittenBy writtenBy) {}
+  record Write(StoredKey key, BufferedWrite.Target target, Optional<Bytes> payload) {
+    long bytes() {
+      return (long) key.bytes().length() + payload.map(Bytes::length).orElse(0);
+    }
 
-  /** What a row had in the buffer before a write. */
-  private record Undo(StoredKey key, Optional<Write> before) {}
+    Write withKey(StoredKey equal) {
+      return new Write(equal, target, payload);
+    }
+  }
 
-  private record Savepoint(String name, int undos, long bytes) {}
-
-  private final NavigableMap<StoredKey, Write> writes = new TreeMap<>();
-  private final List<Undo> undos = new ArrayList<>();
-  private final List<Savepoint> savepoints = new ArrayList<>();
+  private final PayloadFile payloads;
+  private final NavigableMap<StoredKey, BufferedWrite> newest = new TreeMap<>();
+  private final List<BufferedWrite> inOrder = new ArrayList<>();
+  private final SortedMultiset<Long> marks = TreeMultiset.create();
+  private final Map<BufferedWrite.Target, BufferedWrite.Target> targets = new HashMap<>();
   private final SchemaVersions schemas = new SchemaVersions();
   private final Set<StoredKey> formerKeys = new HashSet<>();
+  private long nextNumber;
+  private int nextSweepSize = SWEPT_WRITES_MIN;
   private long bytes;
+  private long keyBytes;
+  private long heapPayloadBytes;
 
   /** The directory that has placed all writes; null if there are none, or if several have. */
   private @Nullable Directory placedBy;
 
-  SortedMap<StoredKey, Write> all() {
-    return writes;
+  WriteBuffer(PayloadFile payloads) {
+    this.payloads = payloads;
+  }
+
+  PayloadFile payloads() {
+    return payloads;
   }
 
   /** The keys from which updates may have moved rows away. */
@@ -64,99 +89,145 @@ final class WriteBuffer {
     return schemas;
   }
 
-  SortedMap<StoredKey, Write> within(StoredKeyRange range) {
-    return writes.subMap(new StoredKey(range.from()), new StoredKey(range.to()));
+  /** The written rows, in the order of their keys. */
+  Set<StoredKey> keys() {
+    return newest.keySet();
   }
 
-  /** The size of keys and documents, with those that a savepoint may bring back. */
+  Set<StoredKey> within(StoredKeyRange range) {
+    return newest.subMap(new StoredKey(range.from()), new StoredKey(range.to())).keySet();
+  }
+
+  boolean isEmpty() {
+    return newest.isEmpty();
+  }
+
+  boolean contains(StoredKey key) {
+    return newest.containsKey(key);
+  }
+
+  /** The last write of a row before the open mark with this number. */
+  @Nullable BufferedWrite find(StoredKey key, long mark) {
+    BufferedWrite write = newest.get(key);
+    while (write != null && write.number >= mark) {
+      write = write.replaced;
+    }
+    return write;
+  }
+
+  /** The size of the keys and payloads that a commit would write. */
   long bytes() {
     return bytes;
   }
 
-  /** The number of writes in memory. */
-  int count() {
-    return writes.size() + undos.size();
-  }
-
-  static long sizeOf(StoredKey key, Write write) {
-    return (long) key.bytes().length() + write.payload().map(Bytes::length).orElse(0);
+  long heapBytes() {
+    return newest.size() * HeapSizes.WRITTEN_ROW
+        + keyBytes
+        + inOrder.size() * HeapSizes.WRITE
+        + heapPayloadBytes
+        + formerKeys.size() * HeapSizes.WRITTEN_ROW
+        + marks.size() * HeapSizes.MARK;
   }
 
   /** Locates a write. Its key is placed again only if the directory has changed. */
-  LocatedRow locate(Write write, Routes routes) throws RefusedException {
-    return isPlacedBy(routes) ? routes.locate(write.place()) : routes.locate(write.place().key());
+  LocatedRow locate(BufferedWrite write, Routes routes) throws RefusedException {
+    return isPlacedBy(routes)
+        ? routes.locate(
+            new RowPlace(write.target.home(), write.key.slot().orElseThrow(), write.key))
+        : routes.locate(write.key);
   }
 
   private boolean isPlacedBy(Routes routes) {
     return placedBy != null && routes.isOf(placedBy);
   }
 
-  /** Adds a write whose place is from this directory. */
+  /** Adds a write whose home is from this directory. */
   void put(Write write, Directory directory) {
-    placedBy = writes.isEmpty() || isPlacedBy(new Routes(directory)) ? directory : null;
-    StoredKey key = write.place().key();
-    Optional<Write> before = Optional.ofNullable(writes.put(key, write));
-    bytes += sizeOf(key, write);
-    if (savepoints.isEmpty()) {
-      bytes -= before.map(replaced -> sizeOf(key, replaced)).orElse(0L);
-    } else {
-      undos.add(new Undo(key, before));
+    placedBy = isEmpty() || isPlacedBy(new Routes(directory)) ? directory : null;
+    BufferedWrite replaced = newest.get(write.key());
+    BufferedWrite added =
+        new BufferedWrite(
+            replaced == null ? write.key() : replaced.key,
+            targets.computeIfAbsent(write.target(), first -> first),
+            nextNumber++,
+            write.payload());
+    added.replaced = replaced;
+    newest.put(added.key, added);
+    inOrder.add(added);
+    count(added, 1);
+    if (inOrder.size() >= nextSweepSize) {
+      sweep();
     }
   }
 
-  /** Adds a savepoint. It hides an earlier one of the same name, as in PostgreSQL. */
-  Optional<Refusal> savepoint(String name) {
-    if (name.isEmpty() || name.length() > NAME_CHARACTERS_MAX) {
-      return Optional.of(
-          Refusal.of(
-              RefusalCode.INVALID_REQUEST,
-              "the name of a savepoint has 1 to " + NAME_CHARACTERS_MAX + " characters"));
-    } else if (savepoints.size() == SAVEPOINTS_MAX) {
-      return Optional.of(Refusals.tooLarge(SAVEPOINTS_MAX + " savepoints"));
+  WriteMark mark() {
+    return new WriteMark(marks, nextNumber);
+  }
+
+  /** Removes the writes after an open mark. */
+  void rollBackTo(WriteMark mark) {
+    for (int i = inOrder.size() - 1; i >= 0 && inOrder.get(i).number >= mark.number(); i--) {
+      BufferedWrite undone = inOrder.remove(i);
+      newest.compute(undone.key, (key, same) -> undone.replaced);
+      count(undone, -1);
     }
-    savepoints.add(new Savepoint(name, undos.size(), bytes));
-    return Optional.empty();
   }
 
-  /** Undoes the writes after a savepoint, which stays. Later savepoints go. */
-  Optional<Refusal> rollBackTo(String name) {
-    return withSavepoint(
-        name,
-        index -> {
-          Savepoint savepoint = savepoints.get(index);
-          savepoints.subList(index + 1, savepoints.size()).clear();
-          while (undos.size() > savepoint.undos()) {
-            Undo undo = undos.remove(undos.size() - 1);
-            undo.before()
-                .ifPresentOrElse(
-                    write -> writes.put(undo.key(), write), () -> writes.remove(undo.key()));
-          }
-          bytes = savepoint.bytes();
-        });
+  /** Counts the newest write of a row in or out. */
+  private void count(BufferedWrite write, long sign) {
+    BufferedWrite replaced = write.replaced;
+    bytes += sign * (write.bytes() - (replaced == null ? 0 : replaced.bytes()));
+    keyBytes += replaced == null ? sign * write.key.bytes().length() : 0;
+    heapPayloadBytes += sign * heapPayloadBytesOf(write);
   }
 
-  /** Removes a savepoint and the later ones, and keeps their writes. */
-  Optional<Refusal> release(String name) {
-    return withSavepoint(
-        name,
-        index -> {
-          savepoints.subList(index, savepoints.size()).clear();
-          if (savepoints.isEmpty()) {
-            undos.forEach(
-                undo -> bytes -= undo.before().map(write -> sizeOf(undo.key(), write)).orElse(0L));
-            undos.clear();
-          }
-        });
+  private static long heapPayloadBytesOf(BufferedWrite write) {
+    return write.payload == null ? 0 : HeapSizes.PAYLOAD + write.payloadBytes();
   }
 
-  private Optional<Refusal> withSavepoint(String name, IntConsumer action) {
-    for (int index = savepoints.size() - 1; index >= 0; index--) {
-      if (savepoints.get(index).name().equals(name)) {
-        action.accept(index);
-        return Optional.empty();
+  /** Frees the heap before a statement writes. After a refusal, all writes are as they were. */
+  Step<Step.Ok> makeRoom() {
+    if (heapPayloadBytes < HEAP_PAYLOAD_BYTES_MAX && replacedCount() <= REPLACED_WRITES_MAX) {
+      return Step.OK;
+    }
+    sweep();
+    if (replacedCount() > REPLACED_WRITES_MAX) {
+      return Step.refused(
+          Refusals.tooLarge(REPLACED_WRITES_MAX + " replaced rows for its savepoints and cursors"));
+    } else if (heapPayloadBytes < HEAP_PAYLOAD_BYTES_MAX / 2) {
+      return Step.OK;
+    }
+    return payloads
+        .spill(inOrder)
+        .map(
+            done -> {
+              heapPayloadBytes = 0;
+              return done;
+            });
+  }
+
+  private int replacedCount() {
+    return inOrder.size() - newest.size();
+  }
+
+  private void sweep() {
+    Set<BufferedWrite> dropped = Sets.newIdentityHashSet();
+    for (BufferedWrite write : inOrder) {
+      BufferedWrite replaced = write.replaced;
+      if (replaced != null && !hasMarkBetween(replaced, write)) {
+        write.replaced = replaced.replaced;
+        heapPayloadBytes -= heapPayloadBytesOf(replaced);
+        dropped.add(replaced);
       }
     }
-    return Optional.of(
-        Refusal.of(RefusalCode.INVALID_REQUEST, "the transaction has no savepoint " + name));
+    if (!dropped.isEmpty()) {
+      inOrder.removeIf(dropped::contains);
+    }
+    nextSweepSize = inOrder.size() + Math.max(SWEPT_WRITES_MIN, inOrder.size() / 4);
+  }
+
+  private boolean hasMarkBetween(BufferedWrite earlier, BufferedWrite later) {
+    Long next = marks.elementSet().higher(earlier.number);
+    return next != null && next <= later.number;
   }
 }

@@ -44,12 +44,14 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
   private final PartitionLeaders leaders;
   private final ScheduledExecutorService timer;
   private final ExecutorService disk;
+  private final ExecutorService spills;
 
   GrpcEnvironment(NodeParts node) {
     this.node = node;
     this.leaders = new PartitionLeaders(node.directory(), node.self().id());
     this.timer = Threads.scheduler("pauses-" + node.self().id());
     this.disk = Threads.worker("snapshots-" + node.self().id(), TransactionLimits.OPEN_MAX);
+    this.spills = Threads.worker("spills-" + node.self().id(), 2 * TransactionLimits.OPEN_MAX);
   }
 
   @Override
@@ -150,10 +152,16 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
     return disk;
   }
 
+  @Override
+  public Executor spills() {
+    return spills;
+  }
+
   /** Waits for the reads, because a store can't close before them. */
   @Override
   public void close() {
     timer.shutdownNow();
+    spills.shutdown();
     disk.shutdown();
     Threads.awaitEnd(disk, CLOSE_WAIT, () -> {});
   }

@@ -49,7 +49,7 @@ public final class TransactionsFeature implements NodeFeature {
             node.clock(),
             environment,
             node.random(),
-            node.config().memory().writeBytes());
+            node.config().memory().transactionBytes());
     node.stalls().addSource(transactions::findBlockers);
   }
 

@@ -27,6 +27,11 @@ public interface TransactionEnvironment {
   /** Runs reads that may block on the disk. It may reject them. */
   Executor disk();
 
+  /** The same for the files of large transactions, for which the reads of others must not wait. */
+  default Executor spills() {
+    return disk();
+  }
+
   /** The level that all nodes have reached. */
   int formatLevel();
 }

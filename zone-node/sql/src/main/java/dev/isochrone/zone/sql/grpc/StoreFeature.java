@@ -17,6 +17,7 @@ import dev.isochrone.zone.scan.grpc.ScanForwarder;
 import dev.isochrone.zone.sql.ContinuousViews;
 import dev.isochrone.zone.sql.DefinedTables;
 import dev.isochrone.zone.sql.NodeStores;
+import dev.isochrone.zone.sql.SpilledWrites;
 import dev.isochrone.zone.sql.StoreContext;
 import dev.isochrone.zone.sql.Undrops;
 import dev.isochrone.zone.sql.fragment.FragmentThreads;
@@ -59,9 +60,9 @@ final class StoreFeature implements NodeFeature {
             parts.feeds()::read,
             () -> "sql-" + requests.incrementAndGet());
     this.stores = new NodeStores(context, changes, parts.access().audit());
-    this.engine =
-        new Engine(
-            node.physicalClock(), node.ticker(), node.random(), new SpillSpace(node.data().root()));
+    SpillSpace spillSpace = new SpillSpace(node.data().root());
+    context.coordinator().spillTo(() -> new SpilledWrites(spillSpace, node.random()));
+    this.engine = new Engine(node.physicalClock(), node.ticker(), node.random(), spillSpace);
     this.defined = new DefinedTables(stores, engine);
     this.undrops = new Undrops(stores, engine);
     this.views = new ContinuousViews(stores, engine, parts.access().callerOfNode());

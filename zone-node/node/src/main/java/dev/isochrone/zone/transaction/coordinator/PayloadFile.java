@@ -1,0 +1,118 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The payloads of one transaction that have left the heap. Only the threads of the disk use the
+ * file. Any thread may close it at any time.
+ */
+final class PayloadFile {
+  private final TemporaryFile.Factory files;
+  private final Executor disk;
+
+  @GuardedBy("this") private @Nullable TemporaryFile file;
+
+  private volatile boolean isUsed;
+  private volatile boolean isClosed;
+
+  PayloadFile(TemporaryFile.Factory files, Executor disk) {
+    this.files = files;
+    this.disk = disk;
+  }
+
+  /** Starts a step on a thread that may call {@link #read}. */
+  <T> Step<T> reading(Step.Start<T> start) {
+    return isUsed ? Step.on(disk, start) : Step.run(start);
+  }
+
+  /** Empty for a deletion. It blocks if the write is spilled. */
+  Optional<Bytes> read(BufferedWrite write) throws RefusedException {
+    return write.isSpilled() ? Optional.of(readSpilled(write)) : Optional.ofNullable(write.payload);
+  }
+
+  private synchronized Bytes readSpilled(BufferedWrite write) throws RefusedException {
+    requireOpen();
+    return requireNonNull(file).read(write.position, write.payloadBytes());
+  }
+
+  /**
+   * Moves payloads from the heap to the file. A refusal changes no write.
+   *
+   * @param kept all writes that are still needed. If most of the file is not, a new one replaces it
+   */
+  Step<Step.Ok> spill(List<BufferedWrite> kept) {
+    isUsed = true;
+    return Step.on(
+        disk,
+        () -> {
+          store(kept);
+          return Step.OK;
+        });
+  }
+
+  private synchronized void store(List<BufferedWrite> kept) throws RefusedException {
+    requireOpen();
+    long keptBytes = kept.stream().mapToLong(BufferedWrite::payloadBytes).sum();
+    if (file != null && file.size() <= 2 * keptBytes) {
+      move(kept.stream().filter(write -> write.payload != null).toList(), file);
+      return;
+    }
+    TemporaryFile next = files.create();
+    try {
+      move(kept.stream().filter(write -> !write.isDeletion()).toList(), next);
+    } catch (RefusedException | RuntimeException e) {
+      next.close();
+      throw e;
+    }
+    delete();
+    file = next;
+  }
+
+  private void move(List<BufferedWrite> writes, TemporaryFile to) throws RefusedException {
+    long position = to.size();
+    for (BufferedWrite write : writes) {
+      to.append(read(write).orElseThrow());
+    }
+    to.flush();
+    for (BufferedWrite write : writes) {
+      write.payload = null;
+      write.position = position;
+      position += write.payloadBytes();
+    }
+  }
+
+  private void requireOpen() throws RefusedException {
+    if (isClosed) {
+      throw Refusals.ENDED.asException();
+    }
+  }
+
+  void close() {
+    isClosed = true;
+    if (isUsed) {
+      try {
+        disk.execute(this::delete);
+      } catch (RejectedExecutionException e) {
+        delete(); // A short wait is better than a file that stays.
+      }
+    }
+  }
+
+  private synchronized void delete() {
+    if (file != null) {
+      file.close();
+      file = null;
+    }
+  }
+}

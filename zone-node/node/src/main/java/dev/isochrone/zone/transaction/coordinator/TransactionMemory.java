@@ -1,0 +1,45 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import dev.isochrone.model.SharedMemory;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.time.Duration;
+
+/** The heap of the transactions that a node coordinates. Thread-safe; never blocks. */
+final class TransactionMemory {
+  static final Refusal USED_UP =
+      Refusal.later(
+          RefusalCode.OVERLOADED,
+          "the transaction is too large for the memory that other transactions leave at this node",
+          Duration.ofMillis(100));
+
+  /** Smaller transactions always have room. A large one of SQL needs them, as for its sequences. */
+  private static final int BLOCK_BYTES = 8 << 10;
+
+  /** A payload is in the plan, in the log's entry, and in the state of a participant. */
+  private static final int COMMITTED_COPIES = 3;
+
+  private final SharedMemory open;
+
+  /** Apart from the open ones, so that a commit never waits for an idle transaction. */
+  private final SharedMemory committing;
+
+  TransactionMemory(long bytesMax) {
+    this.open = new SharedMemory(bytesMax, BLOCK_BYTES);
+    this.committing = new SharedMemory(bytesMax, BLOCK_BYTES);
+  }
+
+  SharedMemory.Share newShare() {
+    return open.newShare();
+  }
+
+  /** Runs one attempt to commit, which has all writes on the heap, or refuses it for now. */
+  <T> Step<T> committing(Reads reads, WriteBuffer writes, Step.Start<T> attempt) {
+    long rows = Math.max(writes.keys().size(), reads.rows().size() + reads.needed().size());
+    SharedMemory.Share share = committing.newShare();
+    return share.tryResize(rows * HeapSizes.COMMITTED_ROW + COMMITTED_COPIES * writes.bytes())
+        ? Step.OK.then(any -> writes.payloads().reading(attempt)).always(share::close)
+        : Step.refused(USED_UP);
+  }
+}

@@ -1,0 +1,149 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.TransactionLimits;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
+import dev.isochrone.zone.partition.TwoRegions;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class WriteBufferTest {
+  private static final Directory DIRECTORY = TwoRegions.directory();
+  private static final BufferedWrite.Target TARGET =
+      new BufferedWrite.Target(new Home(TwoRegions.EU, 1, 0), new RowVersion.WrittenBy(1, 1));
+  private static final List<StoredKey> KEYS =
+      IntStream.range(0, 20)
+          .mapToObj(i -> StoredKey.row(1, Slot.FIRST, new ByteWriter().u32(i).toBytes()))
+          .toList();
+  private static final List<Bytes> PAYLOADS =
+      IntStream.range(0, 50).mapToObj(i -> Bytes.copyOf(new byte[1 + i * i * 80])).toList();
+
+  /** The model copies all rows for each mark. */
+  private record Copy(WriteMark mark, Map<StoredKey, Optional<Bytes>> rows) {}
+
+  private final MemoryFiles files = new MemoryFiles();
+  private final WriteBuffer buffer = new WriteBuffer(new PayloadFile(files, files));
+  private final List<Copy> copies = new ArrayList<>();
+  private Map<StoredKey, Optional<Bytes>> model = new HashMap<>();
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void operations_inRandomOrderWithAFailingDisk_matchCopiesOfAMap(long seed) {
+    Random random = new Random(seed);
+    WriteMark start = buffer.mark();
+    for (int step = 0; step < 1_500; step++) {
+      change(random);
+      assertThat(rowsAsOf(WriteBuffer.NEWEST)).isEqualTo(model);
+      copies.forEach(copy -> assertThat(rowsAsOf(copy.mark().number())).isEqualTo(copy.rows()));
+      assertThat(buffer.bytes())
+          .isEqualTo(
+              model.entrySet().stream()
+                  .mapToLong(
+                      row -> new WriteBuffer.Write(row.getKey(), TARGET, row.getValue()).bytes())
+                  .sum());
+    }
+
+    buffer.rollBackTo(start);
+    copies.forEach(copy -> copy.mark().close());
+    start.close();
+    assertThat(buffer.heapBytes()).isZero();
+    assertThat(files.open).hasSize(1);
+    buffer.payloads().close();
+    assertThat(files.open).isEmpty();
+  }
+
+  private void change(Random random) {
+    int choice = random.nextInt(100);
+    files.isFull = random.nextInt(4) == 0;
+    if (choice < 10) {
+      copies.add(new Copy(buffer.mark(), Map.copyOf(model)));
+    } else if (choice < 22 && !copies.isEmpty()) {
+      copies.remove(random.nextInt(copies.size())).mark().close();
+    } else if (choice < 25 && !copies.isEmpty()) {
+      int index = random.nextInt(copies.size());
+      Copy target = copies.get(index);
+      buffer.rollBackTo(target.mark());
+      model = new HashMap<>(target.rows());
+      copies
+          .subList(index, copies.size())
+          .replaceAll(later -> new Copy(later.mark(), target.rows()));
+    } else {
+      Optional<RefusalCode> refusal =
+          write(
+              random.nextInt(KEYS.size()),
+              Optional.of(PAYLOADS.get(random.nextInt(PAYLOADS.size())))
+                  .filter(any -> choice < 90));
+      assertThat(refusal.isEmpty() || files.isFull).isTrue();
+    }
+  }
+
+  @Test
+  void put_sameRowsUnderReleasedSavepoints_fillsNeitherHeapNorFile() {
+    Savepoints savepoints = new Savepoints(buffer);
+    assertThat(savepoints.add("outer")).isEmpty();
+    for (int i = 0; i < 20_000; i++) {
+      assertThat(savepoints.add("statement")).isEmpty();
+      assertThat(write(i % KEYS.size(), Optional.of(PAYLOADS.get(30)))).isEmpty();
+      assertThat(savepoints.release("statement")).isEmpty();
+    }
+
+    assertThat(buffer.heapBytes()).isLessThan(WriteBuffer.HEAP_PAYLOAD_BYTES_MAX + 100_000);
+    assertThat(files.open.get(0).size()).isLessThan(3 * buffer.bytes());
+  }
+
+  @Test
+  void makeRoom_marksKeepTooManyWrites_isRefusedUntilOneIsClosed() {
+    WriteMark last = buffer.mark();
+    for (int i = 0; i <= TransactionLimits.REPLACED_WRITES_MAX + KEYS.size(); i++) {
+      last = i % KEYS.size() == 0 ? buffer.mark() : last;
+      buffer.put(
+          new WriteBuffer.Write(KEYS.get(i % KEYS.size()), TARGET, Optional.empty()), DIRECTORY);
+    }
+
+    assertThat(write(0, Optional.empty())).contains(RefusalCode.TOO_LARGE);
+    last.close();
+    assertThat(write(0, Optional.empty())).isEmpty();
+  }
+
+  private Optional<RefusalCode> write(int row, Optional<Bytes> payload) {
+    if (buffer.makeRoom().future().join() instanceof Outcome.Refused<?> refused) {
+      return Optional.of(refused.refusal().code());
+    }
+    buffer.put(new WriteBuffer.Write(KEYS.get(row), TARGET, payload), DIRECTORY);
+    model.put(KEYS.get(row), payload);
+    return Optional.empty();
+  }
+
+  private Map<StoredKey, Optional<Bytes>> rowsAsOf(long mark) {
+    Step.Start<Map<StoredKey, Optional<Bytes>>> read =
+        () -> {
+          Map<StoredKey, Optional<Bytes>> rows = new HashMap<>();
+          for (StoredKey key : buffer.keys()) {
+            BufferedWrite write = buffer.find(key, mark);
+            if (write != null) {
+              rows.put(key, buffer.payloads().read(write));
+            }
+          }
+          return Step.done(rows);
+        };
+    return buffer.payloads().reading(read).future().join().toOptional().orElseThrow();
+  }
+}
