@@ -183,6 +183,41 @@ class ConsoleTest {
   }
 
   @Test
+  void activity_showsABlockerOfAnotherRegion_andEndsItAfterAConfirmation() throws Exception {
+    String password = URLEncoder.encode(PASSWORD, StandardCharsets.UTF_8);
+    try (Sql holder = cluster.connectSql(US, "root", password);
+        Sql waiter = cluster.connectSql(EU, "root", password)) {
+      String terminate =
+          "SELECT pg_terminate_backend(%s)"
+              .formatted(holder.rows("SELECT pg_backend_pid()").get(0));
+      logIn("root");
+      holder.run("BEGIN", "DELETE FROM people WHERE id = 1");
+      var waiting = waiter.start("SELECT FROM people WHERE id = 1 FOR UPDATE");
+      assertThat(
+              call(EU, SecuredCluster.LOCAL, "sql", Map.of("text", terminate))
+                  .at("/value/needsConfirmation")
+                  .asBoolean())
+          .isTrue();
+      assertThat(
+              call(
+                      EU,
+                      "clerk",
+                      "sql",
+                      Map.of("text", terminate, "confirmation", new UUID(0, 1).toString()))
+                  .at("/value/failure/state")
+                  .asText())
+          .isEqualTo("42501");
+
+      open("activity", "idle in transaction", "root at us-east-a", "DELETE FROM people");
+      browser.saveScreenshot(Pages.repository().resolve("chaos/target/console/blocker.png"));
+      browser.change("End session");
+
+      assertThat(waiting.get()).isEqualTo("00000");
+      browser.awaitText("No session that you may see waits");
+    }
+  }
+
+  @Test
   void login_withAWrongPassword_saysSo() {
     logOut();
     browser.fill("[name=user]", "root");

@@ -6,9 +6,13 @@ import static dev.isochrone.chaos.access.SecuredCluster.US;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Transaction;
+import dev.isochrone.model.key.Key;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +23,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
 
-/** Queries and views over two regions, under access control. */
+/** Queries, views and locks over two regions, under access control. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("ci")
 class QueryClusterTest {
@@ -28,6 +33,11 @@ class QueryClusterTest {
   private static final String PASSWORD = "battery-staple";
   private static final String BY_COUNTRY =
       "SELECT country, count(*), sum(total) FROM sales GROUP BY 1";
+  private static final String LOCK = "SELECT FROM countries WHERE code = 'c0' FOR UPDATE";
+  private static final String BLOCKERS =
+      """
+      SELECT b.node, b.backend_type, b.state FROM pg_stat_activity w
+      JOIN pg_stat_activity b ON b.pid = ANY (pg_blocking_pids(w.pid))""";
 
   private SecuredCluster cluster;
   private Sql eu;
@@ -243,5 +253,126 @@ class QueryClusterTest {
     await()
         .atMost(DEADLINE)
         .until(() -> eu.rows("SELECT min(d) FROM doubles"), List.of("4")::equals);
+  }
+
+  private static int pid(Sql sql) throws SQLException {
+    return sql.connection().unwrap(PGConnection.class).getBackendPID();
+  }
+
+  private CompletableFuture<String> block(Sql waiter) {
+    CompletableFuture<String> state = waiter.start(LOCK);
+    await().atMost(DEADLINE).until(() -> !eu.rows(BLOCKERS).isEmpty());
+    return state;
+  }
+
+  private String warningOf(String query) throws SQLException {
+    try (Statement statement = eu.connection().createStatement()) {
+      statement.execute(query);
+      return String.valueOf(statement.getWarnings());
+    }
+  }
+
+  @Test
+  void blocker_idleInAnotherRegion_isShown_andEndedOnlyByAnOperator() throws Exception {
+    try (Sql holder = cluster.connectSql(US, "root", PASSWORD);
+        Sql waiter = cluster.connectSql(EU, "ann", PASSWORD)) {
+      holder.run("BEGIN", "UPDATE countries SET name = 'planted' WHERE code = 'c0'");
+      assertThat(eu.rows("SELECT DISTINCT node FROM pg_stat_activity"))
+          .containsExactly("eu-west-a");
+      CompletableFuture<String> waiting = block(waiter);
+
+      for (Sql anywhere : List.of(eu, us)) {
+        assertThat(anywhere.rows(BLOCKERS))
+            .containsExactly("us-east-a client backend idle in transaction");
+        assertThat(
+                anywhere.rows(
+                    """
+          SELECT w.pid, wait_event_type, wait_event, t.relation::regclass, h.pid
+          FROM pg_locks w JOIN pg_locks h USING (locktype, transactionid)
+          JOIN pg_locks t ON t.pid = w.pid AND t.locktype = 'tuple'
+          JOIN pg_stat_activity a ON a.pid = w.pid WHERE h.granted AND NOT w.granted"""))
+            .containsExactly(pid(waiter) + " Lock transactionid countries " + pid(holder));
+        assertThat(
+                anywhere
+                    .rows("SELECT * FROM pg_locks JOIN pg_stat_activity USING (pid)")
+                    .toString())
+            .contains("UPDATE countries")
+            .doesNotContain("planted", "c0");
+      }
+      eu.run("SET isochrone.regions = 'local'");
+      assertThat(eu.rows(BLOCKERS)).containsExactly("us-east-a unknown active");
+      try (Sql ann = cluster.connectSql(US, "ann", PASSWORD)) {
+        assertThat(ann.rows("SELECT pid FROM pg_locks UNION SELECT pid FROM pg_stat_activity"))
+            .contains("" + pid(waiter))
+            .doesNotContain("" + pid(holder));
+        assertThat(ann.state("SELECT pg_terminate_backend(%s)".formatted(pid(holder))))
+            .isEqualTo("42501");
+        ann.run("SELECT pg_cancel_backend(%s)".formatted(pid(waiter)));
+        assertThat(waiting.get()).isEqualTo("57014");
+      }
+
+      waiting = block(waiter);
+      assertThat(eu.rows("SELECT pg_terminate_backend(%s, 60000)".formatted(pid(holder))))
+          .containsExactly("t");
+      assertThat(waiting.get()).isEqualTo(DONE);
+      assertThat(holder.state("COMMIT")).isEqualTo("57P01");
+      assertThat(eu.rows("SELECT name FROM countries WHERE code = 'c0'")).containsExactly("zero");
+      await()
+          .atMost(DEADLINE)
+          .untilAsserted(
+              () ->
+                  assertThat(cluster.administer("audit export"))
+                      .containsPattern("ann.*Sql/Terminate.*NOT_PERMITTED")
+                      .containsPattern("ann.*Sql/Cancel.*done")
+                      .containsPattern("root.*Sql/Terminate.*of root at us-east-a.*done"));
+    }
+  }
+
+  @Test
+  void idleTimeout_freesTheLocks() throws Exception {
+    try (Sql holder = cluster.connectSql(US, "root", PASSWORD);
+        Sql waiter = cluster.connectSql(EU, "ann", PASSWORD)) {
+      holder.run("BEGIN", LOCK);
+      CompletableFuture<String> waiting = block(waiter);
+      holder.run("SET LOCAL idle_in_transaction_session_timeout = 1");
+
+      assertThat(waiting.get()).isEqualTo(DONE);
+      assertThat(holder.state("COMMIT")).isEqualTo("25P03");
+    }
+  }
+
+  @Test
+  void blocker_ofGrpc_isNamed() throws Exception {
+    try (Sql waiter = cluster.connectSql(EU, "ann", PASSWORD)) {
+      CompletableFuture<String> waiting;
+      try (IsochroneClient client = cluster.connect(SecuredCluster.LOCAL);
+          Transaction other = client.begin()) {
+        var unused = other.getForUpdate(client.jsonTable("countries"), Key.of("c0"));
+        waiting = block(waiter);
+
+        assertThat(us.rows(BLOCKERS)).containsExactly("eu-west-a gRPC or internal active");
+        assertThat(
+                warningOf(
+                    "SELECT pg_terminate_backend(p) FROM unnest(pg_blocking_pids(%s)) p"
+                        .formatted(pid(waiter))))
+            .contains("transaction of gRPC");
+      }
+      assertThat(waiting.get()).isEqualTo(DONE);
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void locksAndSignals_ofANodeThatIsDown_warn() throws Exception {
+    String terminate = "SELECT pg_terminate_backend(%s)".formatted(pid(us));
+    cluster.servers().kill(US);
+    try {
+      assertThat(warningOf("TABLE pg_locks")).contains("node us-east-a are unknown");
+      assertThat(warningOf(terminate)).contains("was not signalled", "us-east-a");
+    } finally {
+      cluster.servers().start(List.of(US));
+      await().atMost(DEADLINE).until(cluster.servers()::hasLeaders);
+      us = cluster.connectSql(US, "root", PASSWORD);
+    }
   }
 }

@@ -120,6 +120,12 @@ class SqlLoginsTest {
                 assertThat(state).isCompletedWithValue("57014");
               });
     }
+    await()
+        .atMost(DEADLINE)
+        .untilAsserted(
+            () ->
+                assertThat(cluster.administer("audit export"))
+                    .containsPattern("alice.*127.0.0.1.*Sql/Cancel.*by its key"));
   }
 
   @Test

@@ -1,11 +1,76 @@
-import { useQuery } from '../api.js';
+import { call, Refused, useQuery } from '../api.js';
 import { count, duration, moment } from '../format.js';
-import { badge, card, code, failure, findings, loaded, note, table } from '../parts.js';
+import { badge, Change, card, code, failure, findings, loaded, note, table } from '../parts.js';
 
 const { h } = preact;
 
 const SLOWEST = `SELECT query, usename, calls, mean_exec_time, max_exec_time, round_trips FROM pg_stat_statements
-  WHERE query NOT LIKE '%pg_stat_statements%' ORDER BY total_exec_time DESC LIMIT 20`;
+  WHERE query !~ 'pg_stat_(statements|activity)' ORDER BY total_exec_time DESC LIMIT 20`;
+
+const WAITS_MAX = 100;
+
+/** Blockers that don't wait themselves come first, because ending one of them frees its whole queue. */
+const WAITS = `SELECT w.pid, w.usename, w.node, w.query, blocker, b.usename, b.node, b.query,
+    CASE WHEN blocker < 0 THEN b.backend_type WHEN b.wait_event_type = 'Lock' THEN 'waiting' ELSE b.state END,
+    1000 * extract(epoch FROM now() - w.query_start)
+  FROM pg_stat_activity w CROSS JOIN unnest(pg_blocking_pids(w.pid)) blocker LEFT JOIN pg_stat_activity b ON b.pid = blocker
+  ORDER BY b.wait_event_type IS NOT DISTINCT FROM 'Lock', w.query_start LIMIT ${WAITS_MAX}`;
+
+/** @param {(string | null)[]} columns */
+const session = ([pid, user, node, query]) => [
+  h('div', null, node === null ? `${pid}, of another user` : `${pid}, ${user ?? 'no session'} at ${node}`),
+  query && code(query),
+];
+
+/** @param {number} pid */
+async function terminate(pid) {
+  const answer = await call('sql', { text: `SELECT pg_terminate_backend(${pid}, 5000)`, confirmation: crypto.randomUUID() });
+  if (answer.failure || answer.results[0].rows[0][0] !== 't') {
+    throw new Refused({
+      code: answer.failure?.state ?? 'NOT_ENDED',
+      message: answer.failure?.message ?? answer.notices.join(' '),
+    });
+  }
+}
+
+/** @param {SqlAnswer} answer @param {() => void} onDone */
+function waits(answer, onDone) {
+  if (answer.failure) {
+    return failure({ code: answer.failure.state, message: answer.failure.message });
+  }
+  const all = answer.results[0].rows.map((row) => ({
+    waiter: row.slice(0, 4),
+    blocker: row.slice(4, 8),
+    pid: Number(row[4]),
+    state: row[8],
+    millis: row[9] === null ? null : Math.max(0, Number(row[9])),
+  }));
+  /** @param {(typeof all)[number]} wait */
+  const end = ({ pid, blocker }) =>
+    pid > 0 &&
+    h(Change, {
+      key: pid,
+      label: 'End session',
+      question: [h('p', null, 'This closes its connection, and rolls back its transaction.'), session(blocker)],
+      run: () => terminate(pid),
+      onDone,
+    });
+  return [
+    table(
+      all,
+      [
+        ['Waiting', ({ waiter }) => session(waiter)],
+        ['#Running for', ({ millis }) => duration(millis)],
+        ['Blocked by', ({ blocker }) => session(blocker)],
+        ["Blocker's state", ({ state }) => state && badge(state.startsWith('idle') ? 'warn' : 'plain', state)],
+        ['Action', end],
+      ],
+      'No session that you may see waits for a lock.',
+    ),
+    all.length === WAITS_MAX && note(`These are the first ${WAITS_MAX}.`),
+    answer.notices.map((notice) => h('p', null, badge('warn', 'incomplete'), ` ${notice}`)),
+  ];
+}
 
 /** @param {SqlAnswer} answer */
 const statements = (answer) =>
@@ -70,7 +135,12 @@ const backups = (state) => [
 
 /** @param {PageProps} props */
 export function ActivityPage({ visitor }) {
+  const blocked = useQuery('sql', { text: WAITS }, 5000);
   return [
+    card(
+      'Who blocks whom',
+      loaded(blocked, (answer) => waits(answer, blocked.reload)),
+    ),
     card(`Slow statements at ${visitor.node}`, loaded(useQuery('sql', { text: SLOWEST }, 10_000), statements)),
     card('Open transactions', loaded(useQuery('transactions', {}, 3000), transactions)),
     card('Feeds', loaded(useQuery('feeds', {}, 10_000), feeds)),

@@ -1,8 +1,10 @@
 package dev.isochrone.sql.activity;
 
 import com.google.common.cache.CacheBuilder;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -57,8 +59,20 @@ public final class NodeActivity {
     return nanos.sum();
   }
 
-  public List<SessionActivity> sessions() {
-    return List.copyOf(sessions);
+  /** The sessions of this node, which has this name. */
+  public List<Backend> describe(String node) {
+    return sessions.stream().map(session -> session.describe(node)).toList();
+  }
+
+  public Optional<SessionActivity> find(int pid) {
+    return sessions.stream().filter(session -> session.pid() == pid).findAny();
+  }
+
+  /** Signals a session, but no later one with the same pid. Returns whether it is there. */
+  public boolean signal(int pid, Instant start, Signal signal) {
+    Optional<SessionActivity> found = find(pid).filter(session -> session.start().equals(start));
+    found.ifPresent(session -> session.signal(signal));
+    return found.isPresent();
   }
 
   public Map<Shape, Totals> statements() {

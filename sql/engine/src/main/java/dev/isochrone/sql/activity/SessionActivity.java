@@ -1,21 +1,27 @@
 package dev.isochrone.sql.activity;
 
-import dev.isochrone.sql.store.LockOwner;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** What one session does. Its own thread reports; any thread may read. */
+/** What one session does. Its own thread reports; any thread may read, and signal it. */
 public final class SessionActivity {
   /**
    * The session at one moment.
    *
    * @param state in PostgreSQL's words
+   * @param since when it got this state
    * @param shape that of the running statement, or of the last one
    */
   public record Now(
       String application,
       String state,
+      Instant since,
       Optional<Instant> transactionStart,
       Optional<Instant> statementStart,
       String shape) {}
@@ -24,15 +30,34 @@ public final class SessionActivity {
   private final int pid;
   private final String user;
   private final Instant start;
-  private volatile Supplier<Optional<LockOwner>> owner = Optional::empty;
-  private volatile Now now = new Now("", "idle", Optional.empty(), Optional.empty(), "");
+  private final Supplier<LockState> locks;
+  private final Consumer<SqlException> interrupt;
+  private volatile Consumer<SqlException> disconnect = reason -> {};
+  private volatile Now now;
 
-  /** The node lists the session from its first report until it is closed. */
-  public SessionActivity(NodeActivity node, int pid, String user, Instant start) {
+  // Only for the session's thread.
+  private boolean canSignal;
+  private @Nullable WaitGraph seen;
+
+  /**
+   * The node lists the session from its first report until it is closed.
+   *
+   * @param interrupt makes the running request fail
+   */
+  public SessionActivity(
+      NodeActivity node,
+      int pid,
+      String user,
+      Instant start,
+      Supplier<LockState> locks,
+      Consumer<SqlException> interrupt) {
     this.node = node;
     this.pid = pid;
     this.user = user;
     this.start = start;
+    this.now = new Now("", "idle", start, Optional.empty(), Optional.empty(), "");
+    this.locks = locks;
+    this.interrupt = interrupt;
   }
 
   public NodeActivity node() {
@@ -55,15 +80,53 @@ public final class SessionActivity {
     return now;
   }
 
-  public Optional<LockOwner> owner() {
-    return owner.get();
+  public Backend describe(String nodeName) {
+    return new Backend(nodeName, pid, "client backend", user, start, now, locks.get());
   }
 
-  public void onTransaction(Supplier<Optional<LockOwner>> next) {
-    owner = next;
+  public void signal(Signal signal) {
+    switch (signal) {
+      case CANCEL ->
+          interrupt.accept(
+              SqlState.QUERY_CANCELED.error("canceling statement due to user request"));
+      case TERMINATE ->
+          terminate(
+              SqlState.ADMIN_SHUTDOWN.error("terminating connection due to administrator command"));
+    }
+  }
+
+  /** Ends the session soon, also an idle one. The reason has the code 57P01, which is fatal. */
+  public void terminate(SqlException reason) {
+    interrupt.accept(reason);
+    disconnect.accept(reason);
+  }
+
+  /** Sets what ends the session's connection. It must not block. */
+  public void onTerminate(Consumer<SqlException> action) {
+    disconnect = action;
+  }
+
+  /** Whether its statements may signal sessions. Those that the node runs by itself may not. */
+  public boolean canSignal() {
+    return canSignal;
+  }
+
+  public void allowSignals(boolean isAllowed) {
+    canSignal = isAllowed;
+  }
+
+  /**
+   * The backends as the running statement sees them. It asks the nodes once, so its joins agree.
+   */
+  public WaitGraph backends(Supplier<List<Backend>> ask) {
+    if (seen == null) {
+      seen = new WaitGraph(ask.get());
+    }
+    return seen;
   }
 
   public void report(Now next) {
+    seen = null;
     now = next;
     node.sessions.add(this);
   }

@@ -3,15 +3,20 @@ package dev.isochrone.sql.catalog;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.bytes.Utf8;
-import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.sql.activity.Backend;
+import dev.isochrone.sql.activity.Backends;
+import dev.isochrone.sql.activity.LockState;
 import dev.isochrone.sql.activity.SessionActivity;
+import dev.isochrone.sql.activity.WaitGraph;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.type.SqlArray;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What the sessions of this node do. Without the right to monitor, users see only their own. */
+/** What sessions do. Without the right to monitor, users see only their own. */
 final class ActivityRows {
   private ActivityRows() {}
 
@@ -20,8 +25,9 @@ final class ActivityRows {
         "pg_blocking_pids(int4) int4[] volatile",
         call ->
             SqlArray.of(
-                blockers(
-                    Visible.of(call).context().activity().node().sessions(), call.<Long>get(0))));
+                graph(Visible.of(call).context()).blockersOf((int) call.integer(0)).stream()
+                    .map(Integer::longValue)
+                    .toList()));
     functions.scalar(
         "pg_backend_pid() int4", call -> (long) Visible.of(call).context().activity().pid());
     functions.scalar(
@@ -32,37 +38,63 @@ final class ActivityRows {
         });
   }
 
-  private static List<Long> blockers(List<SessionActivity> sessions, long pid) {
-    List<TransactionId> holders =
-        sessions.stream()
-            .filter(session -> session.pid() == pid)
-            .flatMap(session -> session.owner().stream())
-            .flatMap(owner -> owner.blockers().stream())
-            .toList();
-    return sessions.stream()
-        .filter(
-            session -> session.owner().filter(owner -> holders.contains(owner.id())).isPresent())
-        .map(session -> (long) session.pid())
-        .toList();
-  }
-
+  /**
+   * The sessions of this node, and the backends of all nodes that others have to wait for, or that
+   * wait.
+   */
   static void sessions(Visible visible, Rows rows) {
-    Predicate<String> canSee = users(visible.context());
-    for (SessionActivity session : visible.context().activity().node().sessions()) {
-      SessionActivity.Now now = session.now();
-      if (canSee.test(session.user())) {
+    Context context = visible.context();
+    WaitGraph graph = graph(context);
+    String here = backends(context).node();
+    for (Backend backend : visibleBackends(context)) {
+      SessionActivity.Now now = backend.now();
+      Optional<LockState.Lock> awaited = backend.locks().awaited();
+      if ((backend.isSession() && backend.node().equals(here))
+          || graph.waitsOrBlocks(backend.pid())
+          || backend.locks().locks().stream().anyMatch(lock -> lock.kind().isAdvisory())) {
         rows.add()
-            .set("pid", session.pid())
-            .set("usename", session.user())
+            .set("pid", backend.pid())
+            .set("usename", Optional.of(backend.user()).filter(any -> backend.isSession()))
             .set("application_name", now.application())
-            .set("backend_start", session.start())
+            .set("backend_start", backend.start())
             .set("xact_start", now.transactionStart())
             .set("query_start", now.statementStart())
             .set("state", now.state())
             .set("query_id", idOf(now.shape()))
-            .set("query", now.shape());
+            .set("query", now.shape())
+            .set("backend_type", backend.type())
+            .set("wait_event_type", awaited.map(any -> "Lock").or(() -> ifIdle(now, "Client")))
+            .set(
+                "wait_event",
+                awaited.map(lock -> lock.kind().waitEvent()).or(() -> ifIdle(now, "ClientRead")))
+            .set("state_change", now.since())
+            .set("node", backend.node());
       }
     }
+  }
+
+  private static Optional<String> ifIdle(SessionActivity.Now now, String word) {
+    return now.state().startsWith("idle") ? Optional.of(word) : Optional.empty();
+  }
+
+  static Backends backends(Context context) {
+    return context.store().backends(context.activity().node(), context::checkCancelled);
+  }
+
+  static List<Backend> visibleBackends(Context context) {
+    Predicate<String> canSee = users(context);
+    return graph(context).backends().stream().filter(each -> canSee.test(each.user())).toList();
+  }
+
+  private static WaitGraph graph(Context context) {
+    return context.activity().backends(() -> askNodes(context));
+  }
+
+  private static List<Backend> askNodes(Context context) {
+    boolean asksOtherRegions = !context.setting("isochrone.regions").equals(Optional.of("local"));
+    Backends.Listing listing = backends(context).list(asksOtherRegions);
+    listing.failures().forEach(failure -> context.notice(SqlState.WARNING.error("%s", failure)));
+    return listing.backends();
   }
 
   static void statements(Visible visible, Rows rows) {
@@ -91,7 +123,9 @@ final class ActivityRows {
   }
 
   private static Predicate<String> users(Context context) {
-    return context.store().canMonitor() ? any -> true : context.user()::equals;
+    return context.store().canMonitor()
+        ? any -> true
+        : user -> !user.isEmpty() && user.equals(context.user());
   }
 
   /** The same on all nodes. */

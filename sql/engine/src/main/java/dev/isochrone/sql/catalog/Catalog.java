@@ -31,6 +31,7 @@ public final class Catalog {
           .put("pg_roles", DatabaseRows::roles)
           .put("pg_user", DatabaseRows::users)
           .put("pg_settings", DatabaseRows::settings)
+          .put("pg_locks", LockRows::rows)
           .put("pg_stat_activity", ActivityRows::sessions)
           .put("pg_stat_statements", ActivityRows::statements)
           .put("schemata", StandardRows::schemata)
@@ -53,7 +54,8 @@ public final class Catalog {
         others
             .with(SessionFunctions::define)
             .with(ObjectFunctions::define)
-            .with(ActivityRows::define);
+            .with(ActivityRows::define)
+            .with(SignalFunctions::define);
     DefinitionTexts texts = new DefinitionTexts(new Library(routines, tables));
     return new Library(routines.with(texts::define), tables);
   }

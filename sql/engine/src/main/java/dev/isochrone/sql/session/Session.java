@@ -18,6 +18,7 @@ import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,7 @@ public final class Session implements AutoCloseable {
     this.transactions = new TransactionBlocks(context, settings, portals);
     this.statements = new PreparedStatements(context, portals);
     this.runner = new Runner(context, client, settings, transactions, statements, portals);
+    context.activity().allowSignals(/* isAllowed= */ true);
   }
 
   private StoreTransaction storeTransaction() {
@@ -80,9 +82,32 @@ public final class Session implements AutoCloseable {
     return context;
   }
 
-  /** Makes every later write fail with 25006. No statement undoes that. */
+  /** Makes every later write or signal fail with 25006. No statement undoes that. */
   public void forbidWrites() {
     settings.forbidWrites();
+    context.activity().allowSignals(/* isAllowed= */ false);
+  }
+
+  /** What other threads see of the session, and how they end it. */
+  public SessionActivity activity() {
+    return context.activity();
+  }
+
+  /** How long the client may take to begin its next request; zero for no limit. */
+  public Duration idleTimeout() {
+    return settings.idleTimeout(isInBlock());
+  }
+
+  /** The error with which the session ends after that time. */
+  public SqlException idleError() {
+    return isInBlock()
+        ? SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT.error(
+            "terminating connection due to idle-in-transaction timeout")
+        : SqlState.IDLE_SESSION_TIMEOUT.error("terminating connection due to idle-session timeout");
+  }
+
+  private boolean isInBlock() {
+    return transactions.state() != TransactionBlocks.State.IDLE;
   }
 
   public void beginRequest() {
@@ -328,6 +353,7 @@ public final class Session implements AutoCloseable {
             new SessionActivity.Now(
                 settings.get("application_name"),
                 state,
+                context.now(),
                 transactions.state() == TransactionBlocks.State.IDLE
                     ? Optional.empty()
                     : Optional.of(context.transactionStart()),
@@ -347,8 +373,11 @@ public final class Session implements AutoCloseable {
 
   @Override
   public void close() {
-    context.activity().close();
-    portals.closeSince(0);
-    transactions.rollBack();
+    try {
+      portals.closeSince(0);
+      transactions.rollBack();
+    } finally {
+      context.activity().close(); // It is listed for as long as it has locks.
+    }
   }
 }

@@ -63,7 +63,14 @@ final class SessionContext implements Context {
     this.memory = engine.newMemory(settings.workBytes());
     this.statementStart = engine.now();
     this.transactionStart = statementStart;
-    this.activity = new SessionActivity(engine.activity(), pid, settings.user(), statementStart);
+    this.activity =
+        new SessionActivity(
+            engine.activity(),
+            pid,
+            settings.user(),
+            statementStart,
+            store::lockState,
+            this::interrupt);
   }
 
   Library library() {

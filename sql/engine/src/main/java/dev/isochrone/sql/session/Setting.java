@@ -21,6 +21,8 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
   static final String ISOLATION = "transaction_isolation";
   static final String READ_ONLY = "transaction_read_only";
   static final String DEFERRABLE = "transaction_deferrable";
+  static final String IDLE = "idle_session_timeout";
+  static final String IDLE_IN_TRANSACTION = "idle_in_transaction_session_timeout";
   static final String CONSISTENCY = "isochrone.consistency";
   static final String MAX_STALENESS = "isochrone.max_staleness";
   static final String PUSH_DOWN = "isochrone.push_down";
@@ -80,8 +82,8 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               only("default_with_oids", "off"),
               flag("escape_string_warning", "on"),
               new Setting("extra_float_digits", "1", SettingValues::floatDigits),
-              only("idle_in_transaction_session_timeout", "0"),
-              only("idle_session_timeout", "0"),
+              new Setting(IDLE_IN_TRANSACTION, "0", SettingValues::timeout),
+              new Setting(IDLE, "0", SettingValues::timeout),
               fixed("in_hot_standby", "off"),
               fixed("integer_datetimes", "on"),
               only("IntervalStyle", "postgres"),

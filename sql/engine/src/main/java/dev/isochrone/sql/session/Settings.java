@@ -91,6 +91,11 @@ final class Settings {
     return now.statementTimeout();
   }
 
+  Duration idleTimeout(boolean isInBlock) {
+    String value = now.current().get(isInBlock ? Setting.IDLE_IN_TRANSACTION : Setting.IDLE);
+    return value == null ? Duration.ZERO : SettingValues.duration(value);
+  }
+
   long workBytes() {
     return now.workBytes();
   }

@@ -164,7 +164,6 @@ final class TransactionBlocks {
           new SessionTransaction(
               context.store(), context.store().begin(options(), check), settings::reach, check);
       store = open;
-      context.activity().onTransaction(open::owner);
       settings.freeze(STORE_SETTINGS);
       for (Savepoint savepoint : savepoints) {
         open.savepoint(savepoint.id());

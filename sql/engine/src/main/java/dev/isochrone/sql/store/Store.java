@@ -7,6 +7,9 @@ import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.activity.Backends;
+import dev.isochrone.sql.activity.LockState;
+import dev.isochrone.sql.activity.NodeActivity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,6 +93,16 @@ public interface Store {
 
   /** Whether the caller may see what other callers do. */
   boolean canMonitor();
+
+  /** What this connection holds and awaits. Any thread may ask. */
+  default LockState lockState() {
+    return LockState.NONE;
+  }
+
+  /** The backends of the cluster, among them the sessions of this node. */
+  default Backends backends(NodeActivity local, Runnable checkCancelled) {
+    return new Backends.Alone(local);
+  }
 
   /**
    * The first rows of a table's partitions, which are a random choice of its partition keys.

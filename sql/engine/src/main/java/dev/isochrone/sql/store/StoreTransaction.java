@@ -209,11 +209,6 @@ public interface StoreTransaction {
   /** The round trips between regions so far. */
   int roundTrips();
 
-  /** Empty until it uses the cluster. Any thread may ask. */
-  default Optional<LockOwner> owner() {
-    return Optional.empty();
-  }
-
   void commit();
 
   /** Does nothing if the transaction has ended. */

@@ -23,7 +23,6 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Computation;
-import dev.isochrone.sql.store.LockOwner;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -487,10 +486,5 @@ public final class SessionTransaction implements StoreTransaction {
   @Override
   public int roundTrips() {
     return inner.roundTrips();
-  }
-
-  @Override
-  public Optional<LockOwner> owner() {
-    return inner.owner();
   }
 }

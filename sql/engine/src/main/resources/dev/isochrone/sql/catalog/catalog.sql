@@ -132,11 +132,18 @@ CREATE TABLE pg_catalog.pg_matviews (
   tablespace name, hasindexes bool, ispopulated bool, definition text
 ) WITH (oid = 12038, view);
 
--- These two have some of PostgreSQL's columns. Errors, round trips and user names are ours.
+CREATE TABLE pg_catalog.pg_locks (
+  locktype text, database oid, relation oid, page int4, tuple int2, virtualxid text,
+  transactionid oid, classid oid, objid oid, objsubid int2, virtualtransaction text, pid int4,
+  mode text, granted bool DEFAULT true, fastpath bool DEFAULT false, waitstart timestamptz
+) WITH (oid = 12073, view);
+
+-- These two have some of PostgreSQL's columns. Errors, round trips, nodes and user names are ours.
 CREATE TABLE pg_catalog.pg_stat_activity (
   datname name DEFAULT 'isochrone', pid int4, usename name, application_name text,
   backend_start timestamptz, xact_start timestamptz, query_start timestamptz, state text,
-  query_id int8, query text, backend_type text DEFAULT 'client backend'
+  query_id int8, query text, backend_type text,
+  wait_event_type text, wait_event text, state_change timestamptz, datid oid DEFAULT 5, node text
 ) WITH (oid = 12222, view);
 
 CREATE TABLE pg_catalog.pg_stat_statements (

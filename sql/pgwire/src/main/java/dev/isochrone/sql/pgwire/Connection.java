@@ -1,6 +1,7 @@
 package dev.isochrone.sql.pgwire;
 
 import dev.isochrone.server.RejectedCallerLog;
+import dev.isochrone.sql.activity.Signal;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.pgwire.Authenticator.Login;
@@ -14,11 +15,12 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSession;
@@ -33,11 +35,16 @@ final class Connection {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   /**
+   * How long a terminated client has to read the reason. One that reads nothing blocks the thread.
+   */
+  private static final Duration FAREWELL_MAX = Duration.ofSeconds(1);
+
+  /**
    * What the connections of a server share.
    *
    * @param sessions a permit for each connection that may be logged in
    * @param messageBytes see {@link MessageReader}
-   * @param cancel cancels the statement of the connection with a key
+   * @param cancel cancels the statement of the connection with a key, for the client at an address
    */
   record Shared(
       Engine engine,
@@ -48,7 +55,7 @@ final class Connection {
       Semaphore sessions,
       Semaphore messageBytes,
       StatementCounts counts,
-      Consumer<CancelKey> cancel) {}
+      BiConsumer<CancelKey, String> cancel) {}
 
   private final Socket socket;
   private final CancelKey key;
@@ -57,7 +64,8 @@ final class Connection {
   private final Shared server;
   private final CompletableFuture<Session> session = new CompletableFuture<>();
   private volatile BooleanSupplier isRevoked = () -> false;
-  private volatile boolean isStopping;
+  private volatile Optional<SqlException> stopReason = Optional.empty();
+  private volatile OptionalLong terminatedNanos = OptionalLong.empty();
 
   /** Wraps a socket that was just accepted. */
   Connection(Socket socket, CancelKey key, Shared server) {
@@ -87,15 +95,18 @@ final class Connection {
 
   /** Returns the error with which the connection ends. */
   private Optional<SqlException> converse(Startup startup) {
+    String caller = socket.getInetAddress().getHostAddress();
     try {
-      startup.read(server.cancel()).ifPresent(parameters -> logIn(startup, parameters));
+      startup
+          .read(given -> server.cancel().accept(given, caller))
+          .ifPresent(parameters -> logIn(startup, parameters));
       return Optional.empty();
     } catch (SqlException e) {
       return Optional.of(e);
     } catch (FatalException e) {
       return Optional.of(e.error());
     } catch (SSLHandshakeException e) {
-      String caller = socket.getInetAddress().getHostAddress();
+
       if (server.rejectedCallers().shouldLog(caller)) {
         LOG.warn(
             "the SQL port rejected a connection from {}: {}",
@@ -104,7 +115,7 @@ final class Connection {
       }
       return Optional.empty();
     } catch (IOException | UncheckedIOException e) {
-      return isStopping ? Optional.of(shutdown()) : Optional.empty();
+      return stopReason;
     }
   }
 
@@ -140,10 +151,11 @@ final class Connection {
     Answers answers = new Answers(in, startup.out());
     try (Session opened =
         new Session(login.store(), server.engine(), key.pid(), login.user(), parameters, answers)) {
+      opened.activity().onTerminate(this::terminate);
       session.complete(opened);
       startup.out().begin('R').int32(0).end();
       startup.out().begin('K').int32(key.pid()).int32(key.secret()).end();
-      new Requests(answers, opened, server.counts())
+      new Requests(socket, answers, opened, server.counts())
           .serve(
               () -> {
                 checkOpen();
@@ -155,8 +167,8 @@ final class Connection {
   }
 
   private void checkOpen() {
-    if (isStopping) {
-      throw shutdown();
+    if (stopReason.isPresent()) {
+      throw stopReason.get();
     } else if (isRevoked.getAsBoolean()) {
       throw SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error("the client certificate is revoked");
     }
@@ -167,7 +179,9 @@ final class Connection {
     if (!given.equals(key)) {
       return false;
     }
-    interrupt(SqlState.QUERY_CANCELED.error("canceling statement due to user request"));
+    if (session.isDone()) {
+      session.join().activity().signal(Signal.CANCEL);
+    }
     return true;
   }
 
@@ -179,18 +193,34 @@ final class Connection {
     }
   }
 
-  /** Closes the connection if its login takes too long, or its certificate is revoked. */
+  /**
+   * Closes the connection if its login or its termination takes too long, or its certificate is
+   * revoked.
+   */
   void closeIfExpired(Duration loginMax) {
-    long nanos = server.engine().ticker().nanos() - acceptedNanos;
-    if ((!session.isDone() && nanos > loginMax.toNanos()) || isRevoked.getAsBoolean()) {
+    long now = server.engine().ticker().nanos();
+    if ((!session.isDone() && now - acceptedNanos > loginMax.toNanos())
+        || terminatedNanos.stream().anyMatch(at -> now - at > FAREWELL_MAX.toNanos())
+        || isRevoked.getAsBoolean()) {
       close();
     }
   }
 
   /** Makes the thread tell the client that the server stops, and end. */
   void stop() {
-    isStopping = true;
     interrupt(shutdown());
+    stopReading(shutdown());
+  }
+
+  private void terminate(SqlException reason) {
+    if (terminatedNanos.isEmpty()) {
+      terminatedNanos = OptionalLong.of(server.engine().ticker().nanos());
+    }
+    stopReading(reason);
+  }
+
+  private void stopReading(SqlException reason) {
+    stopReason = Optional.of(reason);
     try {
       socket.shutdownInput();
     } catch (IOException e) {

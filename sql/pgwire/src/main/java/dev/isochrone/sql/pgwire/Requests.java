@@ -13,7 +13,11 @@ import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.type.Type;
 import java.io.EOFException;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +39,7 @@ import org.slf4j.LoggerFactory;
 final class Requests {
   private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
 
+  private final Socket socket;
   private final MessageReader in;
   private final MessageWriter out;
   private final Answers answers;
@@ -47,7 +52,8 @@ final class Requests {
   /** The statements of this request that have completed. */
   private int completed;
 
-  Requests(Answers answers, Session session, StatementCounts counts) {
+  Requests(Socket socket, Answers answers, Session session, StatementCounts counts) {
+    this.socket = socket;
     this.in = answers.in();
     this.out = answers.out();
     this.answers = answers;
@@ -56,9 +62,9 @@ final class Requests {
   }
 
   /** Serves until the client says that it leaves. */
-  void serve(Runnable checkValid) {
+  void serve(Runnable checkValid) throws IOException {
     endRequest();
-    while (in.peek() != 'X') {
+    while (awaitRequest() != 'X') {
       if ("dcf".indexOf(in.peek()) >= 0) { // The rest of a failed COPY begins no request.
         var unused = in.next();
         in.endRequest();
@@ -70,6 +76,22 @@ final class Requests {
         counts.repeated().increment();
       }
       endRequest();
+    }
+  }
+
+  /** Returns the type of the next message, unless the client is idle for too long. */
+  private char awaitRequest() throws IOException {
+    Duration timeout = session.idleTimeout();
+    if (timeout.isZero()) {
+      return in.peek();
+    }
+    socket.setSoTimeout((int) timeout.toMillis());
+    try {
+      char type = in.peek();
+      socket.setSoTimeout(0);
+      return type;
+    } catch (UncheckedIOException e) {
+      throw e.getCause() instanceof SocketTimeoutException ? session.idleError() : e;
     }
   }
 

@@ -24,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,13 +45,17 @@ public final class SqlServer implements AutoCloseable {
 
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
-  /**
-   * The server's place in its cluster.
-   *
-   * @param forwardCancel passes a request to cancel to other nodes, and waits for them
-   */
-  public record Node(String name, Consumer<CancelKey> forwardCancel) {
-    static final Node ALONE = new Node("", key -> {});
+  /** The server's place in its cluster. Each address is that of the client that asks to cancel. */
+  public interface Node {
+    Node ALONE = CancelKey.pidsOf("", 0)::getAsInt;
+
+    int nextPid();
+
+    /** Passes a request to cancel to other nodes, and waits for them. */
+    default void forwardCancel(CancelKey key, String address) {}
+
+    /** A request to cancel had the key of a connection of this server. */
+    default void onCancelled(int pid, String address) {}
   }
 
   private final ServerSocket listener;
@@ -133,8 +136,8 @@ public final class SqlServer implements AutoCloseable {
   }
 
   private void acceptAll() {
-    for (int number = 1; !listener.isClosed(); number = number % CancelKey.NUMBER_MAX + 1) {
-      int pid = CancelKey.pidOf(node.name(), number);
+    while (!listener.isClosed()) {
+      int pid = node.nextPid();
       try {
         if (!connections.containsKey(pid)) {
           start(listener.accept(), pid);
@@ -174,16 +177,20 @@ public final class SqlServer implements AutoCloseable {
   }
 
   /** The client waits until this ends, so the cancel does not hit its next statement. */
-  private void onCancelRequest(CancelKey key) {
-    if (!cancel(key)) {
-      node.forwardCancel().accept(key);
+  private void onCancelRequest(CancelKey key, String address) {
+    if (!cancel(key, address)) {
+      node.forwardCancel(key, address);
     }
   }
 
   /** Cancels a statement without waiting. Returns whether a connection here has the key. */
-  public boolean cancel(CancelKey key) {
+  public boolean cancel(CancelKey key, String address) {
     Running running = connections.get(key.pid());
-    return running != null && running.connection().cancel(key);
+    boolean isFound = running != null && running.connection().cancel(key);
+    if (isFound) {
+      node.onCancelled(key.pid(), address);
+    }
+    return isFound;
   }
 
   void sweep() {

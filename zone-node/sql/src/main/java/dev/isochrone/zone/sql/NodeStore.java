@@ -27,6 +27,9 @@ import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.audit.AuditEvent;
 import dev.isochrone.server.audit.AuditTrail;
 import dev.isochrone.server.directory.FetchedDirectory;
+import dev.isochrone.sql.activity.Backends;
+import dev.isochrone.sql.activity.LockState;
+import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLoad;
@@ -60,6 +63,7 @@ final class NodeStore implements Store {
   private final TableGrants grants;
   private final DirectoryChanges changes;
   private final AuditTrail audit;
+  private final ConnectionTransactions transactions;
 
   /** The writes of this caller. */
   private final AtomicReference<SessionToken> seen;
@@ -79,6 +83,7 @@ final class NodeStore implements Store {
     this.grants = grants;
     this.changes = changes;
     this.audit = audit;
+    this.transactions = new ConnectionTransactions(context.coordinator());
     this.usedNanos = new AtomicLong(context.node().ticker().nanos());
     this.seen = new AtomicReference<>(SessionToken.empty(context.node().cluster()));
   }
@@ -191,6 +196,20 @@ final class NodeStore implements Store {
   }
 
   @Override
+  public LockState lockState() {
+    return transactions.lockState();
+  }
+
+  @Override
+  public Backends backends(NodeActivity local, Runnable checkCancelled) {
+    Waiter waiter = waiter(checkCancelled);
+    return new ClusterBackends(
+        context,
+        waiter,
+        (call, demand, change) -> audited(List.of(new Need(call, demand)), waiter, change));
+  }
+
+  @Override
   public Optional<FirstRows> sample(TableSpec table, int rowsMax) {
     try {
       context.requireCurrent(table);
@@ -203,7 +222,7 @@ final class NodeStore implements Store {
 
   @Override
   public NodeTransaction begin(StoreTransaction.Options options, Runnable checkCancelled) {
-    return new NodeTransaction(grants, options, waiter(checkCancelled), seen);
+    return new NodeTransaction(grants, transactions, options, waiter(checkCancelled), seen);
   }
 
   @Override

@@ -31,7 +31,6 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.fragment.Fragment;
 import dev.isochrone.sql.fragment.Outputs;
 import dev.isochrone.sql.store.Computation;
-import dev.isochrone.sql.store.LockOwner;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
@@ -80,6 +79,7 @@ final class NodeTransaction implements StoreTransaction {
 
   private final StoreContext context;
   private final TableGrants grants;
+  private final ConnectionTransactions transactions;
   private final Options options;
   private final Waiter waiter;
   private final AtomicReference<SessionToken> seen;
@@ -92,7 +92,7 @@ final class NodeTransaction implements StoreTransaction {
   private boolean isFlexible;
 
   private Duration lockTimeout = Duration.ZERO;
-  private volatile @Nullable Begun begun;
+  private @Nullable Begun begun;
   private Optional<Traffic> traffic = Optional.empty();
 
   /**
@@ -105,9 +105,14 @@ final class NodeTransaction implements StoreTransaction {
   private boolean isAttempt;
 
   NodeTransaction(
-      TableGrants grants, Options options, Waiter waiter, AtomicReference<SessionToken> seen) {
+      TableGrants grants,
+      ConnectionTransactions transactions,
+      Options options,
+      Waiter waiter,
+      AtomicReference<SessionToken> seen) {
     this.context = grants.context();
     this.grants = grants;
+    this.transactions = transactions;
     this.options = options;
     this.waiter = waiter;
     this.seen = seen;
@@ -159,19 +164,11 @@ final class NodeTransaction implements StoreTransaction {
               waiter.repeat(
                   waiter.deadline(),
                   refusal -> refusal.code() == RefusalCode.CLOCK_STALLED,
-                  deadline ->
-                      CompletableFuture.completedFuture(context.coordinator().begin(wanted)))));
+                  deadline -> CompletableFuture.completedFuture(transactions.begin(wanted)))));
       isHeld = !options.isReadCommitted();
       requireNonNull(begun).transaction().measure(traffic.map(TrafficCounter::new));
     }
     return requireNonNull(begun);
-  }
-
-  @Override
-  public Optional<LockOwner> owner() {
-    return Optional.ofNullable(begun)
-        .map(Begun::transaction)
-        .map(open -> new LockOwner(open.id(), open.locking().waits().holders()));
   }
 
   @Override

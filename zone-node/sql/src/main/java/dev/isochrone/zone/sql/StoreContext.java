@@ -39,6 +39,7 @@ public record StoreContext(
     NodeParts node,
     Gateway gateway,
     Coordinator coordinator,
+    BackendCalls backends,
     Function<ScanRequest, CompletableFuture<Outcome<ScanPage<ScannedRow>>>> scans,
     Function<FeedRequest, CompletableFuture<Outcome<FeedPage>>> feeds,
     Supplier<String> requestIds) {

@@ -15,6 +15,7 @@ import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
@@ -72,6 +73,12 @@ final class Acquisition {
               asked.addAll(keys.keySet());
               return locks.weaken(asked).then(any -> Step.refused(refusal));
             });
+  }
+
+  Optional<Locking.Wanted> wanted() {
+    return keys.values().stream()
+        .findFirst()
+        .map(key -> new Locking.Wanted(key.table(), request.mode()));
   }
 
   /** Ends the wait at the leader's next answer. */

@@ -29,6 +29,7 @@ import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -195,6 +196,11 @@ public final class Coordinator {
       transaction.rollBackIfExpired();
       transaction.locks().visitLeaders();
     }
+  }
+
+  /** A live view of the transactions that have not ended. */
+  public Map<TransactionId, Transaction> open() {
+    return Collections.unmodifiableMap(open);
   }
 
   public Stream<OpenTransaction> list() {

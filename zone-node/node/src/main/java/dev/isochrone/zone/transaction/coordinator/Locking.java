@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * {@link Transaction} for threads apply.
  */
 public final class Locking {
+  /** What a statement locks, without its keys. */
+  public record Wanted(TableSpec table, RowLockMode mode) {}
+
   private final Transaction transaction;
   private final Coordinator node;
   private final Statements statements;
@@ -53,6 +56,16 @@ public final class Locking {
 
   public Waits waits() {
     return waits;
+  }
+
+  /** Whether the transaction has asked for a lock. Thread-safe. */
+  public boolean isUsed() {
+    return !locks.isEmpty();
+  }
+
+  /** Empty unless a statement is taking locks. Thread-safe. */
+  public Optional<Wanted> wanted() {
+    return Optional.ofNullable(running).flatMap(Acquisition::wanted);
   }
 
   public RowLockMode modeOf(PlacedKey key) {

@@ -152,7 +152,7 @@ public final class Recovery {
         "transaction %s holds locks that have kept writers of %s waiting"
             .formatted(blocker, table.visibleName()),
         age,
-        "let its client at %s commit or disconnect; five minutes after its begin it is rolled back. 'isochrone transactions' lists who waits"
+        "let its client at %s commit or disconnect. In SQL, pg_blocking_pids finds its session, and pg_terminate_backend ends it, as does the console's page Activity. A transaction of gRPC is rolled back five minutes after its begin. 'isochrone transactions' lists who waits"
             .formatted(blocker.node()),
         /* isFailure= */ false);
   }

@@ -156,7 +156,7 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
         "an idle SQL transaction at %s has truncated or filled %s, whose writers wait"
             .formatted(node.self().id(), table),
         idle,
-        "commit it, or close its connection; pg_stat_activity at that node lists it. After five idle minutes it is rolled back",
+        "commit it, or close its connection; pg_stat_activity at that node lists it, and pg_terminate_backend ends it. After five idle minutes it is rolled back",
         /* isFailure= */ true);
   }
 

@@ -13,6 +13,8 @@ import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.server.access.Caller;
+import dev.isochrone.server.audit.AuditEvent;
+import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.pgwire.CancelKey;
 import dev.isochrone.sql.pgwire.SqlServer;
 import dev.isochrone.sql.schema.Schema;
@@ -25,33 +27,39 @@ import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.sql.SqlLogins;
 import io.grpc.StatusRuntimeException;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The port for PostgreSQL's clients, if the configuration has one. */
-public final class SqlFeature implements NodeFeature {
+public final class SqlFeature implements NodeFeature, SqlServer.Node {
   private static final Logger LOG = LoggerFactory.getLogger(SqlFeature.class);
   private static final long CANCEL_SECONDS_MAX = 5;
 
   private final NodeParts node;
   private final Engine engine;
   private final SqlLogins logins;
+  private final IntSupplier pids;
   private volatile Optional<SqlServer> server = Optional.empty();
 
   SqlFeature(NodeParts node, AccessControl access, StoreFeature stores) {
     this.node = node;
     this.engine = stores.engine();
     this.logins = new SqlLogins(access, stores::storeOf);
+    this.pids = CancelKey.pidsOf(node.self().id().name(), node.random().getAsLong());
   }
 
   /** Opens a session without a connection to the port. */
   public Session openSession(
       Caller caller, String user, Map<String, String> settings, Client client) {
-    int pid = (int) (node.random().getAsLong() >>> 33);
-    return new Session(logins.admit(caller, user).store(), engine, pid, user, settings, client);
+
+    return new Session(
+        logins.admit(caller, user).store(), engine, nextPid(), user, settings, client);
   }
 
   /** All objects of SQL, also those that a caller may not see. */
@@ -66,8 +74,8 @@ public final class SqlFeature implements NodeFeature {
       ListenConfig config =
           ListenConfig.at(address.get()).withTls(node.tls(), ListenConfig.Callers.CLIENTS);
       int sessionsMax = Math.min(SqlServer.SESSIONS_MAX, Connections.sqlMax());
-      var self = new SqlServer.Node(node.self().id().name(), this::forwardCancel);
-      server = Optional.of(SqlServer.listen(config, sessionsMax, engine, logins, self));
+
+      server = Optional.of(SqlServer.listen(config, sessionsMax, engine, logins, this));
       server.get().bind(registry);
     }
   }
@@ -78,19 +86,52 @@ public final class SqlFeature implements NodeFeature {
         SqlSessionsGrpc.getCancelStatementMethod(),
         request -> {
           CancelKey key = new CancelKey(request.getPid(), request.getSecret());
-          return completedFuture(Outcome.done(server.isPresent() && server.get().cancel(key)));
+          return completedFuture(
+              Outcome.done(server.isPresent() && server.get().cancel(key, request.getAddress())));
         },
         isFound -> CancelStatementAnswer.getDefaultInstance());
   }
 
-  private void forwardCancel(CancelKey key) {
-    node.directory().get().regions().values().stream()
-        .flatMap(region -> region.nodes().values().stream())
-        .filter(other -> key.canBeOf(other.id().name()) && !other.id().equals(node.self().id()))
-        .forEach(other -> cancelAt(other, key));
+  @Override
+  public int nextPid() {
+    return IntStream.generate(pids)
+        .filter(pid -> engine.activity().find(pid).isEmpty())
+        .findFirst()
+        .orElseThrow();
   }
 
-  private void cancelAt(NodeEntry other, CancelKey key) {
+  /** The key stands for the session's user. A full audit log does not stop the cancel. */
+  @Override
+  public void onCancelled(int pid, String address) {
+    String user = engine.activity().find(pid).map(SessionActivity::user).orElse("");
+    String detail = "pid %s by its key".formatted(pid);
+    var unused =
+        logins
+            .access()
+            .audit()
+            .tryAppend(
+                new AuditEvent(
+                    user,
+                    address,
+                    "Sql/Cancel",
+                    Optional.empty(),
+                    List.of(),
+                    detail,
+                    AuditEvent.DONE));
+  }
+
+  @Override
+  public void forwardCancel(CancelKey key, String address) {
+    node.directory().get().regions().values().stream()
+        .flatMap(region -> region.nodes().values().stream())
+        .filter(
+            other ->
+                CancelKey.canBeOf(key.pid(), other.id().name())
+                    && !other.id().equals(node.self().id()))
+        .forEach(other -> cancelAt(other, key, address));
+  }
+
+  private void cancelAt(NodeEntry other, CancelKey key, String address) {
     try {
       var unused =
           SqlSessionsGrpc.newBlockingStub(node.channels().to(other.internal()))
@@ -99,6 +140,7 @@ public final class SqlFeature implements NodeFeature {
                   CancelStatementRequest.newBuilder()
                       .setPid(key.pid())
                       .setSecret(key.secret())
+                      .setAddress(address)
                       .build());
     } catch (StatusRuntimeException e) { // The protocol gives a request to cancel no answer.
       LOG.debug("a request to cancel has not reached {}: {}", other.id(), e.getStatus().getCode());

@@ -16,6 +16,7 @@ import dev.isochrone.zone.scan.grpc.ScanChunk;
 import dev.isochrone.zone.scan.grpc.ScanForwarder;
 import dev.isochrone.zone.sql.ContinuousViews;
 import dev.isochrone.zone.sql.DefinedTables;
+import dev.isochrone.zone.sql.NodeBackends;
 import dev.isochrone.zone.sql.NodeStores;
 import dev.isochrone.zone.sql.SpilledWrites;
 import dev.isochrone.zone.sql.StoreContext;
@@ -32,6 +33,7 @@ final class StoreFeature implements NodeFeature {
   private final ScanForwarder scanForwarder;
   private final DirectorySpread spread;
   private final GrpcDirectoryChanges changes;
+  private final GrpcBackendCalls backends;
   private final NodeStores stores;
   private final Engine engine;
   private final DefinedTables defined;
@@ -50,19 +52,25 @@ final class StoreFeature implements NodeFeature {
     this.spread = new DirectorySpread(node);
     this.changes = new GrpcDirectoryChanges(node, spread);
     node.stalls().addSource(changes::findIdleLoads);
+    SpillSpace spillSpace = new SpillSpace(node.data().root());
+    this.engine = new Engine(node.physicalClock(), node.ticker(), node.random(), spillSpace);
+    this.backends =
+        new GrpcBackendCalls(
+            node.channels(),
+            new NodeBackends(
+                node.self().id(), engine.activity(), parts.transactions().coordinator()));
     AtomicLong requests = new AtomicLong();
     var context =
         new StoreContext(
             node,
             gateway,
             parts.transactions().coordinator(),
+            backends,
             request -> ScanChunk.read(scans, scanForwarder, node.stats().clients(), request),
             parts.feeds()::read,
             () -> "sql-" + requests.incrementAndGet());
     this.stores = new NodeStores(context, changes, parts.access().audit());
-    SpillSpace spillSpace = new SpillSpace(node.data().root());
     context.coordinator().spillTo(() -> new SpilledWrites(spillSpace, node.random()));
-    this.engine = new Engine(node.physicalClock(), node.ticker(), node.random(), spillSpace);
     this.defined = new DefinedTables(stores, engine);
     this.undrops = new Undrops(stores, engine);
     this.views = new ContinuousViews(stores, engine, parts.access().callerOfNode());
@@ -95,6 +103,7 @@ final class StoreFeature implements NodeFeature {
   @Override
   public void serve(Services clients, Services servers) {
     spread.serve(servers);
+    backends.serve(servers);
   }
 
   @Override

@@ -1,0 +1,41 @@
+package dev.isochrone.sql.activity;
+
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Murmur3;
+import dev.isochrone.model.row.TransactionId;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A session at one moment, or a transaction without a known session.
+ *
+ * @param pid negative unless it is a session
+ * @param type for the column {@code backend_type}
+ */
+public record Backend(
+    String node,
+    int pid,
+    String type,
+    String user,
+    Instant start,
+    SessionActivity.Now now,
+    LockState locks) {
+  /** A transaction without a known session. Every node gives it the same pid. */
+  public static Backend of(TransactionId id, String type, LockState locks) {
+    Instant start = Instant.ofEpochMilli(id.began().millis());
+    var now =
+        new SessionActivity.Now(
+            "", "active", start, Optional.of(start), Optional.empty(), "transaction " + id);
+    return new Backend(id.node().name(), -numberOf(id), type, "", start, now, locks);
+  }
+
+  /** A positive hash, in the place of PostgreSQL's number of a transaction. */
+  public static int numberOf(TransactionId id) {
+    return 1
+        + Math.floorMod(Murmur3.of(id.write(new ByteWriter()).toBytes()).low(), Integer.MAX_VALUE);
+  }
+
+  public boolean isSession() {
+    return pid > 0;
+  }
+}

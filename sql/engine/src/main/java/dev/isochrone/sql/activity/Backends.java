@@ -1,0 +1,59 @@
+package dev.isochrone.sql.activity;
+
+import java.util.List;
+
+/**
+ * The backends of all nodes and users. Calls block for a bounded time, and throw {@code
+ * SqlException}.
+ */
+public interface Backends {
+  /**
+   * What the nodes have answered.
+   *
+   * @param failures one text for each node that has not
+   */
+  record Listing(List<Backend> backends, List<String> failures) {}
+
+  /** The name of this node. */
+  String node();
+
+  /** The sessions of this node, and all other backends that hold or await locks. */
+  Listing list(boolean asksOtherRegions);
+
+  /** The sessions with a pid. Rarely, two nodes have one each. */
+  Listing find(int pid);
+
+  /**
+   * Signals a session if the caller may. Returns false if the session has ended.
+   *
+   * @param isOwn whether the session belongs to the caller's user
+   */
+  boolean signal(Backend session, Signal signal, boolean isOwn);
+
+  /**
+   * Those of an engine without a cluster. It has no grants, so users signal only their own
+   * sessions.
+   */
+  record Alone(NodeActivity activity) implements Backends {
+    @Override
+    public String node() {
+      return "";
+    }
+
+    @Override
+    public Listing list(boolean asksOtherRegions) {
+      return new Listing(activity.describe(node()), List.of());
+    }
+
+    @Override
+    public Listing find(int pid) {
+      return new Listing(
+          activity.find(pid).map(session -> session.describe(node())).stream().toList(), List.of());
+    }
+
+    @Override
+    public boolean signal(Backend session, Signal signal, boolean isOwn) {
+      return isOwn && activity.signal(session.pid(), session.start(), signal);
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package dev.isochrone.sql.activity;
+
+import dev.isochrone.model.row.TransactionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a backend holds, and for whom it waits. It names no row.
+ *
+ * @param owners the ids under which it holds locks
+ * @param blockers empty unless it waits
+ */
+public record LockState(
+    List<TransactionId> owners, List<TransactionId> blockers, List<Lock> locks) {
+  public static final LockState NONE = new LockState(List.of(), List.of(), List.of());
+
+  /**
+   * A lock that is held or awaited. Of rows, only the awaited lock is listed.
+   *
+   * @param object the id of a table, or an advisory key
+   * @param mode in the words of {@code pg_locks}
+   */
+  public record Lock(Kind kind, long object, String mode, boolean isGranted) {}
+
+  /** What is locked. Nodes send each other these names. */
+  public enum Kind {
+    ROW("transactionid"),
+    TABLE("relation"),
+    ADVISORY("advisory"),
+    /** Its key is two numbers of 32 bits. */
+    ADVISORY_PAIR("advisory");
+
+    private final String waitEvent;
+
+    Kind(String waitEvent) {
+      this.waitEvent = waitEvent;
+    }
+
+    public String waitEvent() {
+      return waitEvent;
+    }
+
+    public boolean isAdvisory() {
+      return this == ADVISORY || this == ADVISORY_PAIR;
+    }
+  }
+
+  public Optional<Lock> awaited() {
+    return locks.stream().filter(lock -> !lock.isGranted()).findFirst();
+  }
+
+  public LockState plus(LockState other) {
+    return new LockState(
+        union(owners, other.owners), union(blockers, other.blockers), union(locks, other.locks));
+  }
+
+  private static <T> List<T> union(List<T> first, List<T> second) {
+    return Stream.concat(first.stream(), second.stream()).distinct().toList();
+  }
+}

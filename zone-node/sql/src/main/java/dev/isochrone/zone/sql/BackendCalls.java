@@ -1,0 +1,18 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.sql.activity.Backend;
+import dev.isochrone.sql.activity.Signal;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+
+/** Reaches the backends of any node, this one included. Thread-safe; calls end within seconds. */
+public interface BackendCalls {
+  /** The session with a pid, or all backends. Other nodes leave out those without locks. */
+  CompletableFuture<Outcome<List<Backend>>> list(NodeEntry node, OptionalInt pid);
+
+  /** Completes with false if the session has ended. */
+  CompletableFuture<Outcome<Boolean>> signal(NodeEntry node, Backend session, Signal signal);
+}

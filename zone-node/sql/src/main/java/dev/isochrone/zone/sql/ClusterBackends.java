@@ -1,0 +1,123 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.Maps;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.access.Target;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.server.access.Demand;
+import dev.isochrone.server.audit.AuditLevel;
+import dev.isochrone.sql.activity.Backend;
+import dev.isochrone.sql.activity.Backends;
+import dev.isochrone.sql.activity.LockState;
+import dev.isochrone.sql.activity.Signal;
+import dev.isochrone.sql.pgwire.CancelKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Asks the nodes for their backends, and signals sessions with the rights of one caller. */
+record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) implements Backends {
+  /** Runs a change if the caller may make it, and records it in the audit log. */
+  @FunctionalInterface
+  interface Audited {
+    void run(String call, Demand demand, Runnable change);
+  }
+
+  @Override
+  public String node() {
+    return context.node().self().id().name();
+  }
+
+  /** A region that has failed over is not asked, because each query would wait for it. */
+  @Override
+  public Listing list(boolean asksOtherRegions) {
+    Set<Region> failed = context.directory().overrides().versions().failovers().keySet();
+    Region own = context.gateway().localRegion();
+    Map<NodeId, Outcome<List<Backend>>> answers =
+        ask(
+            nodes(region -> region.equals(own) || (asksOtherRegions && !failed.contains(region))),
+            OptionalInt.empty());
+    Listing known = merge(answers);
+    Stream<Backend> unknown =
+        known.backends().stream()
+            .flatMap(backend -> backend.locks().blockers().stream())
+            .filter(id -> !(answers.get(id.node()) instanceof Outcome.Done<?>))
+            .distinct()
+            .map(id -> Backend.of(id, "unknown", new LockState(List.of(id), List.of(), List.of())));
+    return new Listing(
+        Stream.concat(known.backends().stream(), unknown).toList(), known.failures());
+  }
+
+  @Override
+  public Listing find(int pid) {
+    return merge(
+        ask(
+            nodes(any -> true).filter(node -> CancelKey.canBeOf(pid, node.id().name())),
+            OptionalInt.of(pid)));
+  }
+
+  @Override
+  public boolean signal(Backend session, Signal signal, boolean isOwn) {
+    Optional<NodeEntry> node =
+        nodes(any -> true).filter(each -> each.id().name().equals(session.node())).findAny();
+    String detail = "pid %s of %s at %s".formatted(session.pid(), session.user(), session.node());
+    Set<Action> actions = isOwn ? Set.of() : Set.of(Action.OPERATE);
+    AtomicBoolean isSent = new AtomicBoolean();
+    audited.run(
+        signal == Signal.CANCEL ? "Sql/Cancel" : "Sql/Terminate",
+        new Demand(actions, Target.CLUSTER, AuditLevel.ADMIN, max -> List.of(), detail),
+        () ->
+            isSent.set(
+                node.isPresent()
+                    && SqlErrors.valueOf(
+                        waiter
+                            .uncancellable()
+                            .await(context.backends().signal(node.get(), session, signal)))));
+    return isSent.get();
+  }
+
+  /** This node, also after its removal from the directory, and the others of some regions. */
+  private Stream<NodeEntry> nodes(Predicate<Region> isWanted) {
+    NodeEntry self = context.node().self();
+    return Stream.concat(
+        Stream.of(self),
+        context.directory().regions().values().stream()
+            .filter(region -> isWanted.test(region.region()))
+            .flatMap(region -> region.nodes().values().stream())
+            .filter(other -> !other.id().equals(self.id())));
+  }
+
+  /** Asks all at once. */
+  private Map<NodeId, Outcome<List<Backend>>> ask(Stream<NodeEntry> nodes, OptionalInt pid) {
+    Map<NodeId, CompletableFuture<Outcome<List<Backend>>>> calls =
+        nodes.collect(Collectors.toMap(NodeEntry::id, node -> context.backends().list(node, pid)));
+    return new TreeMap<>(Maps.transformValues(calls, waiter::await));
+  }
+
+  private static Listing merge(Map<NodeId, Outcome<List<Backend>>> answers) {
+    List<Backend> backends = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
+    answers.forEach(
+        (node, answer) -> {
+          answer.toOptional().ifPresent(backends::addAll);
+          if (answer instanceof Outcome.Refused<?> refused) {
+            failures.add(
+                "the sessions of node %s are unknown: %s"
+                    .formatted(node, refused.refusal().message()));
+          }
+        });
+    return new Listing(backends, failures);
+  }
+}

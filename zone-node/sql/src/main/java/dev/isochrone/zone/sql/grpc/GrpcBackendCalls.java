@@ -1,0 +1,88 @@
+package dev.isochrone.zone.sql.grpc;
+
+import dev.isochrone.api.internal.v1.ListBackendsRequest;
+import dev.isochrone.api.internal.v1.SignalBackendAnswer;
+import dev.isochrone.api.internal.v1.SignalBackendRequest;
+import dev.isochrone.api.internal.v1.SqlSessionsGrpc;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.server.Services;
+import dev.isochrone.server.directory.ControllerClient;
+import dev.isochrone.sql.activity.Backend;
+import dev.isochrone.sql.activity.LockState;
+import dev.isochrone.sql.activity.Signal;
+import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.wire.grpc.Channels;
+import dev.isochrone.zone.sql.BackendCalls;
+import dev.isochrone.zone.sql.NodeBackends;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+
+/** Both ends of the calls by which nodes list and signal each other's backends. */
+record GrpcBackendCalls(Channels channels, NodeBackends own) implements BackendCalls {
+  private static final Duration CALL_MAX = Duration.ofSeconds(2);
+
+  @Override
+  public CompletableFuture<Outcome<List<Backend>>> list(NodeEntry node, OptionalInt pid) {
+    if (node.id().equals(own.node())) {
+      return done(own.list(pid));
+    }
+    ListBackendsRequest.Builder request = ListBackendsRequest.newBuilder();
+    pid.ifPresent(request::setPid);
+    return clientOf(node)
+        .callAny(SqlSessionsGrpc.getListBackendsMethod(), request.build())
+        .thenApply(
+            outcome ->
+                outcome.fold(answer -> BackendMessages.read(node.id(), answer), Outcome::refused));
+  }
+
+  @Override
+  public CompletableFuture<Outcome<Boolean>> signal(
+      NodeEntry node, Backend session, Signal signal) {
+    SignalBackendRequest request =
+        SignalBackendRequest.newBuilder()
+            .setPid(session.pid())
+            .setStart(session.start().toEpochMilli())
+            .setTerminates(signal == Signal.TERMINATE)
+            .build();
+    return node.id().equals(own.node())
+        ? onSignal(request)
+        : clientOf(node)
+            .callLeader(SqlSessionsGrpc.getSignalBackendMethod(), request)
+            .thenApply(outcome -> outcome.map(SignalBackendAnswer::getIsFound));
+  }
+
+  void serve(Services servers) {
+    servers.add(SqlSessionsGrpc.getListBackendsMethod(), this::onList, BackendMessages::toAnswer);
+    servers.add(
+        SqlSessionsGrpc.getSignalBackendMethod(),
+        this::onSignal,
+        isFound -> SignalBackendAnswer.newBuilder().setIsFound(isFound).build());
+  }
+
+  private CompletableFuture<Outcome<List<Backend>>> onList(ListBackendsRequest request) {
+    return done(
+        request.hasPid()
+            ? own.list(OptionalInt.of(request.getPid()))
+            : own.list(OptionalInt.empty()).stream()
+                .filter(backend -> !backend.locks().equals(LockState.NONE))
+                .toList());
+  }
+
+  private CompletableFuture<Outcome<Boolean>> onSignal(SignalBackendRequest request) {
+    Signal signal = request.getTerminates() ? Signal.TERMINATE : Signal.CANCEL;
+    return done(
+        own.activity().signal(request.getPid(), Instant.ofEpochMilli(request.getStart()), signal));
+  }
+
+  private ControllerClient clientOf(NodeEntry node) {
+    return new ControllerClient(channels, List.of(Address.of(node.internal())), CALL_MAX);
+  }
+
+  private static <T> CompletableFuture<Outcome<T>> done(T value) {
+    return CompletableFuture.completedFuture(Outcome.done(value));
+  }
+}
