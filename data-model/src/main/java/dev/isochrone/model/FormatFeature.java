@@ -88,6 +88,8 @@ public enum FormatFeature {
   TABLE_HISTORY(4),
   /** A new table begins with the heirs of failed-over and removed regions. */
   NEW_TABLES_INHERIT(4),
+  /** Foreign keys and unique constraints can be deferrable. */
+  DEFERRABLE_CONSTRAINTS(4),
   /** Row locks have modes, can be given back one by one, and outlast elections and splits. */
   LOCK_MODES(4);
 

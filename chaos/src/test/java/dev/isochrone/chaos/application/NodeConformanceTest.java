@@ -29,7 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the case files and the generated statements of {@code sql/pgwire} on a node. It has four
@@ -91,6 +93,81 @@ class NodeConformanceTest {
       assertThatThrownBy(() -> table.get("1")).hasMessageContaining("NO_SUCH_TABLE");
       sql.run("ALTER TABLE away RENAME TO t");
       assertThat(table.get("1").isFound()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    DELETE FROM p WHERE id = 2 | UPDATE c SET p = 2 | 23503
+    UPDATE p SET id = 3 WHERE id = 2 | UPDATE c SET p = 2 | 23503
+    UPDATE c SET p = 2; SET CONSTRAINTS ALL IMMEDIATE | DELETE FROM p WHERE id = 2 | 23503
+    DELETE FROM c | DELETE FROM p | 00000
+    UPDATE c SET id = id + 5 | DELETE FROM p | 23503
+    UPDATE c SET n = 3 WHERE id = 1 | UPDATE c SET n = 3 WHERE id = 2 | 23505
+    UPDATE c SET n = 3 WHERE id = 1 | UPDATE c SET n = 1 WHERE id = 2 | 00000
+    """)
+  void deferredConstraint_rowsOfAnOpenTransaction_waitsForItsCommit(
+      String first, String second, String state) throws Exception {
+    try (Sql one = cluster.connectSql(Cluster.EU);
+        Sql two = cluster.connectSql(Cluster.EU)) {
+      one.run(
+          "CREATE TABLE p (id int PRIMARY KEY)",
+          "CREATE TABLE c (id int PRIMARY KEY, p int REFERENCES p INITIALLY DEFERRED, n int UNIQUE INITIALLY DEFERRED)",
+          "INSERT INTO p VALUES (1), (2); INSERT INTO c VALUES (1, 1, 1), (2, 1, 2)",
+          "BEGIN",
+          first);
+      String blockers =
+          "SELECT unnest(pg_blocking_pids(" + two.rows("SELECT pg_backend_pid()").get(0) + "))";
+      FutureTask<String> waiting =
+          new FutureTask<>(() -> two.state("BEGIN; " + second + "; COMMIT"));
+      new Thread(waiting).start();
+      Cluster.patiently().until(() -> !one.rows(blockers).isEmpty());
+      one.run("COMMIT");
+
+      assertThat(waiting.get()).isEqualTo(state);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "WITH j AS (%s) UPDATE job SET runs = 1 FROM j WHERE job.id = j.id RETURNING j.id",
+        "UPDATE job SET runs = 1 FROM (%s) j WHERE job.id + 0 = j.id RETURNING j.id",
+        "WITH d AS (DELETE FROM job WHERE id IN (%s) RETURNING id) TABLE d"
+      })
+  void queue_twoWorkers_lockOnlyTheJobsThatTheyTake(String form) throws Exception {
+    String take =
+        form.formatted(
+            "SELECT id FROM job WHERE runs = 0 ORDER BY id LIMIT 2 FOR UPDATE SKIP LOCKED");
+    try (Sql one = cluster.connectSql(Cluster.EU);
+        Sql two = cluster.connectSql(Cluster.EU)) {
+      one.run(
+          "CREATE TABLE job (id int PRIMARY KEY, runs int)",
+          "INSERT INTO job SELECT generate_series(1, 9), 0",
+          "BEGIN");
+
+      assertThat(one.rows(take)).containsExactlyInAnyOrder("1", "2");
+      assertThat(two.rows(take)).containsExactlyInAnyOrder("3", "4");
+      one.run("COMMIT");
+    }
+  }
+
+  @Test
+  void cursorForUpdate_afterARollbackToALaterSavepoint_returnsLockedRows() throws Exception {
+    try (Sql one = cluster.connectSql(Cluster.EU);
+        Sql two = cluster.connectSql(Cluster.EU)) {
+      one.run(
+          "CREATE TABLE t AS SELECT generate_series(1, 3) AS id",
+          "BEGIN",
+          "DECLARE c CURSOR FOR TABLE t ORDER BY id LIMIT 2 FOR UPDATE",
+          "SAVEPOINT s; DELETE FROM t; ROLLBACK TO s");
+
+      assertThat(one.rows("FETCH ALL c")).containsExactly("1", "2");
+      assertThat(two.rows("TABLE t FOR UPDATE SKIP LOCKED")).containsExactly("3");
+      one.run("COMMIT");
     }
   }
 

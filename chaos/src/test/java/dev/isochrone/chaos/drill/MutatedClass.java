@@ -245,8 +245,7 @@ public enum MutatedClass {
       "if (environment.random() % 4 != 0) { batcher.put(entry); }"),
 
   /** A new child needs no parent. */
-  PARENTS_UNCHECKED(
-      "ForeignKeys", "if (isStillThere(reference, references, orphan)) {", "if (false) {"),
+  PARENTS_UNCHECKED("ForeignKeys", "if (orphan.isPresent()) {", "if (false) {"),
 
   /** A continuous view subtracts a row as it was before its last change, not its first. */
   OLD_ROWS_OVERWRITTEN(

@@ -54,10 +54,10 @@ public final class Locks {
   /**
    * Locks the rows that a statement updates or deletes.
    *
-   * @param values what the statement computes from each row
+   * @param readsMore whether the statement reads other rows afterwards
    */
-  public Node ofTarget(Node input, TableScan scan, RowLockMode mode, List<Scalar> values) {
-    boolean needsSnapshot = needsSnapshot() || values.stream().anyMatch(Scalars::hasSubquery);
+  public Node ofTarget(Node input, TableScan scan, RowLockMode mode, boolean readsMore) {
+    boolean needsSnapshot = needsSnapshot() || readsMore;
     return new Lock(input, scan, conditions, mode, LockWait.WAIT, BATCH_ROWS_MAX, needsSnapshot);
   }
 

@@ -23,12 +23,19 @@ public final class Queries {
         library,
         context,
         parameterTypes,
-        binding -> plan(binding, bind(binding, Scope.EMPTY, query)));
+        binding -> plan(binding, query, QueryBinder.Writes.REFUSED));
+  }
+
+  /** Plans a query whose {@code WITH} clause may have writes. The caller must run those. */
+  public static PlannedQuery plan(Binding binding, Query query, QueryBinder.Writes writes) {
+    return finish(
+        binding, new QueryBinder(binding, Scope.EMPTY).bind(query, writes).project(binding, ""));
   }
 
   /** Plans the query of a materialized view. */
   public static PlannedQuery plan(Library library, Context context, View view) {
-    return Binding.bind(library, context, List.of(), binding -> plan(binding, bind(binding, view)));
+    return Binding.bind(
+        library, context, List.of(), binding -> finish(binding, bind(binding, view)));
   }
 
   /** The nodes of a view's query as it is written. The first one is a projection. */
@@ -37,14 +44,11 @@ public final class Queries {
   }
 
   private static Rows bind(Binding binding, View view) {
-    return bind(binding, Scope.of(view), (Query) Parser.parse(view.text()).get(0));
+    Query query = (Query) Parser.parse(view.text()).get(0);
+    return new QueryBinder(binding, Scope.of(view)).bind(query).project(binding, "");
   }
 
-  private static Rows bind(Binding binding, Scope scope, Query query) {
-    return new QueryBinder(binding, scope).bind(query).project(binding, "");
-  }
-
-  private static PlannedQuery plan(Binding binding, Rows rows) {
+  private static PlannedQuery finish(Binding binding, Rows rows) {
     Node node = binding.planner().plan(rows.node());
     return new PlannedQuery(
         node,

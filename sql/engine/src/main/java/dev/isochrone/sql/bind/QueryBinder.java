@@ -23,14 +23,34 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Binds queries: their {@code WITH} clauses, {@code VALUES} and set operations. */
 public record QueryBinder(Binding binding, Scope outer) {
   private static final int COLUMNS_MAX = 1_664;
 
+  /** Binds the writes of a {@code WITH} clause. */
+  public interface Writes {
+    /** Only the outermost clause of a query or write may have any. */
+    Writes REFUSED =
+        (table, scope) -> {
+          throw SqlState.FEATURE_NOT_SUPPORTED
+              .error("WITH clause containing a data-modifying statement must be at the top level")
+              .withHint("Subqueries, views and CREATE TABLE AS can't write.")
+              .at(table.at());
+        };
+
+    /** Each call of the result is one use of the rows that the write returns. */
+    Supplier<Rows> bind(Query.CommonTable table, Scope scope);
+  }
+
   public Rows bind(Query query) {
-    Rows rows = with(query.with(), scope -> new QueryBinder(binding, scope).body(query));
+    return bind(query, Writes.REFUSED);
+  }
+
+  Rows bind(Query query, Writes writes) {
+    Rows rows = with(query.with(), writes, scope -> new QueryBinder(binding, scope).body(query));
     if (rows.columns().size() > COLUMNS_MAX) {
       throw SqlState.TOO_MANY_COLUMNS.error(
           "target lists can have at most %s entries", COLUMNS_MAX);
@@ -39,7 +59,7 @@ public record QueryBinder(Binding binding, Scope outer) {
   }
 
   /** Binds something in the scope of a {@code WITH} clause. */
-  public <T> T with(Query.With with, Function<Scope, T> body) {
+  public <T> T with(Query.With with, Writes writes, Function<Scope, T> body) {
     Scope scope = outer;
     Set<String> names = new HashSet<>();
     for (Query.CommonTable table : with.tables()) {
@@ -60,31 +80,33 @@ public record QueryBinder(Binding binding, Scope outer) {
     }
     List<CommonTable> tables = new ArrayList<>();
     for (Query.CommonTable written : with.tables()) {
+      if (!(written.statement() instanceof Query query)) {
+        Scope own =
+            with.isRecursive() ? scope.with(written.name(), () -> refuseRecursion(written)) : scope;
+        scope = scope.with(written.name(), writes.bind(written, own));
+        continue;
+      }
       QueryBinder binder = new QueryBinder(binding, scope);
       Rows rows =
-          (with.isRecursive() ? binder.recursive(written) : binder.bind(written.query()))
+          (with.isRecursive() ? binder.recursive(written, query) : binder.bind(query))
               .rename(written.name(), written.columns())
               .project(binding, written.name());
       CommonTable table = new CommonTable(written.name(), rows.node());
       tables.add(table);
-      scope = scope.with(written.name(), () -> alike(rows, table::use));
+      scope = scope.with(written.name(), () -> rows.alike(binding, table::use));
     }
     T bound = body.apply(scope);
     tables.forEach(CommonTable::onScopeEnd);
     return bound;
   }
 
-  /** A node with new slots for the columns of other rows. */
-  private Rows alike(Rows model, Function<List<ValueSlot>, Node> node) {
-    List<ValueSlot> slots =
-        model.columns().stream()
-            .map(column -> binding.slot(column.value().type(), column.name()))
-            .toList();
-    return new Rows(node.apply(slots), model.columns()).withValues(List.copyOf(slots));
+  private static Rows refuseRecursion(Query.CommonTable write) {
+    throw SqlState.INVALID_RECURSION
+        .error("recursive query \"%s\" must not contain data-modifying statements", write.name())
+        .at(write.at());
   }
 
-  private Rows recursive(Query.CommonTable table) {
-    Query query = table.query();
+  private Rows recursive(Query.CommonTable table, Query query) {
     if (!(query.body() instanceof Query.SetOperation union)
         || union.kind() != Query.SetOperation.Kind.UNION
         || !query.isOnlyBody()) {
@@ -99,7 +121,7 @@ public record QueryBinder(Binding binding, Scope outer) {
                 outer.with(
                     table.name(),
                     () -> {
-                      Rows use = alike(seed, slots -> new Recursion.WorkScan(work, slots));
+                      Rows use = seed.alike(binding, slots -> new Recursion.WorkScan(work, slots));
                       uses.add(use);
                       return use;
                     }))
@@ -120,8 +142,8 @@ public record QueryBinder(Binding binding, Scope outer) {
           .withHint("Cast the output of the non-recursive term to the correct type.")
           .at(table.at());
     }
-    return alike(
-        seed,
+    return seed.alike(
+        binding,
         slots ->
             new Recursion(seed.node(), convert(step, types).node(), work, union.isAll(), slots));
   }

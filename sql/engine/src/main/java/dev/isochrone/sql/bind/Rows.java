@@ -8,6 +8,7 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ValueSlot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * A bound query. Its columns are not yet computed into slots, so a literal among them can still
@@ -35,8 +36,15 @@ public record Rows(Node node, List<NamedValue> columns) {
     return new Rows(new Project(node, slots, values), columns).withValues(List.copyOf(slots));
   }
 
+  /** Another node, with new slots for these columns. */
+  public Rows alike(Binding binding, Function<List<ValueSlot>, Node> other) {
+    List<ValueSlot> slots =
+        columns.stream().map(column -> binding.slot(column.value().type(), column.name())).toList();
+    return new Rows(other.apply(slots), columns).withValues(List.copyOf(slots));
+  }
+
   /** Renames the first columns. */
-  Rows rename(String owner, List<String> names) {
+  public Rows rename(String owner, List<String> names) {
     if (names.size() > columns.size()) {
       throw SqlState.INVALID_COLUMN_REFERENCE.error(
           "table \"%s\" has %s columns available but %s columns specified",

@@ -92,7 +92,8 @@ final class DefinitionTexts {
     for (Index key : PartRows.keys(table)) {
       if (key.oid() == oid) {
         return (key.kind() == Index.Kind.PRIMARY ? "PRIMARY KEY " : "UNIQUE ")
-            + columns(table, key.definition().columns());
+            + columns(table, key.definition().columns())
+            + deferral(key.definition());
       }
     }
     for (Part.Check check : table.parts(Part.Check.class)) {
@@ -119,6 +120,7 @@ final class DefinitionTexts {
         + (key.isMatchFull() ? " MATCH FULL" : "")
         + onEvent("UPDATE", key.onUpdate())
         + onEvent("DELETE", key.onDelete())
+        + deferral(key)
         + validity(key);
   }
 
@@ -128,6 +130,14 @@ final class DefinitionTexts {
 
   static String action(Constraint.Action action) {
     return action.name().replace('_', ' ');
+  }
+
+  private static String deferral(Part part) {
+    return switch (part.deferral()) {
+      case NOT_DEFERRABLE -> "";
+      case INITIALLY_IMMEDIATE -> " DEFERRABLE";
+      case INITIALLY_DEFERRED -> " DEFERRABLE INITIALLY DEFERRED";
+    };
   }
 
   private static String validity(Part part) {

@@ -24,6 +24,7 @@ final class PartRows {
           .set("indnkeyatts", types.size())
           .set("indisunique", index.isUnique())
           .set("indisprimary", index.kind() == Index.Kind.PRIMARY)
+          .set("indimmediate", !index.isDeferrable())
           .set("indisvalid", index.isValid())
           .set("indkey", index.definition().columns())
           .set("indcollation", types.stream().map(TypeRows::collation).toList())
@@ -80,6 +81,8 @@ final class PartRows {
         .set("conname", part.name())
         .set("connamespace", visible.namespace(table.schema()))
         .set("conrelid", table.oid())
+        .set("condeferrable", part.deferral().isDeferrable())
+        .set("condeferred", part.deferral().isInitiallyDeferred())
         .set("convalidated", part.isValid())
         .set("connoinherit", true)
         .set("conkey", Optional.of(part.columns()).filter(columns -> !columns.isEmpty()));

@@ -18,12 +18,12 @@ final class StandardConstraintRows {
     for (Table table : visible.relations(Table.class)) {
       for (Index key : PartRows.keys(table)) {
         boolean isPrimary = key.kind() == Index.Kind.PRIMARY;
-        add(rows, table, key.name(), table)
+        addDeferral(rows, table, key.definition())
             .set("constraint_type", isPrimary ? "PRIMARY KEY" : "UNIQUE")
             .set("nulls_distinct", isPrimary ? Optional.empty() : true);
       }
       for (Reference reference : visible.schema().referencesFrom(table)) {
-        add(rows, table, reference.key().name(), table).set("constraint_type", "FOREIGN KEY");
+        addDeferral(rows, table, reference.key()).set("constraint_type", "FOREIGN KEY");
       }
       for (Part.Check check : table.parts(Part.Check.class)) {
         add(rows, table, check.name(), table).set("constraint_type", "CHECK");
@@ -36,6 +36,12 @@ final class StandardConstraintRows {
         }
       }
     }
+  }
+
+  private static Rows.Row addDeferral(Rows rows, Table table, Part part) {
+    return add(rows, table, part.name(), table)
+        .set("is_deferrable", part.deferral().isDeferrable())
+        .set("initially_deferred", part.deferral().isInitiallyDeferred());
   }
 
   static void keyColumns(Visible visible, Rows rows) {

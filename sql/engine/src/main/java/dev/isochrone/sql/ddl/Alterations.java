@@ -133,6 +133,8 @@ final class Alterations {
       return addConstraint(add.constraint());
     } else if (action instanceof Alteration.DropConstraint drop) {
       return dropConstraint(view, now, drop);
+    } else if (action instanceof Alteration.AlterConstraint alter) {
+      return List.of(step((edit, current) -> Constraints.alter(edit, current, alter)));
     } else if (action instanceof Alteration.SetDefault set) {
       return List.of(step((edit, current) -> Columns.setDefault(edit, current, set)));
     } else if (action instanceof Alteration.SetNotNull set) {
@@ -227,7 +229,7 @@ final class Alterations {
 
   private List<Consumer<Edit>> dropConstraint(
       Edit view, Table now, Alteration.DropConstraint drop) {
-    Optional<Part> part = Constraints.find(now, drop.name());
+    Optional<Part> part = now.constraint(drop.name());
     if (part.isEmpty()) {
       view.skipIf(drop.ifExists(), Constraints.undefined(now, drop.name()));
       return List.of();
@@ -238,7 +240,8 @@ final class Alterations {
                 new Removal(edit, drop.isCascade())
                     .dropConstraint(
                         current,
-                        Constraints.find(current, drop.name())
+                        current
+                            .constraint(drop.name())
                             .orElseThrow(() -> Constraints.undefined(current, drop.name()))));
     return part.get().equals(now.primary().definition())
         ? List.of(remove, step(Alterations::dropKey))

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.bind.RowExpression;
@@ -10,22 +11,16 @@ import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.syntax.Alteration;
 import dev.isochrone.sql.syntax.Constraint;
+import dev.isochrone.sql.syntax.Deferral;
 import dev.isochrone.sql.type.Casts;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** Adds checks and foreign keys. */
 final class Constraints {
   private Constraints() {}
-
-  static Optional<Part> find(Table table, String name) {
-    return table.definition().parts().stream()
-        .filter(part -> part.name().equals(name))
-        .filter(part -> !(part instanceof Part.Indexed index) || index.kind().isConstraint())
-        .findFirst();
-  }
 
   static SqlException undefined(Table table, String name) {
     return SqlState.UNDEFINED_OBJECT.error(
@@ -33,7 +28,7 @@ final class Constraints {
   }
 
   static void checkFree(Table table, String name) {
-    if (find(table, name).isPresent()) {
+    if (table.constraint(name).isPresent()) {
       throw SqlState.DUPLICATE_OBJECT.error(
           "constraint \"%s\" for relation \"%s\" already exists", name, table.name());
     }
@@ -100,11 +95,31 @@ final class Constraints {
             parentColumns,
             written.isMatchFull(),
             written.onDelete(),
-            written.onUpdate());
+            written.onUpdate(),
+            allowed(edit, written.deferral()));
     Reference reference = new Reference(child, key, parent);
     checkTypes(reference);
     checkRegions(edit, reference);
     edit.add(child, key);
+  }
+
+  static void alter(Edit edit, Table table, Alteration.AlterConstraint alter) {
+    Part part = table.constraint(alter.name()).orElseThrow(() -> undefined(table, alter.name()));
+    if (!(part instanceof Part.ForeignKey key)) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "constraint \"%s\" of relation \"%s\" is not a foreign key constraint",
+          part.name(), table.name());
+    }
+    edit.change(table, each -> each.with(key.withDeferral(allowed(edit, alter.deferral()))));
+  }
+
+  /** Returns the deferral if all nodes can read it. */
+  static Deferral allowed(Edit edit, Deferral deferral) {
+    if (deferral.isDeferrable() && !edit.store().isOn(FormatFeature.DEFERRABLE_CONSTRAINTS)) {
+      throw SqlException.notSupported("deferrable constraints during an upgrade")
+          .withHint("Run 'isochrone upgrade finalize'.");
+    }
+    return deferral;
   }
 
   private static List<Integer> numbers(Table table, List<String> names) {
@@ -133,6 +148,14 @@ final class Constraints {
                 .columns()
             : numbers(parent, written.parentColumns());
     if (Set.copyOf(numbers).size() < numbers.size() || parent.uniqueIndex(numbers).isEmpty()) {
+      if (parent.indexes().stream()
+          .anyMatch(
+              index ->
+                  index.isDeferrable()
+                      && Set.copyOf(index.definition().columns()).equals(Set.copyOf(numbers)))) {
+        throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+            "cannot use a deferrable unique constraint for referenced table \"%s\"", parent.name());
+      }
       throw SqlState.INVALID_FOREIGN_KEY.error(
           "there is no unique constraint matching given keys for referenced table \"%s\"",
           parent.name());

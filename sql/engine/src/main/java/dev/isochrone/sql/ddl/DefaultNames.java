@@ -32,8 +32,7 @@ final class DefaultNames {
 
   private static boolean isConstraint(Schema schema, String namespace, String name) {
     return schema.tables().stream()
-        .anyMatch(
-            table -> table.schema().equals(namespace) && Constraints.find(table, name).isPresent());
+        .anyMatch(table -> table.schema().equals(namespace) && table.constraint(name).isPresent());
   }
 
   private static String choose(

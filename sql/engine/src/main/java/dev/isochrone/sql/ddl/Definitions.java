@@ -175,9 +175,7 @@ public final class Definitions {
           .number();
     } else if (comment.constraint().isPresent() && relation instanceof Table table) {
       String name = comment.constraint().get();
-      return -Constraints.find(table, name)
-          .orElseThrow(() -> Constraints.undefined(table, name))
-          .number();
+      return -table.constraint(name).orElseThrow(() -> Constraints.undefined(table, name)).number();
     }
     if (relation instanceof Index index && index.isConstraint()) {
       throw SqlException.notSupported("a comment on the index of a constraint")

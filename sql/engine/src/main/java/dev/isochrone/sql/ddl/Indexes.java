@@ -110,6 +110,10 @@ final class Indexes {
     List<Integer> columns = columnsOf(table, key);
     if (key.isPrimary() && primaryKey(table).isPresent()) {
       throw secondPrimaryKey(table.name());
+    } else if (key.isPrimary() && key.deferral().isDeferrable()) {
+      throw SqlException.notSupported("a deferrable primary key")
+          .withHint("Use UNIQUE DEFERRABLE and NOT NULL.")
+          .at(key.at());
     }
     String name =
         key.name()
@@ -121,7 +125,9 @@ final class Indexes {
     edit.checkFree(table.schema(), name);
     Constraints.checkFree(table, name);
     Index.Kind kind = key.isPrimary() ? Index.Kind.PRIMARY : Index.Kind.UNIQUE_CONSTRAINT;
-    Part.Indexed part = part(table, name, columns, kind, Collections.nCopies(columns.size(), 0));
+    Part.Indexed part =
+        part(table, name, columns, kind, Collections.nCopies(columns.size(), 0))
+            .withDeferral(Constraints.allowed(edit, key.deferral()));
     TableDefinition definition = table.definition();
     for (int at : key.isPrimary() ? table.positions(columns) : List.<Integer>of()) {
       definition = definition.with(table.columns().get(at).withNotNull(true));
@@ -202,7 +208,8 @@ final class Indexes {
             true,
             part.kind(),
             part.orders(),
-            entries.definition().id()));
+            entries.definition().id(),
+            part.deferral()));
   }
 
   /**

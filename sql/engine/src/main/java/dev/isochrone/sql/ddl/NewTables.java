@@ -79,14 +79,18 @@ final class NewTables {
     if (all.size() > 1 && all.get(1).isPrimary()) {
       throw Indexes.secondPrimaryKey(create.name().name()).at(all.get(1).at());
     }
-    Map<List<String>, Constraint.Key> distinct = new LinkedHashMap<>();
+    Map<List<Object>, Constraint.Key> distinct = new LinkedHashMap<>();
     for (Constraint.Key key : all) {
       distinct.merge(
-          key.columns(),
+          List.of(key.columns(), key.deferral()),
           key,
           (first, next) ->
               new Constraint.Key(
-                  first.at(), first.name().or(next::name), first.isPrimary(), first.columns()));
+                  first.at(),
+                  first.name().or(next::name),
+                  first.isPrimary(),
+                  first.columns(),
+                  first.deferral()));
     }
     return List.copyOf(distinct.values());
   }

@@ -92,7 +92,8 @@ final class Renames {
 
   static void constraint(Edit edit, Table table, Alteration.RenameConstraint rename) {
     Part part =
-        Constraints.find(table, rename.name())
+        table
+            .constraint(rename.name())
             .orElseThrow(() -> Constraints.undefined(table, rename.name()));
     if (part instanceof Part.Indexed) {
       edit.checkFree(table.schema(), rename.newName());

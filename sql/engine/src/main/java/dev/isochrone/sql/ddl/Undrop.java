@@ -266,7 +266,7 @@ public final class Undrop {
     Reference reference =
         new Reference(child, key.withNumber(child.definition().freePartNumber()), parent);
     if (reference.isEnforceable()
-        && Constraints.find(child, key.name()).isEmpty()
+        && child.constraint(key.name()).isEmpty()
         && child.parts(Part.ForeignKey.class).stream()
             .noneMatch(other -> other.columns().equals(key.columns()))) {
       ObjectDefinition definition = child.object().definition();

@@ -49,7 +49,7 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   /** {@code VALIDATE CONSTRAINT}: checks the rows of a foreign key or check that is not valid. */
   static void repeat(Editor editor, Table before, String name) {
     Table table = editor.view().current(before);
-    Part part = Constraints.find(table, name).orElseThrow(() -> Constraints.undefined(table, name));
+    Part part = table.constraint(name).orElseThrow(() -> Constraints.undefined(table, name));
     if (part instanceof Part.Indexed) {
       throw SqlState.WRONG_OBJECT_TYPE.error(
           "constraint \"%s\" of relation \"%s\" is not a foreign key or check constraint",

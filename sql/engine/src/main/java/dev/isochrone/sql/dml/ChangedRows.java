@@ -1,10 +1,9 @@
 package dev.isochrone.sql.dml;
 
 import dev.isochrone.sql.plan.Execution;
-import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ValueSlot;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,15 +12,14 @@ final class ChangedRows {
   private final List<ValueSlot> slots;
   private final List<Scalar> returning;
   private final Execution run;
-  private final Memory.Account memory;
-  private final List<@Nullable Object[]> returned = new ArrayList<>();
+  private final RowSpool returned;
   private long count;
 
   ChangedRows(List<ValueSlot> slots, List<Scalar> returning, Execution run) {
     this.slots = slots;
     this.returning = returning;
     this.run = run;
-    this.memory = run.memory().open(this);
+    this.returned = new RowSpool(run.memory());
   }
 
   /** Adds a row. Call it before the write, which subqueries must not see. */
@@ -29,7 +27,7 @@ final class ChangedRows {
     count++;
     if (!returning.isEmpty()) {
       load(slots, row, run);
-      returned.add(memory.hold(run.evaluate(returning)));
+      returned.add(run.evaluate(returning));
     }
   }
 
@@ -43,7 +41,7 @@ final class ChangedRows {
     return count;
   }
 
-  List<@Nullable Object[]> returned() {
+  RowSpool returned() {
     return returned;
   }
 }

@@ -1,15 +1,10 @@
 package dev.isochrone.sql.dml;
 
 import dev.isochrone.sql.bind.Binding;
-import dev.isochrone.sql.bind.Queries;
-import dev.isochrone.sql.bind.QueryBinder;
-import dev.isochrone.sql.bind.Scope;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
-import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.syntax.Statement;
-import dev.isochrone.sql.syntax.Write;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
 
@@ -23,19 +18,13 @@ public final class Commands {
    */
   public static Command plan(
       Library library, Context context, Statement statement, List<Type> parameterTypes) {
-    if (statement instanceof Query query) {
-      return Queries.plan(library, context, query, parameterTypes);
-    } else if (statement instanceof Write write) {
-      return Binding.bind(
-          library,
-          context,
-          parameterTypes,
-          binding ->
-              new QueryBinder(binding, Scope.EMPTY)
-                  .with(write.with(), scope -> new WriteBinder(binding, scope, write).bind()));
-    }
-    Statement.Explain explain = (Statement.Explain) statement;
-    return new Explain(
-        plan(library, context, explain.statement(), parameterTypes), explain.isAnalyze());
+    return statement instanceof Statement.Explain explain
+        ? new Explain(
+            plan(library, context, explain.statement(), parameterTypes), explain.isAnalyze())
+        : Binding.bind(
+            library,
+            context,
+            parameterTypes,
+            binding -> new StatementBinder(binding).bind(statement));
   }
 }

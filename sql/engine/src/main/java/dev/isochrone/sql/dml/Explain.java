@@ -2,7 +2,6 @@ package dev.isochrone.sql.dml;
 
 import com.google.common.collect.Iterators;
 import dev.isochrone.model.Region;
-import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
@@ -46,11 +45,7 @@ record Explain(Command command, boolean isAnalyze) implements Command {
   @Override
   public Result run(Context context, @Nullable Object[] parameters) {
     PlanText text = new PlanText(new Execution(context, parameters, 0));
-    List<String> lines =
-        new ArrayList<>(
-            command instanceof PlannedWrite write
-                ? text.of(write)
-                : text.of(((PlannedQuery) command).node()));
+    List<String> lines = new ArrayList<>(text.of(command));
     if (isAnalyze) {
       lines.addAll(measure(context, parameters));
     }

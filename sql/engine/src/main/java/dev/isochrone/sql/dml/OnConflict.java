@@ -53,7 +53,8 @@ record OnConflict(
       changed.add(row);
       written.add(RowCodec.keyOf(writer.insert(table, Collections.singletonList(row)).get(0)));
     } else if (values.isPresent()) {
-      if (written.contains(RowCodec.keyOf(existing.get()))) {
+      Key key = RowCodec.keyOf(existing.get());
+      if (written.contains(key) || run.context().transaction().isHidden(table.spec(), key)) {
         throw SqlState.CARDINALITY_VIOLATION
             .error("ON CONFLICT DO UPDATE command cannot affect row a second time")
             .withHint(

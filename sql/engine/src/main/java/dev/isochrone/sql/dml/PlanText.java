@@ -2,6 +2,7 @@ package dev.isochrone.sql.dml;
 
 import com.google.common.collect.Sets;
 import dev.isochrone.model.Region;
+import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.fragment.Colocation;
 import dev.isochrone.sql.fragment.Remote;
 import dev.isochrone.sql.operator.CommonTable;
@@ -13,6 +14,7 @@ import dev.isochrone.sql.operator.ReadAhead;
 import dev.isochrone.sql.operator.Recursion;
 import dev.isochrone.sql.operator.Scans;
 import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.ScalarText;
@@ -60,12 +62,25 @@ final class PlanText {
     this.scalars = new ScalarText(run.context(), /* isPretty= */ true, /* isQualified= */ true);
   }
 
-  List<String> of(Node query) {
-    add(query, Place.TOP);
-    return finish("");
+  List<String> of(Command command) {
+    Set<Region> written = new TreeSet<>();
+    for (Command part : command instanceof WritesInWith with ? with.parts() : List.of(command)) {
+      if (part instanceof PlannedWrite write) {
+        written.addAll(addWrite(write));
+      } else {
+        add(((PlannedQuery) part).node(), Place.TOP);
+      }
+    }
+    if (written.size() > 1) {
+      return finish(
+          "; the commit takes none for rows at home here, 1 for one other home, and 3 for several homes");
+    }
+    return finish(
+        written.isEmpty() || written.contains(store.region()) ? "" : ", and 1 for the commit");
   }
 
-  List<String> of(PlannedWrite write) {
+  /** Returns the homes of the rows that it may write. */
+  private Set<Region> addWrite(PlannedWrite write) {
     Table table = write.target().table();
     Node source = write.change().source();
     SortedSet<Region> homes =
@@ -82,11 +97,7 @@ final class PlanText {
     add(source, Place.TOP.below(/* isRepeated= */ false));
     regions.addAll(homes);
     roundTrips += !homes.contains(store.region()) && write.change() instanceof Insert ? 1 : 0;
-    if (homes.size() > 1) {
-      return finish(
-          "; the commit takes none for rows at home here, 1 for one other home, and 3 for several homes");
-    }
-    return finish(homes.contains(store.region()) ? "" : ", and 1 for the commit");
+    return homes;
   }
 
   private List<String> finish(String commit) {

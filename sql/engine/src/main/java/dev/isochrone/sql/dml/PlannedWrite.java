@@ -53,9 +53,19 @@ record PlannedWrite(
     Execution run = new Execution(context, parameters, slotCount);
     scans.announce(run);
     RowWriter writer = new RowWriter(library, context);
+    ChangedRows changed = apply(run, writer);
+    writer.finish();
+    return resultOf(changed);
+  }
+
+  /** Writes all rows. The caller finishes the writer. */
+  ChangedRows apply(Execution run, RowWriter writer) {
     ChangedRows changed = new ChangedRows(target.outputs(), NamedValue.values(returning), run);
     change.apply(run, writer, changed);
-    writer.finish();
+    return changed;
+  }
+
+  Result resultOf(ChangedRows changed) {
     return new Result(
         changed.returned().iterator(), change.verb(), OptionalLong.of(changed.count()));
   }

@@ -11,6 +11,7 @@ import dev.isochrone.sql.bind.QueryBinder;
 import dev.isochrone.sql.bind.Residency;
 import dev.isochrone.sql.bind.Rows;
 import dev.isochrone.sql.bind.Scope;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Project;
@@ -18,6 +19,7 @@ import dev.isochrone.sql.operator.Scans;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.syntax.Expr;
@@ -34,12 +36,24 @@ import java.util.stream.IntStream;
 
 /** Binds {@code INSERT}, {@code UPDATE} and {@code DELETE}. */
 final class WriteBinder {
+  /** The place of a write in its statement. */
+  enum Role {
+    ALONE,
+    /** Its {@code WITH} clause has writes, with which it shares a snapshot. */
+    MAIN,
+    /** Only the main part knows the types of all parameters. */
+    IN_WITH
+  }
+
   private final Binding binding;
   private final Scope outer;
   private final Write write;
   private final Target target;
 
-  WriteBinder(Binding binding, Scope outer, Write write) {
+  private final Role role;
+
+  WriteBinder(Binding binding, Scope outer, Write write, Role role) {
+    this.role = role;
     this.binding = binding;
     this.outer = outer;
     this.write = write;
@@ -47,6 +61,10 @@ final class WriteBinder {
   }
 
   PlannedWrite bind() {
+    if (role != Role.ALONE && !target.table().spec().attributes().isTransactional()) {
+      throw SqlException.notSupported("writes in WITH with a table that is not transactional")
+          .at(write.table().name().at());
+    }
     List<From> others =
         write instanceof Write.Update update
             ? update.from()
@@ -76,7 +94,7 @@ final class WriteBinder {
         change,
         Scans.of(change.source()),
         returning,
-        binding.coercions().parameterTypes(),
+        role == Role.IN_WITH ? List.of() : binding.coercions().parameterTypes(),
         binding.slotCount());
   }
 
@@ -86,7 +104,9 @@ final class WriteBinder {
     Node found = Filter.of(from.node(), conditions(where, scope));
     Optional<List<Scalar>> values = values(assignments, scope);
     RowLockMode mode = values.isPresent() ? RowLockMode.WRITE : RowLockMode.KEY_WRITE;
-    Node locked = new Locks(found).ofTarget(found, target.scan(), mode, values.orElse(List.of()));
+    boolean readsMore =
+        role != Role.ALONE || values.orElse(List.of()).stream().anyMatch(Scalars::hasSubquery);
+    Node locked = new Locks(found).ofTarget(found, target.scan(), mode, readsMore);
     return new Update(binding.planner().plan(locked), target.scan(), values);
   }
 
@@ -197,8 +217,13 @@ final class WriteBinder {
         Target.of(binding, target.table(), new From.Alias(clause.at(), "excluded", List.of()));
     Scope scope =
         outer.with(List.of(target.source().ranges().get(0), excluded.source().ranges().get(0)));
+    List<Index> arbiters = arbiters(clause);
+    if (arbiters.stream().anyMatch(Index::isDeferrable)) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "ON CONFLICT does not support deferrable unique constraints as arbiters");
+    }
     return new OnConflict(
-        arbiters(clause),
+        arbiters,
         target.scan(),
         excluded.scan().outputs(),
         values(clause.assignments(), scope),

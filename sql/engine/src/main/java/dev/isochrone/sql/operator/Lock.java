@@ -13,6 +13,7 @@ import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.RowCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Locks the rows that a scan below it has found, and continues with their newest versions. As in
- * PostgreSQL, a row that has changed meanwhile must meet the conditions again.
+ * PostgreSQL, a row that has changed meanwhile must meet the conditions again. It skips the rows
+ * that another part of its statement has changed.
  *
  * @param scalars the conditions
  * @param batchRowsMax how many rows it locks in one request
@@ -70,7 +72,11 @@ public record Lock(
 
   private boolean meetsConditions(@Nullable Object[] row, Execution run) {
     run.load(scan.outputs(), row);
-    return run.holds(scalars);
+    return !isChanged(row, run) && run.holds(scalars);
+  }
+
+  private boolean isChanged(@Nullable Object[] row, Execution run) {
+    return run.context().transaction().isHidden(scan.table().spec(), RowCodec.keyOf(row));
   }
 
   private RowLocker locker(Execution run) {
@@ -91,8 +97,11 @@ public record Lock(
           List<@Nullable Object[]> found = new ArrayList<>();
           Memory.Account memory = run.memory().open(this);
           while (batch.size() < batchRowsMax && rows.next()) {
-            batch.add(memory.hold(run.evaluate(slots)));
-            found.add(run.evaluate(scan.outputs()));
+            @Nullable Object[] row = run.evaluate(scan.outputs());
+            if (!isChanged(row, run)) {
+              batch.add(memory.hold(run.evaluate(slots)));
+              found.add(row);
+            }
           }
           return batch.isEmpty() ? null : lock(batch, found, slots, run);
         });

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Sorts any number of rows, stably. When its memory is full, it writes a sorted run to the
  * statement's file; at the end it merges the runs.
  */
-public final class Sorter {
+final class Sorter {
   private static final int SURPLUS_MIN = 1_024;
   private static final int BLOCK_BYTES = 16 << 10;
 
@@ -40,7 +40,7 @@ public final class Sorter {
   private int width;
   private int largestBlock = BLOCK_BYTES;
 
-  public Sorter(Comparator<@Nullable Object[]> order, Memory.Account memory) {
+  Sorter(Comparator<@Nullable Object[]> order, Memory.Account memory) {
     this(order, Long.MAX_VALUE, memory);
   }
 
@@ -52,7 +52,7 @@ public final class Sorter {
   }
 
   /** All rows have the same number of values, at least one. */
-  public void add(@Nullable Object[] row) {
+  void add(@Nullable Object[] row) {
     width = row.length;
     rows.add(memory.hold(row));
     if (memory.isFull()) {
@@ -65,7 +65,7 @@ public final class Sorter {
   }
 
   /** Ends the input. */
-  public Iterator<@Nullable Object[]> sorted() {
+  Iterator<@Nullable Object[]> sorted() {
     if (runs.isEmpty()) {
       sortAndTrim();
       return rows.iterator();

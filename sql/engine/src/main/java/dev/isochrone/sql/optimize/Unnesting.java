@@ -5,6 +5,7 @@ import dev.isochrone.sql.operator.Aggregate;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Distinct;
 import dev.isochrone.sql.operator.Limit;
+import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.plan.Node;
@@ -76,7 +77,10 @@ final class Unnesting {
     return node.outerSlots().isEmpty() ? new Limit(node, ONE_ROW) : node;
   }
 
-  /** Turns a condition {@code IN (SELECT ...)} into a semi-join if the subquery is large. */
+  /**
+   * Turns a condition {@code IN (SELECT ...)} into a semi-join if the subquery is large. One that
+   * locks rows stays an array, which the recheck of a changed row shares.
+   */
   static Scalar membership(Scalar condition, Estimates estimates) {
     boolean isLarge =
         condition instanceof Quantified each
@@ -88,6 +92,7 @@ final class Unnesting {
             && subquery.kind() == Subquery.Kind.ARRAY
             && subquery.outerSlots().isEmpty()
             && subquery.plan().allNodes().anyMatch(Remote.class::isInstance)
+            && subquery.plan().allNodes().noneMatch(Lock.class::isInstance)
             && estimates.rows(subquery.plan()) > ARRAY_ROWS_MAX;
     if (!isLarge) {
       return condition;

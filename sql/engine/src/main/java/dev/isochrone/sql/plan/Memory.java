@@ -61,6 +61,11 @@ public final class Memory {
         });
   }
 
+  /** Another memory of the same node, for rows that outlive the statement. */
+  public Memory sibling() {
+    return new Memory(blocks, workBytes, files);
+  }
+
   public long bytes() {
     return total;
   }

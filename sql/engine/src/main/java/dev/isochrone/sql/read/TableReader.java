@@ -200,13 +200,23 @@ public final class TableReader {
 
   /** Whether a row is indexed under this key. If not, an entry that names it is left over. */
   public static boolean hasEntry(Index index, @Nullable Object[] row, Key entry) {
-    return index.entry(row).filter(own -> own.key().equals(entry)).isPresent();
+    return index
+        .entry(row)
+        .map(
+            own ->
+                (index.isDeferrable() && !EntryCodec.isUnique(entry))
+                    ? EntryCodec.provisional(own)
+                    : own)
+        .filter(own -> own.key().equals(entry))
+        .isPresent();
   }
 
   private Iterator<Row> entries(Lookup lookup, Guard guard) {
     Index index = lookup.index();
     EntryCodec codec = index.entries();
-    if (index.isUnique() && lookup.prefixes().get(0).size() == index.columns().size()) {
+    if (index.isUnique()
+        && !index.isDeferrable()
+        && lookup.prefixes().get(0).size() == index.columns().size()) {
       return inBatches(
           keys(lookup, codec::uniqueKey).iterator(),
           keys ->

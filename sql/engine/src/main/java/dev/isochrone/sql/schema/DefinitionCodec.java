@@ -9,6 +9,7 @@ import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.syntax.Constraint;
+import dev.isochrone.sql.syntax.Deferral;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.time.ZoneId;
@@ -43,6 +44,7 @@ final class DefinitionCodec {
   private static final int INDEX = 1;
   private static final int CHECK = 2;
   private static final int FOREIGN_KEY = 3;
+  private static final int DEFERRABLE = 4;
 
   // A constant's position in its list is its stored number.
   private static final List<SqlColumn.Identity> IDENTITIES =
@@ -245,6 +247,10 @@ final class DefinitionCodec {
       out.u8(part.number()).string(part.name());
       list(part.columns(), out::u16);
       flag(part.isValid());
+      if (part.deferral().isDeferrable()) {
+        out.u8(DEFERRABLE);
+        flag(part.deferral().isInitiallyDeferred());
+      }
       if (part instanceof Part.Indexed index) {
         out.u8(INDEX).u8(KINDS.indexOf(index.kind()));
         list(index.orders(), out::u8);
@@ -377,10 +383,22 @@ final class DefinitionCodec {
       List<Integer> columns = in.list(2, ByteReader::u16);
       boolean isValid = oneOf(FLAGS);
       int kind = in.u8();
+      Deferral deferral = Deferral.NOT_DEFERRABLE;
+      if (kind == DEFERRABLE) {
+        deferral = oneOf(FLAGS) ? Deferral.INITIALLY_DEFERRED : Deferral.INITIALLY_IMMEDIATE;
+        kind = in.u8();
+      }
       return switch (kind) {
         case INDEX ->
             new Part.Indexed(
-                number, name, columns, isValid, oneOf(KINDS), in.list(1, ByteReader::u8), in.u64());
+                number,
+                name,
+                columns,
+                isValid,
+                oneOf(KINDS),
+                in.list(1, ByteReader::u8),
+                in.u64(),
+                deferral);
         case CHECK -> new Part.Check(number, name, columns, isValid, in.string());
         case FOREIGN_KEY ->
             new Part.ForeignKey(
@@ -392,7 +410,8 @@ final class DefinitionCodec {
                 in.list(2, ByteReader::u16),
                 oneOf(FLAGS),
                 oneOf(ACTIONS),
-                oneOf(ACTIONS));
+                oneOf(ACTIONS),
+                deferral);
         default -> throw unknown(kind);
       };
     }

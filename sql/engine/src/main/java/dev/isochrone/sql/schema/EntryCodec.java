@@ -121,6 +121,16 @@ public final class EntryCodec {
     return key(values, bucket(values), encode(values).toBytes(), Bytes.EMPTY);
   }
 
+  /**
+   * The entry that stands in for a unique one while another row has that. It ends with its row's
+   * key, so a range finds both. No transaction commits it.
+   */
+  public static StoreTransaction.Row provisional(StoreTransaction.Row entry) {
+    List<KeyPart> parts = new ArrayList<>(entry.key().parts());
+    parts.set(parts.size() - 1, new KeyPart.Binary(KeyTuple.encode(rowOf(entry))));
+    return new StoreTransaction.Row(new Key(parts), Document.EMPTY);
+  }
+
   /** A partition key with the home of the entries that begin with these values. */
   public Key partitionKey(List<Object> prefix) {
     return key(prefix, hashed < prefix.size() ? bucket(prefix) : 0);

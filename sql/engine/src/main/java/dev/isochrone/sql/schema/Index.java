@@ -58,6 +58,11 @@ public final class Index implements Relation {
     return kind().isConstraint();
   }
 
+  /** Whether a transaction may have duplicates for a while; see {@link EntryCodec#provisional}. */
+  public boolean isDeferrable() {
+    return definition.deferral().isDeferrable();
+  }
+
   /** Whether this is the stored key of the table. */
   public boolean isKey() {
     return definition.isKey();

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.schema;
 
 import dev.isochrone.sql.syntax.Constraint;
+import dev.isochrone.sql.syntax.Deferral;
 import java.util.List;
 
 /**
@@ -18,6 +19,10 @@ public sealed interface Part {
 
   boolean isValid();
 
+  default Deferral deferral() {
+    return Deferral.NOT_DEFERRABLE;
+  }
+
   Part with(String name, boolean isValid);
 
   /**
@@ -34,15 +39,32 @@ public sealed interface Part {
       boolean isValid,
       Index.Kind kind,
       List<Integer> orders,
-      long entries)
+      long entries,
+      Deferral deferral)
       implements Part {
+
+    public Indexed(
+        int number,
+        String name,
+        List<Integer> columns,
+        boolean isValid,
+        Index.Kind kind,
+        List<Integer> orders,
+        long entries) {
+      this(number, name, columns, isValid, kind, orders, entries, Deferral.NOT_DEFERRABLE);
+    }
+
+    public Indexed withDeferral(Deferral other) {
+      return new Indexed(number, name, columns, isValid, kind, orders, entries, other);
+    }
+
     public boolean isKey() {
       return entries == 0;
     }
 
     @Override
     public Indexed with(String name, boolean isValid) {
-      return new Indexed(number, name, columns, isValid, kind, orders, entries);
+      return new Indexed(number, name, columns, isValid, kind, orders, entries, deferral);
     }
   }
 
@@ -74,17 +96,50 @@ public sealed interface Part {
       List<Integer> parentColumns,
       boolean isMatchFull,
       Constraint.Action onDelete,
-      Constraint.Action onUpdate)
+      Constraint.Action onUpdate,
+      Deferral deferral)
       implements Part {
     @Override
     public ForeignKey with(String name, boolean isValid) {
       return new ForeignKey(
-          number, name, columns, isValid, parent, parentColumns, isMatchFull, onDelete, onUpdate);
+          number,
+          name,
+          columns,
+          isValid,
+          parent,
+          parentColumns,
+          isMatchFull,
+          onDelete,
+          onUpdate,
+          deferral);
     }
 
     public ForeignKey withNumber(int other) {
       return new ForeignKey(
-          other, name, columns, isValid, parent, parentColumns, isMatchFull, onDelete, onUpdate);
+          other,
+          name,
+          columns,
+          isValid,
+          parent,
+          parentColumns,
+          isMatchFull,
+          onDelete,
+          onUpdate,
+          deferral);
+    }
+
+    public ForeignKey withDeferral(Deferral other) {
+      return new ForeignKey(
+          number,
+          name,
+          columns,
+          isValid,
+          parent,
+          parentColumns,
+          isMatchFull,
+          onDelete,
+          onUpdate,
+          other);
     }
   }
 }

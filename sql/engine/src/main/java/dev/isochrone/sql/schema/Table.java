@@ -159,11 +159,22 @@ public final class Table implements Relation {
     return allIndexes;
   }
 
-  /** A valid unique index with the columns that have these numbers, in any order. */
+  /**
+   * A valid unique index with the columns that have these numbers, in any order. It is not
+   * deferrable.
+   */
   public Optional<Index> uniqueIndex(List<Integer> numbers) {
     return indexes.stream()
-        .filter(index -> index.isUnique() && index.columns().size() == numbers.size())
+        .filter(index -> index.isUnique() && !index.isDeferrable())
+        .filter(index -> index.columns().size() == numbers.size())
         .filter(index -> numbers.containsAll(index.definition().columns()))
+        .findFirst();
+  }
+
+  public Optional<Part> constraint(String name) {
+    return definition.parts().stream()
+        .filter(part -> part.name().equals(name))
+        .filter(part -> !(part instanceof Part.Indexed index) || index.kind().isConstraint())
         .findFirst();
   }
 

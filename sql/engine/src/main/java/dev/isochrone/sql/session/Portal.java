@@ -6,11 +6,9 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.ResultColumn;
+import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.syntax.Control;
-import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -26,11 +24,11 @@ public final class Portal {
   private @Nullable Output output;
   private @Nullable Memory memory;
 
-  /** Rows that were read ahead. After them comes the failure, or the rest of the output. */
-  private final Deque<@Nullable Object[]> ahead = new ArrayDeque<>(1);
-
+  /** Comes after the rows of the output. */
   private @Nullable SqlException failure;
-  private long bytesAhead;
+
+  /** Whether the output no longer reads from a plan. */
+  private boolean isDetached;
 
   Portal(
       Prepared prepared,
@@ -100,18 +98,14 @@ public final class Portal {
 
   /** Returns null after the last row. */
   @Nullable Object @Nullable [] next() {
-    if (!ahead.isEmpty()) {
-      @Nullable Object[] row = ahead.remove();
-      bytesAhead -= sizeOf(row);
-      return row;
-    } else if (failure != null) {
-      SqlException first = failure;
-      failure = failedEarlier();
-      throw first;
-    }
     @Nullable Object[] row = pull();
     if (row == null) {
       close();
+      if (failure != null) {
+        SqlException first = failure;
+        failure = failedEarlier();
+        throw first;
+      }
     }
     return row;
   }
@@ -126,7 +120,7 @@ public final class Portal {
       abandon(failedEarlier());
       throw e;
     }
-    dropRows();
+    detach(Collections.emptyIterator());
     return null;
   }
 
@@ -135,49 +129,37 @@ public final class Portal {
         "the cursor has failed, and cannot be run");
   }
 
-  long bytesAhead() {
-    return bytesAhead;
-  }
-
-  /**
-   * Reads rows ahead while they fit. An error in a row waits until the client arrives at that row.
-   *
-   * @return whether the output has ended
-   */
-  boolean readAhead(long bytesMax) {
+  /** Reads the rest of a started plan into a spool, and ends the plan. */
+  void drain() {
+    if (!isStarted() || isDetached) {
+      return;
+    }
+    Memory kept = requireNonNull(memory).sibling();
+    RowSpool rest = new RowSpool(kept);
     try {
-      while (bytesAhead <= bytesMax) {
-        @Nullable Object[] row = pull();
-        if (row == null) {
-          close(); // Its plan has ended, and its rows take the plan's place.
-          requireNonNull(memory).open(this).add(bytesAhead);
-          return true;
-        }
-        ahead.add(row);
-        bytesAhead += sizeOf(row);
+      for (@Nullable Object[] row = pull(); row != null; row = pull()) {
+        rest.add(row);
       }
-      return false;
     } catch (SqlException e) {
+      abandon(e);
       if (!e.isOfData()) {
         throw e;
-      }
-      abandon(e);
-      return true;
+      } // An error in a row waits until the client arrives at that row.
+    } finally {
+      close();
+      memory = kept;
     }
+    detach(rest.iterator());
   }
 
-  /** Stops reading the output. The client gets the reason after the rows that were read ahead. */
-  void abandon(SqlException reason) {
+  private void abandon(SqlException reason) {
     failure = reason;
-    dropRows();
+    detach(Collections.emptyIterator());
   }
 
-  /** Frees the plan's memory, and keeps a held cursor from using a later transaction. */
-  private void dropRows() {
-    output = new Output(Collections.emptyIterator(), requireNonNull(output).tag());
-  }
-
-  private static long sizeOf(@Nullable Object[] row) {
-    return Memory.sizeOf(Arrays.asList(row));
+  /** Drops the plan, which keeps a held cursor from using a later transaction. */
+  private void detach(Iterator<@Nullable Object[]> rest) {
+    output = new Output(rest, requireNonNull(output).tag());
+    isDetached = true;
   }
 }

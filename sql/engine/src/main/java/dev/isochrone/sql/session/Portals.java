@@ -25,7 +25,7 @@ final class Portals {
   /**
    * Creates the empty set.
    *
-   * @param bytesMax limits both the parameters and the rows that all portals hold
+   * @param bytesMax limits the texts and parameters of all portals
    */
   Portals(long bytesMax) {
     this.bytesMax = bytesMax;
@@ -75,25 +75,8 @@ final class Portals {
     drain();
   }
 
-  /** Reads the remaining rows of all started portals into memory. */
+  /** Reads the remaining rows of all started portals, so that they need their snapshots no more. */
   void drain() {
-    long bytesFree = bytesMax;
-    for (Open open : byName.values()) {
-      bytesFree -= open.portal().bytesAhead();
-    }
-    for (Open open : byName.values()) {
-      Portal portal = open.portal();
-      bytesFree += portal.bytesAhead();
-      if (portal.isStarted() && !portal.readAhead(Math.max(bytesFree, portal.bytesAhead()))) {
-        portal.abandon(
-            SqlState.OUT_OF_MEMORY
-                .error(
-                    "the rest of this cursor did not fit into %s MiB when a later statement ran",
-                    bytesMax >> 20)
-                .withHint(
-                    "Run the other statements on another connection, or fetch all rows first."));
-      }
-      bytesFree -= portal.bytesAhead();
-    }
+    byName.values().forEach(open -> open.portal().drain());
   }
 }

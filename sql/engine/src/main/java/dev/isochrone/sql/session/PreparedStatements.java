@@ -72,6 +72,10 @@ final class PreparedStatements {
 
   private Prepared.Plan plan(@Nullable Statement statement, List<Type> types) {
     if (statement instanceof Control.Declare declare) {
+      if (declare.query().with().hasWrites()) {
+        throw SqlState.FEATURE_NOT_SUPPORTED.error(
+            "DECLARE CURSOR must not contain data-modifying statements in WITH");
+      }
       return planCommand(declare.query(), types, /* returnsRows= */ false);
     } else if (statement instanceof Control.CopyOut copy) {
       return planCommand(copy.query(), types, /* returnsRows= */ false);

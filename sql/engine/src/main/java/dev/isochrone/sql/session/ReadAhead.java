@@ -1,16 +1,13 @@
 package dev.isochrone.sql.session;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import dev.isochrone.sql.error.SqlException;
-import dev.isochrone.sql.operator.Sorter;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Result;
+import dev.isochrone.sql.plan.RowSpool;
 import java.util.Arrays;
 import java.util.Iterator;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the first rows of a query early. It can run again only while its client has no row. */
@@ -30,15 +27,14 @@ final class ReadAhead {
       return result; // A write has run to its end.
     }
     Iterator<@Nullable Object[]> rest = result.rows();
-    Memory.Account account = memory.open(result);
-    Sorter first = new Sorter((left, right) -> 0, account);
+    RowSpool first = new RowSpool(memory);
     try {
       for (long rows = 0, bytes = 0;
           rows < rowsMax && (isWhole || bytes < BYTES_MAX) && rest.hasNext();
           rows++) {
-        List<@Nullable Object> row = Arrays.asList(rest.next());
-        bytes += Memory.sizeOf(row);
-        first.add(new Object[] {row}); // A sorter takes no row without values.
+        @Nullable Object[] row = rest.next();
+        bytes += Memory.sizeOf(Arrays.asList(row));
+        first.add(row);
       }
     } catch (SqlException e) {
       if (!e.isOfData()) {
@@ -46,9 +42,7 @@ final class ReadAhead {
       }
       rest = failing(e);
     }
-    Iterator<@Nullable Object[]> ahead =
-        Iterators.transform(first.sorted(), row -> ((List<?>) requireNonNull(row[0])).toArray());
-    return new Result(Iterators.concat(ahead, rest), result.verb(), result.count());
+    return new Result(Iterators.concat(first.iterator(), rest), result.verb(), result.count());
   }
 
   private static Iterator<@Nullable Object[]> failing(SqlException error) {

@@ -16,6 +16,7 @@ import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.syntax.Write;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.write.ConstraintModes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -63,7 +64,7 @@ record Runner(
       transactions.checkWritable(
           prepared.statement().orElseThrow() instanceof Write write
               ? Ascii.toUpperCase(write.getClass().getSimpleName())
-              : "a statement that locks rows");
+              : "a statement that writes or locks rows");
     }
     transactions.onQuery(command.isWrite(), command.isOneRead());
     Memory memory = context.memory();
@@ -152,6 +153,11 @@ record Runner(
         settings.set(set.name(), text(set), set.isLocal());
       }
       return Optional.of("SET");
+    } else if (control instanceof Control.SetConstraints set) {
+      warnIfAlone(/* needsBlock= */ true, "SET CONSTRAINTS");
+      transactions.onQuery(/* isWrite= */ true, /* isOneRead= */ false);
+      ConstraintModes.set(context, set);
+      return Optional.of("SET CONSTRAINTS");
     } else if (control instanceof Control.Reset reset) {
       reset
           .name()
@@ -260,8 +266,9 @@ record Runner(
     Formats formats = declare.isBinary() ? Formats.BINARY : Formats.TEXT;
     Portal cursor = new Portal(prepared, parameters, formats, prepared.command().columns());
     long bytes = prepared.text().length() + Memory.sizeOf(Arrays.asList(parameters));
+    // The first row fixes the snapshot.
     cursor.start(context.renewMemory(), () -> Output.of(run(prepared, parameters, 1)));
-    var unused = cursor.readAhead(0); // The first row fixes the snapshot.
+
     portals.add(
         declare.name(), new Portals.Open(cursor, transactions.mark(), declare.isWithHold(), bytes));
     return Output.of("DECLARE CURSOR");

@@ -361,6 +361,10 @@ final class TransactionBlocks {
           .error("a transaction has at most %s savepoints", TransactionLimits.SAVEPOINTS_MAX)
           .withHint("RELEASE those that are no longer needed.");
     }
+    if (!isReadOnly()) {
+      portals
+          .drain(); // A rollback must not free the locks of rows that a cursor has yet to return.
+    }
     Savepoint savepoint = new Savepoint(name, ++mark, settings.snapshot());
     if (store != null) {
       store.savepoint(savepoint.id());

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Reads and writes that take effect together. Reads see earlier writes of the transaction. */
 public interface StoreTransaction {
@@ -89,6 +90,15 @@ public interface StoreTransaction {
 
   /** Begins a statement. With READ COMMITTED, it gets a new snapshot. */
   void nextStatement();
+
+  /**
+   * Runs work whose reads without a guard don't see what it writes. Calls can nest: the inner work
+   * sees what the outer one has written so far.
+   */
+  <T> T hideWrites(Supplier<T> work);
+
+  /** Whether the running work of {@link #hideWrites} has written a row. */
+  boolean isHidden(TableSpec table, Key key);
 
   /**
    * Lets {@link #undoAttempt} return to this point, until {@link #endAttempts}. It does not nest.

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +28,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces foreign keys at the end of a statement. A new child locks the key of its parent, so the
- * removal of that parent waits, and then finds the child.
+ * Enforces foreign keys at the end of a statement, or leaves them to {@link PendingChecks}. A new
+ * child locks the key of its parent, so the removal of that parent waits, and then finds the child.
  */
 final class ForeignKeys {
-  /** So many new children are checked before the statement ends, to bound the memory of COPY. */
-  private static final int CHILDREN_MAX = 5_000;
 
   private final Context context;
   private final Schema schema;
@@ -61,24 +58,41 @@ final class ForeignKeys {
         }
       }
     }
-    for (Reference reference : schema.referencesFrom(table)) {
-      List<Integer> columns = reference.childColumns();
-      List<@Nullable Object[]> children =
-          newChildren.computeIfAbsent(reference, same -> new ArrayList<>());
-      // During an upgrade, the removal of a parent may not learn that its child has another key.
-      boolean checksMoved = !context.transaction().canUnlock(table.spec());
-      for (RowEdit change : changes) {
-        if (change.after() != null
-            && (change.affects(columns) || (checksMoved && change.affectsKey()))) {
-          children.add(change.after());
-        }
-      }
-      boolean isInsert = changes.stream().allMatch(change -> change.before() == null);
-      if (isInsert && children.size() >= CHILDREN_MAX && !reference.parent().equals(table)) {
-        checkParents(reference, children);
-        children.clear();
+    schema.referencesFrom(table).forEach(reference -> addChildren(reference, changes));
+    if (changes.stream().anyMatch(change -> change.before() != null)) {
+      writer.pending().ifPresent(PendingChecks::onRowsChanged);
+    }
+  }
+
+  private void addChildren(Reference reference, List<RowEdit> changes) {
+    PendingChecks.Check check = PendingChecks.Check.ofChildren(reference);
+    List<@Nullable Object[]> children =
+        newChildren.computeIfAbsent(reference, same -> new ArrayList<>());
+    // A check finds its child by the key, so it must follow a child that gets another one.
+    boolean hasUnchecked =
+        !children.isEmpty()
+            || writer
+                .pending()
+                .filter(all -> all.has(each -> each.constraint().equals(check.constraint())))
+                .isPresent();
+    // During an upgrade, the removal of a parent may not learn that its child has another key.
+    boolean checksMoved =
+        hasUnchecked || !context.transaction().canUnlock(reference.child().spec());
+    for (RowEdit change : changes) {
+      if (change.after() != null
+          && (change.affects(check.columns()) || (checksMoved && change.affectsKey()))) {
+        children.add(change.after());
       }
     }
+    if (isDeferred(check)
+        || (children.size() >= PendingChecks.BATCH_ROWS_MAX && writer.pending().isPresent())) {
+      writer.postpone(check, children);
+      children.clear();
+    }
+  }
+
+  private boolean isDeferred(PendingChecks.Check check) {
+    return writer.pending().filter(all -> all.modes().isDeferred(check)).isPresent();
   }
 
   void finish() {
@@ -94,73 +108,110 @@ final class ForeignKeys {
     newChildren.clear();
   }
 
-  private void checkParents(Reference reference, List<@Nullable Object[]> children) {
+  void checkParents(Reference reference, List<@Nullable Object[]> children) {
     Optional<TableLoad> load = SessionTransaction.loadOf(context.transaction());
     if (load.isPresent()) {
       load.get().checkParents(reference, children, context);
       return;
     }
     ReferenceReader references = new ReferenceReader(reference);
-    for (@Nullable Object[] orphan : references.orphans(children, reader(), Guard.PRESENCE)) {
-      if (isStillThere(reference, references, orphan)) {
-        throw Violations.noParent(reference, orphan, context);
-      }
+    if (findUnchanged(reference, children.stream().filter(references::hasMixedNulls).toList())
+        .isPresent()) {
+      throw Violations.mixedNulls(reference);
+    }
+    List<@Nullable Object[]> others =
+        children.stream().filter(child -> !references.hasMixedNulls(child)).toList();
+    Optional<@Nullable Object[]> orphan =
+        findUnchanged(reference, references.orphans(others, reader(), Guard.PRESENCE));
+    if (orphan.isPresent()) {
+      throw Violations.noParent(reference, orphan.get(), context);
     }
   }
 
-  /** A cascade may have changed or deleted the child since it was written. */
-  private boolean isStillThere(
-      Reference reference, ReferenceReader references, @Nullable Object[] child) {
-    Optional<@Nullable Object[]> now =
-        reader().get(reference.child(), List.of(RowCodec.keyOf(child)), Guard.NONE).get(0);
-    return now.isPresent() && references.ofChild(now.get()).equals(references.ofChild(child));
+  /** A cascade or a later statement may have changed or deleted a child since it was written. */
+  private Optional<@Nullable Object[]> findUnchanged(
+      Reference reference, List<@Nullable Object[]> children) {
+    var now =
+        reader().get(reference.child(), Lists.transform(children, RowCodec::keyOf), Guard.NONE);
+    ReferenceReader references = new ReferenceReader(reference);
+    for (int i = 0; i < children.size(); i++) {
+      @Nullable Object[] child = children.get(i);
+      if (now.get(i).filter(row -> references.refersAlike(row, child)).isPresent()) {
+        return Optional.of(child);
+      }
+    }
+    return Optional.empty();
   }
 
+  /** Only the check of NO ACTION can be deferred. */
   private void act(Reference reference, Action action, List<RowEdit> changes) {
     if (changes.isEmpty()) {
       return;
     }
-    ReferenceReader references = new ReferenceReader(reference);
     List<@Nullable Object[]> parents =
         changes.stream().map(change -> requireNonNull(change.before())).toList();
+    PendingChecks.Check check = PendingChecks.Check.ofParents(reference);
+    if (action == Action.NO_ACTION && isDeferred(check)) {
+      writer.postpone(check, parents);
+      return;
+    }
+    Guard guard = searchChildren(reference, parents);
+    if (action == Action.RESTRICT) {
+      refuseChildren(reference, parents, guard);
+    } else if (action != Action.NO_ACTION) {
+      cascade(reference, action, changes, guard);
+    }
+    if (action == Action.NO_ACTION || action == Action.SET_DEFAULT) {
+      refuseOrphans(reference, parents, guard); // A default may be the old value.
+    }
+  }
+
+  /** The deferred check of NO ACTION. */
+  void checkRemoved(Reference reference, List<@Nullable Object[]> parents) {
+    refuseOrphans(reference, parents, searchChildren(reference, parents));
+  }
+
+  private void cascade(Reference reference, Action action, List<RowEdit> changes, Guard guard) {
+    ReferenceReader references = new ReferenceReader(reference);
     Map<List<Object>, RowEdit> byValues = new HashMap<>();
     changes.forEach(
         change -> byValues.put(references.ofParent(requireNonNull(change.before())), change));
-    Guard guard = searchChildren(reference, parents);
-    RowLocker locker = new RowLocker(context.transaction(), reference.child());
-    if (action != Action.NO_ACTION && action != Action.RESTRICT) {
-      List<RowEdit> cascade = new ArrayList<>();
-      RowLockMode mode =
-          action == Action.CASCADE && changes.get(0).after() == null
-              ? RowLockMode.KEY_WRITE
-              : RowLockMode.WRITE;
-      for (var locked :
-          locker.lockFound(
-              Lists.newArrayList(references.children(parents, reader(), guard)),
-              mode,
-              LockWait.WAIT)) {
-        RowEdit cause = locked.map(child -> byValues.get(references.ofChild(child))).orElse(null);
-        if (cause != null) {
-          cascade.add(follow(reference, action, locked.orElseThrow(), cause));
-        }
+    List<@Nullable Object[]> parents =
+        Lists.transform(changes, change -> requireNonNull(change.before()));
+    List<@Nullable Object[]> children =
+        Lists.newArrayList(references.children(parents, reader(), guard));
+    RowLockMode mode =
+        action == Action.CASCADE && changes.get(0).after() == null
+            ? RowLockMode.KEY_WRITE
+            : RowLockMode.WRITE;
+    List<RowEdit> cascade = new ArrayList<>();
+    for (var locked :
+        new RowLocker(context.transaction(), reference.child())
+            .lockFound(children, mode, LockWait.WAIT)) {
+      RowEdit cause = locked.map(child -> byValues.get(references.ofChild(child))).orElse(null);
+      if (cause != null) {
+        cascade.add(follow(reference, action, locked.orElseThrow(), cause));
       }
-      writer.apply(reference.child(), cascade);
     }
-    if (action != Action.CASCADE && action != Action.SET_NULL) {
-      // Another row may have taken the parent's values. A default may be the old value.
-      Iterator<@Nullable Object[]> children =
-          references.children(
-              action == Action.RESTRICT ? parents : references.gone(parents, reader(), guard),
-              reader(),
-              guard);
-      while (children.hasNext()) {
-        RowEdit cause =
-            awaitRemoval(locker, children.next())
-                .map(child -> byValues.get(references.ofChild(child)))
-                .orElse(null);
-        if (cause != null) {
-          throw Violations.stillReferenced(reference, requireNonNull(cause.before()), context);
-        }
+    writer.apply(reference.child(), cascade);
+  }
+
+  /** Refuses the children of former parents, unless other rows have taken those parents' values. */
+  private void refuseOrphans(Reference reference, List<@Nullable Object[]> parents, Guard guard) {
+    refuseChildren(reference, new ReferenceReader(reference).gone(parents, reader(), guard), guard);
+  }
+
+  private void refuseChildren(Reference reference, List<@Nullable Object[]> parents, Guard guard) {
+    ReferenceReader references = new ReferenceReader(reference);
+    Map<List<Object>, @Nullable Object[]> byValues = new HashMap<>();
+    parents.forEach(parent -> byValues.put(references.ofParent(parent), parent));
+    RowLocker locker = new RowLocker(context.transaction(), reference.child());
+    for (var children = references.children(parents, reader(), guard); children.hasNext(); ) {
+      Optional<@Nullable Object[]> parent =
+          awaitRemoval(locker, children.next())
+              .map(child -> byValues.get(references.ofChild(child)));
+      if (parent.isPresent()) {
+        throw Violations.stillReferenced(reference, parent.get(), context);
       }
     }
   }

@@ -16,9 +16,12 @@ import dev.isochrone.sql.store.WriteBatcher;
 import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,23 +47,60 @@ public final class IndexWriter {
    * Indexes rows that existed before the index. The transaction must have locked or validated them.
    */
   public void fill(List<@Nullable Object[]> rows) {
-    Optional<@Nullable Object[]> duplicate =
-        write(rows.stream().map(row -> new RowEdit(null, row)).toList());
-    if (duplicate.isPresent()) {
-      throw Violations.existingDuplicate(index, duplicate.get(), environment);
-    }
+    write(
+        insertsOf(rows),
+        row -> {
+          throw Violations.existingDuplicate(index, row, environment);
+        });
   }
 
   /** Follows changes that the transaction has written to the table. */
   void apply(List<RowEdit> changes) {
-    Optional<@Nullable Object[]> duplicate =
-        write(
-            changes.stream()
-                .filter(each -> each.affects(index.columns()) || each.affectsKey())
-                .toList());
-    if (duplicate.isPresent()) {
-      throw Violations.duplicate(index, duplicate.get(), environment);
+    write(
+        changes,
+        row -> {
+          throw Violations.duplicate(index, row, environment);
+        });
+  }
+
+  /**
+   * The same for a deferrable index. Returns the rows whose values others have. They get
+   * provisional entries, which the transaction must {@link #settle}.
+   */
+  List<@Nullable Object[]> applyWithDuplicates(List<RowEdit> changes) {
+    List<@Nullable Object[]> duplicates = new ArrayList<>();
+    write(changes, duplicates::add);
+    WriteBatcher batcher = new WriteBatcher(transaction, spec);
+    for (@Nullable Object[] row : duplicates) {
+      batcher.put(
+          provisional(index.entry(row).orElseThrow())
+              .orElseThrow(() -> Violations.entryTooLarge(index)));
     }
+    batcher.flush();
+    return duplicates;
+  }
+
+  /** Gives those of these rows that still exist their unique entries, or refuses a duplicate. */
+  void settle(List<Key> keys) {
+    List<@Nullable Object[]> rows =
+        reader.get(index.table(), keys, Guard.NONE).stream().flatMap(Optional::stream).toList();
+    WriteBatcher batcher = new WriteBatcher(transaction, spec);
+    rows.forEach(
+        row ->
+            index.entry(row).flatMap(this::provisional).map(Row::key).ifPresent(batcher::delete));
+    batcher.flush();
+    apply(insertsOf(rows));
+  }
+
+  private Optional<Row> provisional(Row entry) {
+    return Optional.of(entry)
+        .filter(any -> index.isDeferrable())
+        .map(EntryCodec::provisional)
+        .filter(other -> KeyValues.fits(other.key()));
+  }
+
+  private static List<RowEdit> insertsOf(List<@Nullable Object[]> rows) {
+    return rows.stream().map(row -> new RowEdit(null, row)).toList();
   }
 
   static Optional<Row> newEntry(Index index, @Nullable Object[] row) {
@@ -71,12 +111,13 @@ public final class IndexWriter {
     return entry;
   }
 
-  /** Returns a new row whose unique values another row has. */
-  private Optional<@Nullable Object[]> write(List<RowEdit> changes) {
+  /** Passes on each new row whose unique values another row has, and writes no entry for it. */
+  private void write(List<RowEdit> changes, Consumer<@Nullable Object[]> onDuplicate) {
     List<Row> removed = new ArrayList<>();
     List<Row> added = new ArrayList<>();
     List<@Nullable Object[]> addedRows = new ArrayList<>();
-    for (RowEdit change : changes) {
+    for (RowEdit change :
+        Iterables.filter(changes, each -> each.affects(index.columns()) || each.affectsKey())) {
       if (change.before() != null) {
         // A row that is too large for an index under construction has no entry.
         index
@@ -98,22 +139,26 @@ public final class IndexWriter {
       if (!EntryCodec.isUnique(entry.key())
           || holders.remove(entry.key(), EntryCodec.rowOf(entry))) {
         batcher.delete(entry.key());
+      } else {
+        provisional(entry).map(Row::key).ifPresent(batcher::delete);
       }
     }
+    Set<Key> taken = new HashSet<>();
     for (int i = 0; i < added.size(); i++) {
       Row entry = added.get(i);
       Key row = RowCodec.keyOf(addedRows.get(i));
       Key holder = EntryCodec.isUnique(entry.key()) ? holders.put(entry.key(), row) : null;
       if (holder != null && !holder.equals(row)) {
         batcher.flush();
-        if (holds(holder, entry.key())) {
-          return Optional.of(addedRows.get(i));
+        if (taken.contains(entry.key()) || holds(holder, entry.key())) {
+          taken.add(entry.key());
+          onDuplicate.accept(addedRows.get(i));
+          continue;
         }
       }
       batcher.put(entry);
     }
     batcher.flush();
-    return Optional.empty();
   }
 
   /** Locks the unique ones among these entries, and returns the rows that they name at present. */

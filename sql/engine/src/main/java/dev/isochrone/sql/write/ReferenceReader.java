@@ -44,11 +44,24 @@ public final class ReferenceReader {
 
   /** Whether a child refers to a row. With a null it does not. */
   boolean needsParent(@Nullable Object[] child) {
-    long nulls = childColumns.stream().filter(at -> child[at] == null).count();
-    if (reference.key().isMatchFull() && nulls > 0 && nulls < childColumns.size()) {
+    if (hasMixedNulls(child)) {
       throw Violations.mixedNulls(reference);
     }
-    return nulls == 0;
+    return nulls(child) == 0;
+  }
+
+  /** Whether a child violates {@code MATCH FULL}. */
+  boolean hasMixedNulls(@Nullable Object[] child) {
+    return reference.key().isMatchFull() && nulls(child) > 0 && nulls(child) < childColumns.size();
+  }
+
+  /** Whether two versions of a child refer to the same parent, or have as many nulls. */
+  boolean refersAlike(@Nullable Object[] child, @Nullable Object[] other) {
+    return ofChild(child).equals(ofChild(other)) && nulls(child) == nulls(other);
+  }
+
+  private long nulls(@Nullable Object[] child) {
+    return childColumns.stream().filter(at -> child[at] == null).count();
   }
 
   List<@Nullable Object[]> orphans(

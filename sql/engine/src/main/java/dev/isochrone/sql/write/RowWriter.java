@@ -14,6 +14,7 @@ import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,9 +117,42 @@ public final class RowWriter {
         .find(keyed, newKey(table, keyed), arbiters, mode);
   }
 
-  /** Ends the statement: checks foreign keys, and runs their actions. */
+  /** Ends the statement: runs the actions of foreign keys, and the checks that are not deferred. */
   public void finish() {
     foreignKeys.finish();
+    pending().ifPresent(PendingChecks::runDue);
+  }
+
+  Optional<PendingChecks> pending() {
+    return SessionTransaction.checksOf(context.transaction());
+  }
+
+  /** Leaves a check to {@link #pending}, which must be present. */
+  void postpone(PendingChecks.Check check, List<@Nullable Object[]> rows) {
+    pending().orElseThrow().add(library, context, check, rows);
+  }
+
+  /** Runs a postponed check, unless its constraint was dropped with the table at its other end. */
+  void check(PendingChecks.Check check, List<@Nullable Object[]> rows) {
+    Table table = writable(check.table());
+    Predicate<Reference> isMeant = each -> ConstraintId.of(each).equals(check.constraint());
+    switch (check.kind()) {
+      case NEW_CHILD ->
+          schema.referencesFrom(table).stream()
+              .filter(isMeant)
+              .forEach(each -> foreignKeys.checkParents(each, rows));
+      case REMOVED_PARENT ->
+          schema.referencesTo(table).stream()
+              .filter(isMeant)
+              .forEach(each -> foreignKeys.checkRemoved(each, rows));
+      case DUPLICATE ->
+          table.allIndexes().stream()
+              .filter(index -> index.definition().number() == check.constraint().number())
+              .forEach(
+                  index ->
+                      new IndexWriter(index, context.transaction(), context)
+                          .settle(Lists.transform(rows, RowCodec::keyOf)));
+    }
   }
 
   /** A hidden component for the key of a new row. */
@@ -161,7 +196,11 @@ public final class RowWriter {
     }
     batcher.flush();
     for (Index index : table.allIndexes()) {
-      if (!index.isKey()) {
+      if (index.isDeferrable() && pending().isPresent()) {
+        postpone(
+            PendingChecks.Check.ofDuplicates(index),
+            new IndexWriter(index, transaction, context).applyWithDuplicates(changes));
+      } else if (!index.isKey()) {
         new IndexWriter(index, transaction, context).apply(changes);
       }
     }

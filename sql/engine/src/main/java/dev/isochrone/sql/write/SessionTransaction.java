@@ -43,8 +43,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transaction of a session. It adds {@code TRUNCATE}, and lifts the limit of size for
- * transactions that only fill empty tables.
+ * The transaction of a session. It adds {@code TRUNCATE} and {@link PendingChecks}, and lifts the
+ * limit of size for transactions that only fill empty tables.
  *
  * <table>
  *   <caption>States</caption>
@@ -69,6 +69,7 @@ public final class SessionTransaction implements StoreTransaction {
   private final Runnable checkCancelled;
   private final StoreTransaction inner;
   private final Supplier<Reach> reach;
+  private final PendingChecks checks = new PendingChecks();
   private @Nullable TableLoad load;
 
   /** The ids of the tables that were written or locked. */
@@ -80,11 +81,15 @@ public final class SessionTransaction implements StoreTransaction {
   /** Whether the load has rows. Until then, its tables can be read. */
   private boolean isFilled;
 
+  /** A load could not read the hidden rows, so none begins meanwhile. */
+  private boolean isHiding;
+
   private boolean hasTriedLoad;
   private long rows;
   private long bytes;
   private long rowsBeforeAttempt;
   private long bytesBeforeAttempt;
+  private PendingChecks.State checksBeforeAttempt = checks.state();
 
   public SessionTransaction(
       Store store, StoreTransaction inner, Supplier<Reach> reach, Runnable checkCancelled) {
@@ -115,6 +120,13 @@ public final class SessionTransaction implements StoreTransaction {
         : Optional.empty();
   }
 
+  /** Empty outside a session, where no check can wait. */
+  static Optional<PendingChecks> checksOf(StoreTransaction transaction) {
+    return transaction instanceof SessionTransaction session
+        ? Optional.of(session.checks)
+        : Optional.empty();
+  }
+
   /** Whether a change of this table's definition would keep the transaction from committing. */
   public boolean dependsOn(TableSpec table) {
     return held.contains(table.id()) || validated.contains(table.id());
@@ -129,6 +141,14 @@ public final class SessionTransaction implements StoreTransaction {
   public void truncate(Schema schema, Set<Table> tables) {
     if (load != null) {
       throw refusal("a further TRUNCATE");
+    }
+    for (Table table : tables) {
+      if (checks.has(check -> check.table().oid() == table.oid())) {
+        throw SqlState.OBJECT_IN_USE
+            .error(
+                "cannot TRUNCATE \"%s\" because it has pending checks of constraints", table.name())
+            .withHint("Run SET CONSTRAINTS ALL IMMEDIATE first.");
+      }
     }
     List<TableSpec> specs = tables.stream().flatMap(table -> table.specs().stream()).toList();
     boolean canDelete = specs.stream().allMatch(spec -> spec.attributes().isTransactional());
@@ -166,6 +186,7 @@ public final class SessionTransaction implements StoreTransaction {
   Optional<TableLoad> loadFor(Schema schema, Table table, int count) {
     long rowsAfter = rows + (long) count * table.specs().size();
     if (!hasTriedLoad
+        && !isHiding
         && (rowsAfter > ROWS_BEFORE_LOAD_MAX
             || bytes / Math.max(1, rows) * rowsAfter > BYTES_BEFORE_LOAD_MAX)) {
       held.add(table.spec().id());
@@ -203,7 +224,7 @@ public final class SessionTransaction implements StoreTransaction {
         kept.stream()
             .flatMap(table -> schema.referencesFrom(table).stream())
             .anyMatch(each -> !all.contains(each.parent()));
-    if (!ids.containsAll(held) || hasOutsideParent || !areEmpty(kept)) {
+    if (!ids.containsAll(held) || hasOutsideParent || !checks.suitsLoad() || !areEmpty(kept)) {
       return null;
     }
     Map<Integer, List<Row>> written = new HashMap<>();
@@ -403,6 +424,7 @@ public final class SessionTransaction implements StoreTransaction {
   public void savepoint(String name) {
     if (load == null) {
       inner.savepoint(name);
+      checks.savepoint(name);
     }
   }
 
@@ -413,6 +435,7 @@ public final class SessionTransaction implements StoreTransaction {
       throw refusal("ROLLBACK TO SAVEPOINT");
     }
     inner.rollBackTo(savepoint);
+    checks.rollBackTo(savepoint);
     truncated.clear(); // The rows may be back.
   }
 
@@ -420,11 +443,14 @@ public final class SessionTransaction implements StoreTransaction {
   public void release(String savepoint) {
     if (load == null) {
       inner.release(savepoint);
+      checks.release(savepoint);
     }
   }
 
   @Override
   public void commit() {
+    checks.setModes(ConstraintModes.all(/* isDeferred= */ false));
+    checks.close();
     if (load == null) {
       inner.commit();
       return;
@@ -439,6 +465,7 @@ public final class SessionTransaction implements StoreTransaction {
 
   @Override
   public void rollBack() {
+    checks.close();
     inner.rollBack();
     if (load != null) {
       load.close();
@@ -451,9 +478,26 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   @Override
+  public <T> T hideWrites(Supplier<T> work) {
+    boolean wasHiding = isHiding;
+    isHiding = true;
+    try {
+      return inner.hideWrites(work);
+    } finally {
+      isHiding = wasHiding;
+    }
+  }
+
+  @Override
+  public boolean isHidden(TableSpec table, Key key) {
+    return inner.isHidden(table, key);
+  }
+
+  @Override
   public void beginAttempts() {
     rowsBeforeAttempt = rows;
     bytesBeforeAttempt = bytes;
+    checksBeforeAttempt = checks.state();
     inner.beginAttempts();
   }
 
@@ -464,6 +508,7 @@ public final class SessionTransaction implements StoreTransaction {
     }
     rows = rowsBeforeAttempt;
     bytes = bytesBeforeAttempt;
+    checks.restore(checksBeforeAttempt);
     hasTriedLoad = false;
     return true;
   }

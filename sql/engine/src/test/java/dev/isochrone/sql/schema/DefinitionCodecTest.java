@@ -17,6 +17,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Constraint.Action;
+import dev.isochrone.sql.syntax.Deferral;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.io.IOException;
@@ -63,7 +64,8 @@ class DefinitionCodecTest {
                           List.of(2),
                           true,
                           Action.CASCADE,
-                          Action.SET_DEFAULT)),
+                          Action.SET_DEFAULT,
+                          Deferral.NOT_DEFERRABLE)),
                   4),
               new ObjectDefinition.Entries(8, true),
               new SequenceDefinition(
@@ -113,7 +115,8 @@ class DefinitionCodecTest {
             List.of(1),
             false,
             Constraint.Action.CASCADE,
-            Constraint.Action.NO_ACTION);
+            Constraint.Action.NO_ACTION,
+            Deferral.NOT_DEFERRABLE);
     var definition =
         new ObjectDefinition(
             7,
@@ -137,6 +140,31 @@ class DefinitionCodecTest {
     var definition =
         new ObjectDefinition(7, TableName.parse("a.b"), "B", new TreeMap<>(), TableDefinition.EMPTY)
             .withDroppedColumns(List.of(dropped));
+
+    assertThat(DefinitionCodec.encode(definition, type -> 6).toHex()).isEqualTo(golden.toHex());
+    assertThat(DefinitionCodec.decode(golden, id -> MOOD)).isEqualTo(definition);
+  }
+
+  @Test
+  void codec_withDeferrablePart_matchesTheGoldenFile() throws FormatException, IOException {
+    Bytes golden = golden("sql-definition-deferrable.hex");
+    var unique =
+        new Part.Indexed(
+            1,
+            "u",
+            List.of(),
+            true,
+            Index.Kind.UNIQUE_CONSTRAINT,
+            List.of(),
+            9,
+            Deferral.INITIALLY_DEFERRED);
+    var definition =
+        new ObjectDefinition(
+            7,
+            TableName.parse("a.b"),
+            "B",
+            new TreeMap<>(),
+            new TableDefinition(List.of(), 0, 0, List.of(unique), 0));
 
     assertThat(DefinitionCodec.encode(definition, type -> 6).toHex()).isEqualTo(golden.toHex());
     assertThat(DefinitionCodec.decode(golden, id -> MOOD)).isEqualTo(definition);

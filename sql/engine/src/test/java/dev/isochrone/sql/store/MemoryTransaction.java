@@ -28,6 +28,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A transaction of a {@link MemoryStore}. */
@@ -50,6 +51,12 @@ final class MemoryTransaction implements StoreTransaction {
   private final Deque<Runnable> undo = new ArrayDeque<>();
   private final Deque<Savepoint> savepoints = new ArrayDeque<>();
   private @Nullable RowId awaited;
+
+  /** The writes that unguarded reads see while later ones are hidden. */
+  private Map<Integer, NavigableMap<Bytes, Optional<Row>>> visible = writes;
+
+  private final Set<RowId> hidden = new HashSet<>();
+  private boolean isHiding;
   private long snapshot = -1;
   private boolean isOpen = true;
 
@@ -69,6 +76,26 @@ final class MemoryTransaction implements StoreTransaction {
     if (options.isReadCommitted()) {
       snapshot = -1;
     }
+  }
+
+  @Override
+  public <T> T hideWrites(Supplier<T> work) {
+    Preconditions.checkState(!isHiding, "the engine does not nest statements");
+    isHiding = true;
+    visible = new HashMap<>();
+    writes.forEach((table, rows) -> visible.put(table, new TreeMap<>(rows)));
+    try {
+      return work.get();
+    } finally {
+      isHiding = false;
+      visible = writes;
+      hidden.clear();
+    }
+  }
+
+  @Override
+  public boolean isHidden(TableSpec table, Key key) {
+    return hidden.contains(new RowId(table.id(), KeyTuple.encode(key)));
   }
 
   @Override
@@ -158,7 +185,8 @@ final class MemoryTransaction implements StoreTransaction {
         .rows(table)
         .subMap(from, to)
         .forEach((key, version) -> version.at(time).ifPresent(row -> rows.put(key, row)));
-    writes(table)
+    (guard == Guard.NONE ? visible : writes)
+        .getOrDefault(table.id(), new TreeMap<>())
         .subMap(from, to)
         .forEach((key, row) -> rows.compute(key, (same, old) -> row.orElse(null)));
     return rows.values();
@@ -205,6 +233,9 @@ final class MemoryTransaction implements StoreTransaction {
     used.add(table);
     Bytes bytes = KeyTuple.encode(key);
     Optional<Optional<Row>> before = Optional.ofNullable(writes(table).put(bytes, row));
+    if (isHiding) {
+      hidden.add(new RowId(table.id(), bytes));
+    }
     undo.push(() -> writes(table).compute(bytes, (same, now) -> before.orElse(null)));
     if (writtenRows() > ROWS_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(

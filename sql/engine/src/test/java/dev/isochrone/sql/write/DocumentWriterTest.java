@@ -1,6 +1,7 @@
 package dev.isochrone.sql.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.isochrone.model.document.Document;
@@ -86,6 +87,19 @@ class DocumentWriterTest {
     run(writer -> writer.delete(spec(), Key.of(1)));
 
     assertThat(session.run("TABLE c")).isEmpty();
+  }
+
+  @Test
+  void put_deferredConstraints_areCheckedByTheRequest() {
+    session.run(
+        "ALTER TABLE t ADD up int UNIQUE INITIALLY DEFERRED REFERENCES t INITIALLY DEFERRED; UPDATE t SET up = 1");
+
+    assertThatThrownBy(
+            () -> run(writer -> writer.put(spec(), Key.of(2), Document.of(Map.of("up", 1)))))
+        .hasMessageContaining("t_up_key");
+    assertThatThrownBy(
+            () -> run(writer -> writer.put(spec(), Key.of(3), Document.of(Map.of("up", 9)))))
+        .hasMessageContaining("t_up_fkey");
   }
 
   private TableSpec spec() {

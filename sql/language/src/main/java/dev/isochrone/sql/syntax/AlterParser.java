@@ -73,7 +73,10 @@ final class AlterParser {
     if (in.accept("drop")) {
       return drop(in);
     }
-    if (!in.peek(1).is("constraint") && in.accept("alter")) {
+    if (in.accept("alter", "constraint")) {
+      return new Alteration.AlterConstraint(in.name(), TableParser.deferral(in));
+    }
+    if (in.accept("alter")) {
       in.accept("column");
       return alterColumn(in, in.name());
     }

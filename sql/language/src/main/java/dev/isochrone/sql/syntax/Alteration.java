@@ -19,6 +19,8 @@ public sealed interface Alteration {
 
   record AddConstraint(Constraint constraint) implements Alteration {}
 
+  record AlterConstraint(String name, Deferral deferral) implements Alteration {}
+
   record DropConstraint(String name, boolean ifExists, boolean isCascade) implements Alteration {}
 
   /** {@code SET (home = 'eu-west')}. */

@@ -3,14 +3,15 @@ package dev.isochrone.sql.syntax;
 import java.util.List;
 import java.util.Optional;
 
-/** A constraint of a table, also if it was written beside a column. None is deferrable. */
+/** A constraint of a table, also if it was written beside a column. */
 public sealed interface Constraint {
   int at();
 
   Optional<String> name();
 
   /** {@code PRIMARY KEY} or {@code UNIQUE}. */
-  record Key(int at, Optional<String> name, boolean isPrimary, List<String> columns)
+  record Key(
+      int at, Optional<String> name, boolean isPrimary, List<String> columns, Deferral deferral)
       implements Constraint {}
 
   record Check(int at, Optional<String> name, Definition.Source condition) implements Constraint {}
@@ -24,7 +25,8 @@ public sealed interface Constraint {
       List<String> parentColumns,
       boolean isMatchFull,
       Action onDelete,
-      Action onUpdate)
+      Action onUpdate,
+      Deferral deferral)
       implements Constraint {}
 
   /** What happens to the rows that refer to a deleted or changed row. */

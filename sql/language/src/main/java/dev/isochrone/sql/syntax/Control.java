@@ -51,6 +51,9 @@ public sealed interface Control extends Statement {
    */
   record Set(String name, List<String> values, boolean isLocal) implements Control {}
 
+  /** Without names it is {@code SET CONSTRAINTS ALL}. */
+  record SetConstraints(List<QualifiedName> names, boolean isDeferred) implements Control {}
+
   /** Without a name it is {@code RESET ALL}. */
   record Reset(Optional<String> name) implements Control {}
 

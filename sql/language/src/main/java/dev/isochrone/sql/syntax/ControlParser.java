@@ -31,7 +31,7 @@ final class ControlParser {
       case "commit", "end", "rollback", "abort" -> end(in, first);
       case "savepoint" -> new Control.Savepoint(in.name());
       case "release" -> new Control.Release(nameAfter(in, "savepoint"));
-      case "set" -> set(in);
+      case "set" -> in.accept("constraints") ? setConstraints(in) : set(in);
       case "reset" -> new Control.Reset(settingOrAll(in));
       case "show" -> new Control.Show(settingOrAll(in));
       case "prepare" -> prepare(in, first.at());
@@ -117,6 +117,13 @@ final class ControlParser {
         : new Control.Rollback(isChained);
   }
 
+  private static Control setConstraints(Tokens in) {
+    List<QualifiedName> names = in.accept("all") ? List.of() : in.list(Tokens::qualifiedName);
+    boolean isDeferred = in.is("deferred");
+    in.require(in.acceptAny("deferred", "immediate"));
+    return new Control.SetConstraints(names, isDeferred);
+  }
+
   private static Control set(Tokens in) {
     boolean isLocal = in.accept("local");
     if (!isLocal && !in.peek(1).is("authorization") && !in.peek(1).is("characteristics")) {
@@ -124,7 +131,6 @@ final class ControlParser {
     }
     in.refuse("SET ROLE", "role");
     in.refuse("SET SESSION AUTHORIZATION", "session", "authorization");
-    in.refuse("deferred constraints", "constraints");
     in.refuse("SET TRANSACTION SNAPSHOT", "transaction", "snapshot");
     in.refuse("an interval as a time zone", "time", "zone", "interval");
     boolean isForSession = in.accept("session", "characteristics", "as");

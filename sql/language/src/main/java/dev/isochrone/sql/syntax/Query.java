@@ -40,9 +40,14 @@ public record Query(
 
   public record With(boolean isRecursive, List<CommonTable> tables) {
     public static final With NONE = new With(false, List.of());
+
+    public boolean hasWrites() {
+      return tables.stream().anyMatch(table -> table.statement() instanceof Write);
+    }
   }
 
-  public record CommonTable(int at, String name, List<String> columns, Query query) {}
+  /** A named query or write. */
+  public record CommonTable(int at, String name, List<String> columns, Statement statement) {}
 
   /** A key of {@code ORDER BY}. The parser fills in where nulls go by default. */
   public record SortKey(Expr expr, boolean isDescending, boolean areNullsFirst) {}

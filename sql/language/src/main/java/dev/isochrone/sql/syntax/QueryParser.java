@@ -106,15 +106,13 @@ final class QueryParser {
       in.accept("not", "materialized");
     }
     in.expect("(");
-    if (isWrite(in)) {
-      throw in.notSupported("INSERT, UPDATE and DELETE inside WITH")
-          .withHint("Use RETURNING, and several statements in a transaction.");
-    }
-    Query query = query(in);
+    int outer = in.descend();
+    Statement statement = WriteParser.queryOrWrite(in);
+    in.ascend(outer);
     in.expect(")");
     in.refuse("SEARCH", "search");
     in.refuse("CYCLE", "cycle");
-    return new Query.CommonTable(at, name, columns, query);
+    return new Query.CommonTable(at, name, columns, statement);
   }
 
   private static Query term(Tokens in) {

@@ -227,12 +227,17 @@ final class TableParser {
           new Constraint.Check(
               at, name, in.inParentheses(rest -> source(rest, ExprParser::expression)));
       in.refuse("NO INHERIT", "no", "inherit");
+      if (deferral(in).isDeferrable()) {
+        throw (column.isPresent() ? SqlState.SYNTAX_ERROR : SqlState.FEATURE_NOT_SUPPORTED)
+            .error("CHECK constraints cannot be marked DEFERRABLE")
+            .at(at);
+      }
     } else if (in.is("primary") || in.is("unique")) {
       boolean isPrimary = in.next().is("primary");
       in.require(!isPrimary || in.accept("key"));
       nullsDistinct(in);
       in.refuse("USING INDEX", "using");
-      constraint = new Constraint.Key(at, name, isPrimary, columns(in, column));
+      constraint = new Constraint.Key(at, name, isPrimary, columns(in, column), deferral(in));
       in.refuse("INCLUDE", "include");
       in.refuse("options of a constraint's index", "with");
       in.refuse("USING INDEX", "using");
@@ -242,12 +247,30 @@ final class TableParser {
       }
       constraint = foreignKey(in, at, name, columns(in, column));
     }
-    in.accept("not", "deferrable");
-    in.accept("initially", "immediate");
-    in.refuse("deferred constraints", "deferrable");
-    in.refuse("deferred constraints", "initially", "deferred");
     in.refuse("NOT VALID", "not", "valid");
     return constraint;
+  }
+
+  /** Reads {@code DEFERRABLE} and {@code INITIALLY}, which are optional, in either order. */
+  static Deferral deferral(Tokens in) {
+    int at = in.at();
+    Optional<Boolean> first = isDeferrable(in);
+    boolean isDeferred = !in.accept("initially", "immediate") && in.accept("initially", "deferred");
+    if (first.or(() -> isDeferrable(in)).orElse(isDeferred)) {
+      return isDeferred ? Deferral.INITIALLY_DEFERRED : Deferral.INITIALLY_IMMEDIATE;
+    } else if (isDeferred) {
+      throw SqlState.SYNTAX_ERROR
+          .error("constraint declared INITIALLY DEFERRED must be DEFERRABLE")
+          .at(at);
+    }
+    return Deferral.NOT_DEFERRABLE;
+  }
+
+  private static Optional<Boolean> isDeferrable(Tokens in) {
+    boolean isDeferrable = in.accept("deferrable");
+    return (isDeferrable || in.accept("not", "deferrable"))
+        ? Optional.of(isDeferrable)
+        : Optional.empty();
   }
 
   private static List<String> columns(Tokens in, Optional<String> column) {
@@ -276,7 +299,8 @@ final class TableParser {
         parentColumns,
         isMatchFull,
         onDelete.orElse(Constraint.Action.NO_ACTION),
-        onUpdate.or(() -> action(in, "update")).orElse(Constraint.Action.NO_ACTION));
+        onUpdate.or(() -> action(in, "update")).orElse(Constraint.Action.NO_ACTION),
+        deferral(in));
   }
 
   private static Optional<Constraint.Action> action(Tokens in, String event) {

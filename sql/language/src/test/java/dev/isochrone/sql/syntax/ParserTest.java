@@ -148,7 +148,6 @@ class ParserTest {
           ^MERGE INTO t                              => 0A000 => MERGE
           ^GRANT ALL ON t TO u                       => 0A000 => GRANT
           SELECT 1 GROUP BY ^ROLLUP (a)              => 0A000 => ROLLUP
-          WITH w AS (^DELETE FROM t) SELECT          => 0A000 => inside WITH
           COPY t FROM ^'file'                        => 0A000 => file
           FETCH ^BACKWARD 1 FROM c                   => 0A000 => forward
           """)

@@ -70,6 +70,10 @@ SELECT * FROM customers WHERE id = nullif((SELECT 1), 0) | Get customers by key
 SELECT * FROM customers WHERE id = random() | Scan customers
 UPDATE customers SET city = 'x' WHERE id = 1 | Lock customers by key
 DELETE FROM customers WHERE city = 'x' | Lock rows of customers
+WITH j AS (SELECT id FROM orders FOR UPDATE SKIP LOCKED LIMIT 5) UPDATE orders o SET total = 0 FROM j WHERE o.id = j.id | Get orders by key (id = j.id)
+DELETE FROM orders WHERE id IN (SELECT id FROM orders LIMIT 5 FOR UPDATE SKIP LOCKED) | Get orders by key (id in
+WITH d AS (DELETE FROM orders RETURNING customer) SELECT * FROM d JOIN customers ON id = customer | DELETE orders  at us-east
+WITH d AS (DELETE FROM orders) DELETE FROM customers | 3 for several homes
 """)
   void explain_statement_namesItsAccess(String statement, String access) throws SQLException {
     assertThat(run("EXPLAIN " + statement)).contains(access);
@@ -103,6 +107,7 @@ Round trips between regions: 0, and 1 for each batch of rows""");
   @Test
   void explain_write_runsOnlyWithAnalyze() throws SQLException {
     run("EXPLAIN INSERT INTO customers VALUES (1)");
+    run("EXPLAIN WITH i AS (INSERT INTO customers VALUES (3)) SELECT");
     assertThat(run("EXPLAIN ANALYZE INSERT INTO customers VALUES (2)")).contains("1 rows");
 
     assertThat(run("SELECT id FROM customers")).isEqualTo("2");
@@ -115,6 +120,13 @@ Round trips between regions: 0, and 1 for each batch of rows""");
     assertFails("INSERT INTO orders SELECT id FROM patients", "42501");
     assertFails("UPDATE orders SET total = (SELECT max(id) FROM patients)", "42501");
     assertFails("CREATE TABLE copied AS SELECT * FROM patients", "42501");
+    assertFails(
+        "WITH d AS (DELETE FROM patients RETURNING id) INSERT INTO orders TABLE d", "42501");
+    assertFails("WITH p AS (TABLE patients), i AS (INSERT INTO orders TABLE p) SELECT", "42501");
+    assertThat(
+            run(
+                "EXPLAIN WITH d AS (DELETE FROM patients RETURNING id) SELECT * FROM d LEFT JOIN orders USING (id)"))
+        .contains("Scan orders");
     run("INSERT INTO patients SELECT id FROM orders");
     assertThat(run("EXPLAIN SELECT * FROM patients p LEFT JOIN orders USING (id)"))
         .contains("Scan orders");

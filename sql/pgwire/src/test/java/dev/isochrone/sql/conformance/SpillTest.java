@@ -3,22 +3,29 @@ package dev.isochrone.sql.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.spill.SpillFile;
 import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.sql.write.TestSession;
+import dev.isochrone.testing.ForSeeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Statements whose rows exceed their memory. */
@@ -102,6 +109,61 @@ class SpillTest {
         .isEqualTo("53400");
     assertThat(space.usedBytes()).isZero();
     assertThat(openFiles()).isEmpty();
+  }
+
+  @Test
+  void cursor_besideAWriteAndHeldOverItsCommit_spillsItsRowsUpToItsError() throws IOException {
+    session.run("CREATE TABLE t AS SELECT * FROM " + ROWS + " a");
+    session.run(
+        "BEGIN; DECLARE c CURSOR WITH HOLD FOR SELECT g, (SELECT s FROM t WHERE g = 7 AND n.g > 1), 0 / (6000 - g) FROM generate_series(1, 6000) n (g)");
+    session.run("UPDATE t SET s = '' WHERE g = 7; COMMIT");
+
+    assertThat(openFiles()).hasSize(1);
+    assertThat(session.run("MOVE 5998 c; FETCH c")).containsExactly("5999|secret7|0");
+    assertThat(session.stateOf("FETCH c")).isEqualTo("22012");
+    assertThat(openFiles()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"99, 23503", "100, 00000"})
+  void deferredChecks_spill_andAreCutBackToASavepoint(int parents, String state)
+      throws IOException {
+    session.run(
+        "CREATE TABLE p (id int PRIMARY KEY); CREATE TABLE c (p int REFERENCES p INITIALLY DEFERRED)");
+    session.run(
+        "BEGIN; INSERT INTO c SELECT generate_series(1, 100); SAVEPOINT s; INSERT INTO c SELECT generate_series(1, 3000)");
+    session.run(
+        "ROLLBACK TO s; INSERT INTO c SELECT 1 FROM generate_series(1, 2000); INSERT INTO p SELECT generate_series(1, "
+            + parents
+            + ")");
+
+    assertThat(openFiles()).hasSize(1);
+    assertThat(session.stateOf("COMMIT")).isEqualTo(state);
+    assertThat(openFiles()).isEmpty();
+  }
+
+  @ForSeeds(5)
+  void spool_addedToAndTruncated_equalsAList(long seed) {
+    Random random = new Random(seed);
+    Memory memory =
+        new Memory(new Semaphore(1_000), 1_000, () -> new SpillFile(space, random::nextLong));
+    RowSpool spool = new RowSpool(memory);
+    List<Long> model = new ArrayList<>();
+    for (long i = 0; i < 300; i++) {
+      spool.add(new Object[] {i});
+      model.add(i);
+      if (random.nextInt(20) == 0) {
+        model.subList(random.nextInt(model.size()), model.size()).clear();
+        spool.truncate(model.size());
+      }
+      int from = random.nextInt(model.size() + 1);
+      assertThat(spool.from(from))
+          .toIterable()
+          .map(row -> row[0])
+          .isEqualTo(model.subList(from, model.size()));
+    }
+    assertThat(memory.spilledBytes()).isPositive();
+    memory.release();
   }
 
   private String memoryOf(String query) {

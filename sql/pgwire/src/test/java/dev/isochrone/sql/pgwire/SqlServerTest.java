@@ -220,14 +220,14 @@ class SqlServerTest {
   }
 
   @Test
-  void cursor_whoseRestDoesNotFit_failsAtItsEnd_insteadOfSeeingALaterWrite() throws IOException {
+  void cursor_whoseRestExceedsItsMemory_survivesALaterWrite() throws IOException {
     RawClient client = session();
     client.query("CREATE TABLE t (k int PRIMARY KEY)");
     client.query(
         "BEGIN; DECLARE c CURSOR FOR SELECT repeat('x', 1000000 + g) FROM generate_series(1, 40) g");
 
     assertThat(client.query("INSERT INTO t VALUES (1); MOVE 30 c")).endsWith("C(MOVE 30) Z(T)");
-    assertThat(client.query("MOVE ALL c")).isEqualTo("E(53200) Z(E)");
+    assertThat(client.query("MOVE ALL c")).isEqualTo("C(MOVE 10) Z(T)");
   }
 
   @Test

@@ -38,6 +38,7 @@ import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.sql.fragment.FragmentPages;
 import dev.isochrone.zone.sql.fragment.Gather;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.coordinator.WriteMark;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
@@ -53,6 +54,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +96,9 @@ final class NodeTransaction implements StoreTransaction {
   private Duration lockTimeout = Duration.ZERO;
   private @Nullable Begun begun;
   private Optional<Traffic> traffic = Optional.empty();
+
+  /** Reads without a guard don't see the writes after this mark. */
+  private Optional<WriteMark> hidden = Optional.empty();
 
   /**
    * Whether {@link #begun} has more than reads of READ COMMITTED. Until then, it may end by its age
@@ -207,6 +212,24 @@ final class NodeTransaction implements StoreTransaction {
     if (begun != null) {
       begun.locks().endAttempts();
     }
+  }
+
+  @Override
+  public <T> T hideWrites(Supplier<T> work) {
+    Optional<WriteMark> outer = hidden;
+    try (WriteMark mark = held().markWrites()) {
+      hidden = Optional.of(mark);
+      return work.get();
+    } finally {
+      hidden = outer;
+    }
+  }
+
+  @Override
+  public boolean isHidden(TableSpec table, Key key) {
+    return hidden.isPresent()
+        && place(table, List.of(key)).stream()
+            .anyMatch(placed -> begun().transaction().isWrittenSince(hidden.orElseThrow(), placed));
   }
 
   @Override
@@ -364,6 +387,11 @@ final class NodeTransaction implements StoreTransaction {
    * The snapshot for a read. A guarded read also makes the commit depend on the table's definition.
    */
   private Transaction.View view(TableSpec table, Guard guard) {
+    Transaction.View view = viewWithAllWrites(table, guard);
+    return guard == Guard.NONE ? hidden.map(view::asOf).orElse(view) : view;
+  }
+
+  private Transaction.View viewWithAllWrites(TableSpec table, Guard guard) {
     if (guard != Guard.NONE) {
       held().dependOn(table);
     }

@@ -1,0 +1,74 @@
+package dev.isochrone.sql.dml;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import dev.isochrone.sql.bind.Binding;
+import dev.isochrone.sql.bind.Queries;
+import dev.isochrone.sql.bind.QueryBinder;
+import dev.isochrone.sql.bind.Rows;
+import dev.isochrone.sql.bind.Scope;
+import dev.isochrone.sql.dml.WriteBinder.Role;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Command;
+import dev.isochrone.sql.syntax.Query;
+import dev.isochrone.sql.syntax.Statement;
+import dev.isochrone.sql.syntax.Write;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Binds one query or write, with the writes of its {@code WITH} clause. */
+final class StatementBinder {
+  private final Binding binding;
+  private final List<PlannedWrite> writes = new ArrayList<>();
+  private final Set<PlannedWrite> used = Sets.newIdentityHashSet();
+
+  StatementBinder(Binding binding) {
+    this.binding = binding;
+  }
+
+  Command bind(Statement statement) {
+    Command main =
+        statement instanceof Write write
+            ? bindWrite(
+                write,
+                Scope.EMPTY,
+                this::bindCommon,
+                write.with().hasWrites() ? Role.MAIN : Role.ALONE)
+            : Queries.plan(binding, (Query) statement, this::bindCommon);
+    return writes.isEmpty()
+        ? main
+        : new WritesInWith(
+            binding.resolver().library(),
+            writes.stream().filter(used::contains).toList(),
+            main,
+            Lists.reverse(writes).stream().filter(each -> !used.contains(each)).toList(),
+            binding.slotCount());
+  }
+
+  private PlannedWrite bindWrite(Write write, Scope outer, QueryBinder.Writes inner, Role role) {
+    return new QueryBinder(binding, outer)
+        .with(write.with(), inner, scope -> new WriteBinder(binding, scope, write, role).bind());
+  }
+
+  private Supplier<Rows> bindCommon(Query.CommonTable table, Scope scope) {
+    PlannedWrite write =
+        bindWrite((Write) table.statement(), scope, QueryBinder.Writes.REFUSED, Role.IN_WITH);
+    writes.add(write);
+    Rows returned =
+        new Rows(write.target(), write.returning()).rename(table.name(), table.columns());
+    return () -> {
+      if (write.returning().isEmpty()) {
+        throw SqlState.FEATURE_NOT_SUPPORTED.error(
+            "WITH query \"%s\" does not have a RETURNING clause", table.name());
+      }
+      used.add(write);
+      return returned.alike(
+          binding,
+          slots ->
+              new WritesInWith.Returned(
+                  table.name(), run -> WritesInWith.rowsOf(write, run), slots));
+    };
+  }
+}

@@ -1,0 +1,134 @@
+package dev.isochrone.sql.dml;
+
+import com.google.common.collect.ImmutableList;
+import dev.isochrone.sql.bind.PlannedQuery;
+import dev.isochrone.sql.operator.Cursors;
+import dev.isochrone.sql.operator.Scans;
+import dev.isochrone.sql.plan.Command;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Node.Cursor;
+import dev.isochrone.sql.plan.Result;
+import dev.isochrone.sql.plan.ResultColumn;
+import dev.isochrone.sql.plan.RowSpool;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.write.RowWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A statement with writes in its {@code WITH} clause. Its parts run one after the other, each to
+ * its end, and none reads what another has written. Constraints between rows are checked last.
+ *
+ * @param before the writes whose returned rows are used, in their written order
+ * @param after the others. As in PostgreSQL, they follow the main part, and the last runs first
+ */
+record WritesInWith(
+    Library library,
+    List<PlannedWrite> before,
+    Command main,
+    List<PlannedWrite> after,
+    int slotCount)
+    implements Command {
+
+  /** One mention of a write's name. */
+  record Returned(String name, Function<Execution, RowSpool> rows, List<ValueSlot> outputs)
+      implements Node {
+    @Override
+    public Cursor open(Execution run) {
+      return Cursors.over(rows.apply(run).iterator(), outputs, run);
+    }
+
+    @Override
+    public List<Scalar> scalars() {
+      return List.of();
+    }
+
+    @Override
+    public String describe(ScalarText text) {
+      return "Read " + name;
+    }
+  }
+
+  /** The rows that a write has returned in this run. */
+  static RowSpool rowsOf(PlannedWrite write, Execution run) {
+    return run.once(
+        write,
+        () -> {
+          throw new IllegalStateException("a write runs before its uses");
+        });
+  }
+
+  /** All parts, in the order in which they run. */
+  List<Command> parts() {
+    return ImmutableList.<Command>builder().addAll(before).add(main).addAll(after).build();
+  }
+
+  @Override
+  public List<Type> parameterTypes() {
+    return main.parameterTypes();
+  }
+
+  @Override
+  public Optional<List<ResultColumn>> columns() {
+    return main.columns();
+  }
+
+  @Override
+  public boolean isWrite() {
+    return true;
+  }
+
+  @Override
+  public boolean isOneRead() {
+    return false;
+  }
+
+  @Override
+  public Result run(Context context, @Nullable Object[] parameters) {
+    Execution run = new Execution(context, parameters, slotCount);
+    new Scans(parts().stream().flatMap(part -> scansOf(part).all().stream()).toList())
+        .announce(run);
+    RowWriter writer = new RowWriter(library, context);
+    Result result =
+        context
+            .transaction()
+            .hideWrites(
+                () -> {
+                  before.forEach(write -> runWrite(write, run, writer));
+                  Result ofMain = runMain(run, writer);
+                  after.forEach(write -> runWrite(write, run, writer));
+                  return ofMain;
+                });
+    writer.finish();
+    return result;
+  }
+
+  private static Scans scansOf(Command part) {
+    return part instanceof PlannedWrite write ? write.scans() : ((PlannedQuery) part).scans();
+  }
+
+  private static void runWrite(PlannedWrite write, Execution run, RowWriter writer) {
+    RowSpool unused = run.once(write, () -> write.apply(run, writer).returned());
+  }
+
+  private Result runMain(Execution run, RowWriter writer) {
+    if (main instanceof PlannedWrite write) {
+      return write.resultOf(write.apply(run, writer));
+    }
+    Node query = ((PlannedQuery) main).node();
+    RowSpool rows = new RowSpool(run.memory());
+    for (Node.Cursor cursor = query.open(run); cursor.next(); ) {
+      rows.add(run.evaluate(query.outputs()));
+    }
+    return new Result(rows.iterator(), "SELECT", OptionalLong.empty());
+  }
+}

@@ -1,0 +1,104 @@
+package dev.isochrone.sql.plan;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Iterators;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.sql.spill.SpillFile;
+import dev.isochrone.sql.spill.ValueCodec;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Any number of rows, in the order in which they were added. The last ones are in memory, and the
+ * others in the file of that memory. Not thread-safe.
+ */
+public final class RowSpool implements Iterable<@Nullable Object[]> {
+  private static final int TAIL_BYTES_MAX = 256 << 10;
+
+  /** So many rows, between two positions of the file. */
+  private record Block(long from, long to, int count) {}
+
+  private final Memory.Account memory;
+
+  /** By the numbers of their first rows. */
+  private final NavigableMap<Long, Block> blocks = new TreeMap<>();
+
+  private final List<@Nullable Object[]> tail = new ArrayList<>();
+  private long spilled;
+
+  /** The rows last until the memory is released. */
+  public RowSpool(Memory memory) {
+    this.memory = memory.open(this);
+  }
+
+  public long size() {
+    return spilled + tail.size();
+  }
+
+  public void add(@Nullable Object[] row) {
+    tail.add(memory.hold(row));
+    if (memory.bytes() > TAIL_BYTES_MAX || memory.isFull()) {
+      spill();
+    }
+  }
+
+  private void spill() {
+    ByteWriter out = new ByteWriter();
+    tail.forEach(row -> ValueCodec.write(out, Arrays.asList(row)));
+    SpillFile file = memory.file();
+    long from = file.size();
+    file.append(out.toBytes());
+    blocks.put(spilled, new Block(from, file.size(), tail.size()));
+    spilled += tail.size();
+    tail.clear();
+    memory.clear();
+  }
+
+  /** Keeps the first rows. It can't fail, because it leaves the file alone. */
+  public void truncate(long size) {
+    tail.subList((int) Math.max(0, size - spilled), tail.size()).clear();
+    if (size < spilled) {
+      long first = blockOf(size);
+      Block cut = requireNonNull(blocks.get(first));
+      blocks.tailMap(first).clear();
+      blocks.put(first, new Block(cut.from(), cut.to(), (int) (size - first)));
+      spilled = size;
+    }
+  }
+
+  @Override
+  public Iterator<@Nullable Object[]> iterator() {
+    return from(0);
+  }
+
+  /** The rows from this number on. The spool must not change while they are read. */
+  public Iterator<@Nullable Object[]> from(long number) {
+    long first = blockOf(number);
+    Iterator<@Nullable Object[]> rows =
+        Iterators.concat(
+            Iterators.concat(
+                Iterators.transform(blocks.subMap(first, spilled).values().iterator(), this::read)),
+            tail.iterator());
+    Iterators.advance(rows, (int) (number - first));
+    return rows;
+  }
+
+  /** The number of the first row in the block or tail that has this row. */
+  private long blockOf(long number) {
+    return number < spilled ? requireNonNull(blocks.floorKey(number)) : spilled;
+  }
+
+  private Iterator<@Nullable Object[]> read(Block block) {
+    Iterator<@Nullable Object[]> records =
+        ValueCodec.readRows(memory.file().read(block.from(), block.to()), 1);
+    return Iterators.transform(
+        Iterators.limit(records, block.count()),
+        one -> ((List<?>) requireNonNull(one[0])).toArray());
+  }
+}

@@ -1,0 +1,238 @@
+package dev.isochrone.sql.write;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.RowSpool;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.syntax.Deferral;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checks of constraints that a session's transaction still owes. They are due at the end of
+ * their statement, or at the commit if they are deferred. Their rows form one log, which spills.
+ * All else is an immutable {@link State}, so a savepoint costs nothing. Not thread-safe.
+ */
+final class PendingChecks {
+  static final int BATCH_ROWS_MAX = 5_000;
+  private static final int ATTEMPTS_MAX = 20;
+
+  enum Kind {
+    NEW_CHILD,
+    REMOVED_PARENT,
+    DUPLICATE
+  }
+
+  /**
+   * What to check for some rows.
+   *
+   * @param table the table of those rows
+   * @param columns the positions of the values that the check needs
+   */
+  record Check(
+      Kind kind, ConstraintId constraint, Deferral deferral, Table table, List<Integer> columns) {
+    static Check ofChildren(Reference reference) {
+      return new Check(
+          Kind.NEW_CHILD,
+          ConstraintId.of(reference),
+          reference.key().deferral(),
+          reference.child(),
+          reference.childColumns());
+    }
+
+    static Check ofParents(Reference reference) {
+      return new Check(
+          Kind.REMOVED_PARENT,
+          ConstraintId.of(reference),
+          reference.key().deferral(),
+          reference.parent(),
+          reference.parentColumns());
+    }
+
+    static Check ofDuplicates(Index index) {
+      return new Check(
+          Kind.DUPLICATE,
+          ConstraintId.of(index.table(), index.definition()),
+          index.definition().deferral(),
+          index.table(),
+          List.of());
+    }
+  }
+
+  /**
+   * What a rollback restores.
+   *
+   * @param size that of the log
+   * @param open for each check, the position of its first row that is not checked yet. That is also
+   *     the tag of its later rows
+   */
+  record State(long size, ImmutableMap<Check, Long> open, ConstraintModes modes) {}
+
+  private record Savepoint(String name, State state) {}
+
+  /** Each row has a tag, a key, and the values of its check's columns. */
+  private record Log(Library library, Context context, Memory memory, RowSpool rows) {}
+
+  private final Deque<Savepoint> savepoints = new ArrayDeque<>();
+  private State state = new State(0, ImmutableMap.of(), ConstraintModes.INITIAL);
+  private @Nullable Log log;
+  private boolean mayBeOutdated;
+
+  ConstraintModes modes() {
+    return state.modes();
+  }
+
+  boolean has(Predicate<Check> test) {
+    return state.open().keySet().stream().anyMatch(test);
+  }
+
+  void add(Library library, Context context, Check check, List<@Nullable Object[]> rows) {
+    if (rows.isEmpty()) {
+      return;
+    } else if (log == null) {
+      Memory memory = context.memory().sibling();
+      log = new Log(library, context, memory, new RowSpool(memory));
+    }
+    ImmutableMap<Check, Long> open =
+        state.open().containsKey(check)
+            ? state.open()
+            : ImmutableMap.<Check, Long>builder()
+                .putAll(state.open())
+                .put(check, state.size())
+                .buildOrThrow();
+    Long tag = open.get(check);
+    for (@Nullable Object[] row : rows) {
+      log.rows()
+          .add(new Object[] {tag, RowCodec.keyOf(row), RowCodec.values(row, check.columns())});
+    }
+    state = new State(log.rows().size(), open, state.modes());
+  }
+
+  /** Notes that rows were updated or deleted. */
+  void onRowsChanged() {
+    mayBeOutdated |= !state.open().isEmpty();
+  }
+
+  /** Whether a load could run the checks. It finds parents, but can't read rows again. */
+  boolean suitsLoad() {
+    return !has(check -> mayBeOutdated || check.kind() != Kind.NEW_CHILD);
+  }
+
+  /** Runs the checks that become due, as a statement of their own that repeats after conflicts. */
+  void setModes(ConstraintModes modes) {
+    state = new State(state.size(), state.open(), modes);
+    for (int attempt = 1; has(this::isDue); attempt++) {
+      StoreTransaction transaction = requireNonNull(log).context().transaction();
+      transaction.nextStatement();
+      try {
+        runDue();
+      } catch (SqlException e) {
+        if (e.state() != SqlState.SERIALIZATION_FAILURE
+            || !transaction.isOpen()
+            || attempt == ATTEMPTS_MAX) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private boolean isDue(Check check) {
+    return !modes().isDeferred(check);
+  }
+
+  /** Runs the checks that are not deferred. If one fails, all stay pending. */
+  void runDue() {
+    if (!has(this::isDue)) {
+      return;
+    }
+    Log written = requireNonNull(log);
+    RowWriter writer = new RowWriter(written.library(), written.context());
+    Map<Check, Long> due = Maps.filterKeys(state.open(), this::isDue);
+    for (Iterator<@Nullable Object[]> rest = written.rows().from(Collections.min(due.values()));
+        rest.hasNext(); ) {
+      ListMultimap<Object, @Nullable Object[]> byTag =
+          Multimaps.index(Iterators.limit(rest, BATCH_ROWS_MAX), entry -> requireNonNull(entry[0]));
+      due.forEach(
+          (check, tag) -> {
+            if (byTag.containsKey(tag)) {
+              writer.check(
+                  check, byTag.get(tag).stream().map(entry -> rowOf(check, entry)).toList());
+            }
+          });
+    }
+    state =
+        new State(
+            state.size(),
+            ImmutableMap.copyOf(Maps.filterKeys(state.open(), modes()::isDeferred)),
+            modes());
+  }
+
+  /** A row of the check's table, whose other columns are null. */
+  private static @Nullable Object[] rowOf(Check check, @Nullable Object[] entry) {
+    @Nullable Object[] row = new Object[check.table().columns().size() + 1];
+    row[row.length - 1] = entry[1];
+    List<?> values = (List<?>) requireNonNull(entry[2]);
+    for (int i = 0; i < values.size(); i++) {
+      row[check.columns().get(i)] = values.get(i);
+    }
+    return row;
+  }
+
+  State state() {
+    return state;
+  }
+
+  void restore(State earlier) {
+    state = earlier;
+    if (log != null) {
+      log.rows().truncate(earlier.size());
+    }
+  }
+
+  void savepoint(String name) {
+    savepoints.push(new Savepoint(name, state));
+  }
+
+  void rollBackTo(String name) {
+    popTo(name);
+    restore(savepoints.element().state());
+  }
+
+  void release(String name) {
+    popTo(name);
+    savepoints.pop();
+  }
+
+  private void popTo(String name) {
+    while (!savepoints.element().name().equals(name)) {
+      savepoints.pop();
+    }
+  }
+
+  /** Frees the memory and the file when the transaction has ended. */
+  void close() {
+    if (log != null) {
+      log.memory().release();
+    }
+  }
+}

@@ -1,0 +1,263 @@
+-- Deferrable foreign keys and unique constraints.
+CREATE TABLE p (id int PRIMARY KEY, code text UNIQUE, UNIQUE (id, code));
+--> CREATE TABLE
+CREATE TABLE c (id int PRIMARY KEY, p int);
+--> CREATE TABLE
+ALTER TABLE c ADD CONSTRAINT c_p FOREIGN KEY (p) REFERENCES p (id) DEFERRABLE INITIALLY DEFERRED;
+--> ALTER TABLE
+BEGIN;
+--> BEGIN
+ALTER TABLE c ADD code text CONSTRAINT c_code REFERENCES p (code) DEFERRABLE NULL;
+--> ALTER TABLE
+SET CONSTRAINTS c_code IMMEDIATE;
+--> SET CONSTRAINTS
+COMMIT;
+--> COMMIT
+INSERT INTO c VALUES (1, 1);
+--> ERROR 23503
+BEGIN;
+--> BEGIN
+INSERT INTO c VALUES (1, 1), (2, 8), (3, 9);
+--> INSERT 0 3
+INSERT INTO p VALUES (1, 'a'), (2, 'b');
+--> INSERT 0 2
+UPDATE c SET p = 2 WHERE id = 2;
+--> UPDATE 1
+DELETE FROM c WHERE id = 3;
+--> DELETE 1
+COMMIT;
+--> COMMIT
+
+-- An orphan does not escape under another key.
+BEGIN;
+--> BEGIN
+INSERT INTO c VALUES (3, 9);
+--> INSERT 0 1
+UPDATE c SET id = 4 WHERE id = 3;
+--> UPDATE 1
+COMMIT;
+--> ERROR 23503
+
+-- A parent may go first, or come back.
+BEGIN;
+--> BEGIN
+DELETE FROM p WHERE id = 1;
+--> DELETE 1
+COMMIT;
+--> ERROR 23503
+BEGIN;
+--> BEGIN
+UPDATE p SET id = 5 WHERE id = 1;
+--> UPDATE 1
+COMMIT;
+--> ERROR 23503
+BEGIN;
+--> BEGIN
+DELETE FROM p;
+--> DELETE 2
+INSERT INTO p VALUES (1, 'a');
+--> INSERT 0 1
+DELETE FROM c WHERE p = 2;
+--> DELETE 1
+COMMIT;
+--> COMMIT
+TABLE c;
+--> id int4 | p int4 | code text
+--> 1 | 1 | NULL
+
+-- A rollback restores the modes, and the checks that have run since.
+BEGIN;
+--> BEGIN
+SAVEPOINT s;
+--> SAVEPOINT
+INSERT INTO c VALUES (5, 9);
+--> INSERT 0 1
+SET CONSTRAINTS ALL IMMEDIATE;
+--> ERROR 23503
+ROLLBACK TO s;
+--> ROLLBACK
+INSERT INTO c VALUES (6, 6);
+--> INSERT 0 1
+SAVEPOINT t;
+--> SAVEPOINT
+INSERT INTO p VALUES (6);
+--> INSERT 0 1
+SET CONSTRAINTS public.c_p IMMEDIATE;
+--> SET CONSTRAINTS
+INSERT INTO c VALUES (7, 7);
+--> ERROR 23503
+ROLLBACK TO t;
+--> ROLLBACK
+RELEASE s;
+--> RELEASE
+COMMIT;
+--> ERROR 23503
+BEGIN;
+--> BEGIN
+DELETE FROM p;
+--> DELETE 1
+SAVEPOINT s;
+--> SAVEPOINT
+DELETE FROM c;
+--> DELETE 1
+SET CONSTRAINTS ALL IMMEDIATE;
+--> SET CONSTRAINTS
+ROLLBACK TO s;
+--> ROLLBACK
+COMMIT;
+--> ERROR 23503
+BEGIN ISOLATION LEVEL SERIALIZABLE;
+--> BEGIN
+SET CONSTRAINTS ALL DEFERRED;
+--> SET CONSTRAINTS
+INSERT INTO c VALUES (2, 2, 'b');
+--> INSERT 0 1
+INSERT INTO p VALUES (3, 'b');
+--> INSERT 0 1
+SET CONSTRAINTS c_code, p_pkey IMMEDIATE;
+--> SET CONSTRAINTS
+UPDATE p SET id = 2 WHERE id = 3;
+--> UPDATE 1
+COMMIT;
+--> COMMIT
+BEGIN;
+--> BEGIN
+INSERT INTO c VALUES (3, 1, 'z');
+--> ERROR 23503
+ROLLBACK;
+--> ROLLBACK
+BEGIN;
+--> BEGIN
+INSERT INTO c VALUES (3, 9);
+--> INSERT 0 1
+TRUNCATE c;
+--> ERROR 55006
+ROLLBACK;
+--> ROLLBACK
+SET CONSTRAINTS ALL DEFERRED;
+--> SET CONSTRAINTS
+SET CONSTRAINTS nothing DEFERRED;
+--> ERROR 42704
+SET CONSTRAINTS p_pkey DEFERRED;
+--> ERROR 42809
+
+-- Actions are never deferred.
+CREATE TABLE a (id int, code text, CONSTRAINT a_p FOREIGN KEY (id, code) REFERENCES p (id, code) MATCH FULL ON DELETE RESTRICT ON UPDATE CASCADE INITIALLY DEFERRED);
+--> CREATE TABLE
+INSERT INTO a VALUES (1, NULL);
+--> ERROR 23503
+BEGIN;
+--> BEGIN
+INSERT INTO a VALUES (1, NULL);
+--> INSERT 0 1
+UPDATE a SET code = 'a';
+--> UPDATE 1
+COMMIT;
+--> COMMIT
+BEGIN;
+--> BEGIN
+UPDATE p SET code = 'x' WHERE id = 1;
+--> UPDATE 1
+TABLE a;
+--> id int4 | code text
+--> 1 | x
+DELETE FROM p WHERE id = 1;
+--> ERROR 23503
+ROLLBACK;
+--> ROLLBACK
+
+-- Duplicates can be found by their index until they are checked.
+CREATE TABLE u (id int PRIMARY KEY, n int CONSTRAINT u_n UNIQUE DEFERRABLE INITIALLY DEFERRED, m int);
+--> CREATE TABLE
+INSERT INTO u VALUES (1, 1, 1), (2, 2, 2), (3, NULL, 2);
+--> INSERT 0 3
+ALTER TABLE u ADD UNIQUE (m) DEFERRABLE;
+--> ERROR 23505
+UPDATE u SET m = id;
+--> UPDATE 3
+ALTER TABLE u ADD CONSTRAINT u_m UNIQUE (m) INITIALLY IMMEDIATE DEFERRABLE;
+--> ALTER TABLE
+BEGIN;
+--> BEGIN
+UPDATE u SET n = 2;
+--> UPDATE 3
+SELECT id FROM u WHERE n = 2 ORDER BY id;
+--> id int4
+--> 1
+--> 2
+--> 3
+UPDATE u SET n = 1 WHERE id = 2;
+--> UPDATE 1
+DELETE FROM u WHERE id = 3;
+--> DELETE 1
+COMMIT;
+--> COMMIT
+SELECT id, n FROM u WHERE n IN (1, 2) ORDER BY id;
+--> id int4 | n int4
+--> 1 | 2
+--> 2 | 1
+INSERT INTO u VALUES (3, 2);
+--> ERROR 23505
+BEGIN;
+--> BEGIN
+INSERT INTO u VALUES (3, 7), (4, 7);
+--> INSERT 0 2
+UPDATE u SET id = id + 10 WHERE n = 7;
+--> UPDATE 2
+COMMIT;
+--> ERROR 23505
+BEGIN;
+--> BEGIN
+INSERT INTO u VALUES (3, 3, 1);
+--> ERROR 23505
+ROLLBACK;
+--> ROLLBACK
+WITH d AS (DELETE FROM u WHERE id = 1) INSERT INTO u VALUES (3, 2, 1);
+--> INSERT 0 1
+INSERT INTO u VALUES (4, 2) ON CONFLICT (n) DO NOTHING;
+--> ERROR 55000
+INSERT INTO u VALUES (4, 2) ON CONFLICT DO NOTHING;
+--> ERROR 55000
+INSERT INTO u VALUES (3, 9) ON CONFLICT (id) DO UPDATE SET n = 9;
+--> INSERT 0 1
+
+-- Definitions.
+ALTER TABLE c ALTER CONSTRAINT c_p NOT DEFERRABLE, ALTER CONSTRAINT c_code INITIALLY DEFERRED;
+--> ALTER TABLE
+ALTER TABLE c RENAME CONSTRAINT c_code TO c_c;
+--> ALTER TABLE
+ALTER TABLE u ALTER n TYPE numeric;
+--> ALTER TABLE
+SELECT conname, condeferrable, condeferred, pg_get_constraintdef(oid) FROM pg_constraint WHERE conname LIKE '___' ORDER BY 1;
+--> conname name | condeferrable bool | condeferred bool | pg_get_constraintdef text
+--> a_p | t | t | FOREIGN KEY (id, code) REFERENCES p(id, code) MATCH FULL ON UPDATE CASCADE ON DELETE RESTRICT DEFERRABLE INITIALLY DEFERRED
+--> c_c | t | t | FOREIGN KEY (code) REFERENCES p(code) DEFERRABLE INITIALLY DEFERRED
+--> c_p | f | f | FOREIGN KEY (p) REFERENCES p(id)
+--> u_m | t | f | UNIQUE (m) DEFERRABLE
+--> u_n | t | t | UNIQUE (n) DEFERRABLE INITIALLY DEFERRED
+SELECT constraint_name::text, is_deferrable::text, initially_deferred::text FROM information_schema.table_constraints WHERE constraint_name LIKE '___' ORDER BY 1;
+--> constraint_name text | is_deferrable text | initially_deferred text
+--> a_p | YES | YES
+--> c_c | YES | YES
+--> c_p | NO | NO
+--> u_m | YES | NO
+--> u_n | YES | YES
+SELECT indexrelid::regclass::text FROM pg_index WHERE NOT indimmediate ORDER BY 1;
+--> indexrelid text
+--> u_m
+--> u_n
+ALTER TABLE u ALTER CONSTRAINT u_n NOT DEFERRABLE;
+--> ERROR 42809
+ALTER TABLE u ALTER CONSTRAINT nothing DEFERRABLE;
+--> ERROR 42704
+CREATE TABLE x (m int REFERENCES u (m));
+--> ERROR 55000
+CREATE TABLE x (m int UNIQUE NOT DEFERRABLE INITIALLY DEFERRED);
+--> ERROR 42601
+CREATE TABLE x (m int CHECK (m > 0) DEFERRABLE);
+--> ERROR 42601
+CREATE TABLE x (m int, CHECK (m > 0) DEFERRABLE);
+--> ERROR 0A000
+CREATE TABLE x (m int PRIMARY KEY DEFERRABLE);
+--> CREATE TABLE
+--! ERROR 0A000
