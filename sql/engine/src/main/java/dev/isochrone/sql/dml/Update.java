@@ -5,14 +5,16 @@ import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.write.EditBatcher;
 import dev.isochrone.sql.write.RowWriter;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,21 +32,37 @@ record Update(Node source, TableScan target, Optional<List<Scalar>> values)
 
   @Override
   public void apply(Execution run, RowWriter writer, ChangedRows changed) {
-    Memory.Account memory = run.memory().open(this);
-    Map<Key, @Nullable Object[]> oldRows = new LinkedHashMap<>();
-    List<@Nullable Object[]> newRows = new ArrayList<>();
+    Iterator<@Nullable Object[]> found = find(run, changed).iterator();
+    EditBatcher edits = writer.edit(target.table(), run.memory());
+
+    while (found.hasNext()) {
+      @Nullable Object[] row = found.next();
+      if (values.isPresent()) {
+        edits.update(row, found.next());
+      } else {
+        edits.delete(row);
+      }
+    }
+    edits.finish();
+  }
+
+  /** The locked rows. In an update, the new version follows each. */
+  private RowSpool find(Execution run, ChangedRows changed) {
+    Memory.Account keyMemory = run.memory().open(this);
+    Set<Key> keys = new HashSet<>();
+    RowSpool found = new RowSpool(run.memory());
     for (Node.Cursor rows = source.open(run); rows.next(); ) {
       Object[] row = run.evaluate(target.outputs());
-      if (oldRows.putIfAbsent(RowCodec.keyOf(row), row) == null) { // A join can find a row twice.
+      Key key = RowCodec.keyOf(row);
+      if (keys.add(key)) { // A join can find a row twice.
+        keyMemory.add(Memory.sizeOf(key));
         Object[] next = values.map(run::evaluate).orElse(row);
-        newRows.add(memory.hold(next));
+        found.add(row);
+        values.ifPresent(any -> found.add(next));
         changed.add(next);
       }
     }
-    if (values.isPresent()) {
-      writer.update(target.table(), List.copyOf(oldRows.values()), newRows);
-    } else {
-      writer.delete(target.table(), newRows);
-    }
+    keyMemory.clear();
+    return found;
   }
 }

@@ -40,6 +40,8 @@ public record Lock(
     int batchRowsMax,
     boolean needsSnapshot)
     implements Stage {
+  private static final int BATCH_BYTES_MAX = 2 << 20;
+
   /** The get of one row by its key, if that takes the lock in the same request. */
   public Optional<TableScan> lockingGet() {
     return !needsSnapshot
@@ -96,7 +98,7 @@ public record Lock(
           }
           List<@Nullable Object[]> found = new ArrayList<>();
           Memory.Account memory = run.memory().open(this);
-          while (batch.size() < batchRowsMax && rows.next()) {
+          while (batch.size() < batchRowsMax && memory.bytes() < BATCH_BYTES_MAX && rows.next()) {
             @Nullable Object[] row = run.evaluate(scan.outputs());
             if (!isChanged(row, run)) {
               batch.add(memory.hold(run.evaluate(slots)));

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.plan;
 
+import dev.isochrone.model.SharedMemory;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.sql.error.SqlException;
@@ -11,7 +12,6 @@ import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +28,11 @@ public final class Memory {
   private static final int REFERENCE_BYTES = 8;
   private static final int OBJECT_BYTES = 24;
 
-  /** If the node has fewer blocks left, its statements spill early. */
-  private static final int SCARCE_BLOCKS = 128;
+  /** A statement spills early if it comes so near to what its node allows. */
+  private static final int MARGIN_BYTES = 8 << 20;
 
-  private final Semaphore blocks;
+  private final SharedMemory blocks;
+  private final SharedMemory.Share share;
   private final long workBytes;
   private final Supplier<SpillFile> files;
   private final IdentityHashMap<Object, Account> accounts = new IdentityHashMap<>(2);
@@ -45,8 +46,9 @@ public final class Memory {
    *
    * @param workBytes what the parts that can spill share; at most {@link #BYTES_MAX}
    */
-  public Memory(Semaphore blocks, long workBytes, Supplier<SpillFile> files) {
+  public Memory(SharedMemory blocks, long workBytes, Supplier<SpillFile> files) {
     this.blocks = blocks;
+    this.share = blocks.newShare();
     this.workBytes = workBytes;
     this.files = files;
   }
@@ -54,7 +56,7 @@ public final class Memory {
   /** For work whose caller limits its size. It never spills. */
   public static Memory withoutFile() {
     return new Memory(
-        new Semaphore(Integer.MAX_VALUE),
+        new SharedMemory(Long.MAX_VALUE, BLOCK_BYTES),
         Long.MAX_VALUE,
         () -> {
           throw new IllegalStateException("no account is ever full");
@@ -82,10 +84,8 @@ public final class Memory {
   public void release() {
     accounts.values().forEach(Account::clear);
     accounts.clear();
-    if (taken > 0) {
-      blocks.release(taken);
-      taken = 0;
-    }
+    share.resize(0);
+    taken = 0;
     if (file != null) {
       file.close();
       file = null;
@@ -93,17 +93,17 @@ public final class Memory {
   }
 
   private void grow() {
-    int more = (int) (total / BLOCK_BYTES) - taken;
+
     if (total > BYTES_MAX) {
       throw tooMuch("keep its rows")
           .withHint(
               "Read fewer rows or columns, or add a LIMIT. docs/queries.md lists what can't spill.");
-    } else if (!blocks.tryAcquire(more)) {
+    } else if (!share.tryResize(total)) {
       throw SqlState.OUT_OF_MEMORY
-          .error("the statements at this node have used up its memory for rows")
+          .error("the statement is too large for the memory that others leave at this node")
           .withHint("Try again, use another node, or give the node a larger heap.");
     }
-    taken += more;
+    taken = (int) (total / BLOCK_BYTES);
   }
 
   static SqlException tooMuch(String purpose) {
@@ -138,7 +138,7 @@ public final class Memory {
     /** Whether its part should spill: it has half of the memory that the other parts leave. */
     public boolean isFull() {
       return bytes > Math.max(workBytes / 256, (workBytes - total + bytes) / 2)
-          || (bytes > BLOCK_BYTES && blocks.availablePermits() < SCARCE_BLOCKS);
+          || (bytes > BLOCK_BYTES && blocks.freeBytes() < total + MARGIN_BYTES);
     }
 
     /** The file of the statement. */

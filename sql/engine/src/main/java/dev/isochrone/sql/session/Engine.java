@@ -2,6 +2,7 @@ package dev.isochrone.sql.session;
 
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.SharedMemory;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.function.Routines;
@@ -18,7 +19,6 @@ import dev.isochrone.sql.view.ViewFunctions;
 import dev.isochrone.sql.write.Sequences;
 import java.time.Instant;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +33,9 @@ public final class Engine {
       Catalog.library(Routines.BUILT_IN.with(new Sequences()::define).with(ViewFunctions::define));
   private final NodeActivity activity = new NodeActivity();
 
-  /** An eighth of the heap, but enough for one statement. */
-  private final Semaphore memoryBlocks =
-      new Semaphore(
-          (int)
-              (Math.max(Runtime.getRuntime().maxMemory() / 8, Memory.BYTES_MAX)
-                  / Memory.BLOCK_BYTES));
+  private final SharedMemory memoryBlocks =
+      new SharedMemory(
+          Math.max(Runtime.getRuntime().maxMemory() / 8, Memory.BYTES_MAX), Memory.BLOCK_BYTES);
 
   private volatile @Nullable Schema schema;
 

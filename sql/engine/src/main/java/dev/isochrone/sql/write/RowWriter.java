@@ -10,6 +10,7 @@ import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
@@ -103,6 +104,11 @@ public final class RowWriter {
 
   public void delete(Table table, List<@Nullable Object[]> lockedRows) {
     apply(table, lockedRows.stream().map(row -> new RowEdit(row, null)).toList());
+  }
+
+  /** Begins updates or deletions of any number of rows. */
+  public EditBatcher edit(Table planned, Memory memory) {
+    return new EditBatcher(this, schema, writable(planned), memory);
   }
 
   /**

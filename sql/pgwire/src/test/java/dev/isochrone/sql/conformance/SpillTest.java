@@ -1,8 +1,10 @@
 package dev.isochrone.sql.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.SharedMemory;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.session.Engine;
@@ -18,7 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -146,7 +148,10 @@ class SpillTest {
   void spool_addedToAndTruncated_equalsAList(long seed) {
     Random random = new Random(seed);
     Memory memory =
-        new Memory(new Semaphore(1_000), 1_000, () -> new SpillFile(space, random::nextLong));
+        new Memory(
+            new SharedMemory(Memory.BYTES_MAX, Memory.BLOCK_BYTES),
+            1_000,
+            () -> new SpillFile(space, random::nextLong));
     RowSpool spool = new RowSpool(memory);
     List<Long> model = new ArrayList<>();
     for (long i = 0; i < 300; i++) {
@@ -164,6 +169,49 @@ class SpillTest {
     }
     assertThat(memory.spilledBytes()).isPositive();
     memory.release();
+  }
+
+  @Test
+  @Tag("ci")
+  void delete_ofRowsBeyondTheLimitOfAStatement_spills() {
+    session.run("CREATE TABLE t (id int PRIMARY KEY, s text)");
+    session.run("INSERT INTO t SELECT g, repeat('x', 900000) FROM generate_series(1, 20) g");
+    session.run("INSERT INTO t SELECT g, repeat('x', 900000) FROM generate_series(21, 41) g");
+
+    session.run("DELETE FROM t WHERE id > 1");
+
+    assertThat(session.run("SELECT id FROM t")).containsExactly("1");
+  }
+
+  @Test
+  void update_inSeveralBatches_checksUniqueValuesAtItsEnd() {
+    session.run("SET work_mem = '64kB'; CREATE TABLE t (id int PRIMARY KEY, u int UNIQUE, s text)");
+    session.run("INSERT INTO t SELECT g, g, repeat('x', 100000) FROM generate_series(1, 40) g");
+
+    session.run("UPDATE t SET id = 41 - id");
+    assertThat(session.stateOf("UPDATE t SET u = u % 39")).isEqualTo("23505");
+    session.run("UPDATE t SET u = CASE WHEN u <= 20 THEN 21 - u ELSE u END, s = 'new'");
+
+    assertThat(
+            session.run(
+                "SELECT count(*) FROM t WHERE s = 'new' AND u = CASE WHEN id > 20 THEN id - 20 ELSE 41 - id END"))
+        .containsExactly("40");
+  }
+
+  @Test
+  void memory_largeStatementsTakeAllTheyCan_leavesRoomForAMediumOne() {
+    SharedMemory node = new SharedMemory(Memory.BYTES_MAX, Memory.BLOCK_BYTES);
+    Supplier<Memory.Account> statements =
+        () -> new Memory(node, Memory.BYTES_MAX, () -> new SpillFile(space, () -> 1)).open(this);
+    statements.get().add(Memory.BYTES_MAX);
+    statements.get().add(Memory.BYTES_MAX / 2);
+    assertThatThrownBy(() -> statements.get().add(Memory.BYTES_MAX / 2))
+        .hasMessageContaining("too large");
+
+    Memory.Account medium = statements.get();
+    medium.add(2 << 20);
+
+    assertThat(medium.isFull()).isFalse();
   }
 
   private String memoryOf(String query) {

@@ -70,6 +70,11 @@ public record MemoryBudget(long heapBytes, long engineCacheBytes) {
     return rest() / 8;
   }
 
+  /** The row locks at this node's leaders, besides those of the largest owner. */
+  public long lockBytes() {
+    return rest() / 16;
+  }
+
   /** Changes of other regions that were received and are not applied yet. */
   public long linkBytes() {
     return rest() / 32;

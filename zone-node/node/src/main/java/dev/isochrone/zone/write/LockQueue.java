@@ -3,6 +3,7 @@ package dev.isochrone.zone.write;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.model.SharedMemory;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -38,6 +39,17 @@ public final class LockQueue {
   private static final Refusal LOCKED =
       Refusal.later(RefusalCode.LOCKED, "an open transaction has locked the row", Duration.ZERO);
 
+  private static final Refusal FULL =
+      Refusal.later(
+          RefusalCode.OVERLOADED,
+          "the transaction has too many locks for the memory that others leave at the leader",
+          Duration.ofMillis(100));
+
+  /** The objects of a lock, without the content of its key. */
+  private static final int LOCK_BYTES = 224;
+
+  private static final int MEMORY_BLOCK_BYTES = 8 << 10;
+
   /**
    * A request that waits.
    *
@@ -64,9 +76,45 @@ public final class LockQueue {
     }
   }
 
+  /** The places of one owner, and their memory. */
+  private static final class Places {
+    final Map<StoredKey, Place> byKey = new LinkedHashMap<>();
+    final SharedMemory.Share memory;
+    long bytes;
+
+    Places(SharedMemory.Share memory) {
+      this.memory = memory;
+    }
+
+    void add(StoredKey key, Place place) {
+      byKey.put(key, place);
+      bytes += sizeOf(key);
+      memory.resize(bytes);
+    }
+
+    void remove(StoredKey key) {
+      byKey.remove(key);
+      bytes -= sizeOf(key);
+      memory.resize(bytes);
+    }
+
+    boolean reserve(List<StoredKey> keys) {
+      return memory.tryResize(
+          bytes
+              + keys.stream()
+                  .filter(key -> !byKey.containsKey(key))
+                  .mapToLong(Places::sizeOf)
+                  .sum());
+    }
+
+    private static int sizeOf(StoredKey key) {
+      return LOCK_BYTES + key.bytes().length();
+    }
+  }
+
   @GuardedBy("this") private final Map<StoredKey, List<Place>> queues = new HashMap<>();
 
-  @GuardedBy("this") private final Map<TransactionId, Map<StoredKey, Place>> byOwner = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<TransactionId, Places> byOwner = new LinkedHashMap<>();
 
   /** The owners that have kept another one from a row, with the id of its table. */
   @GuardedBy("this") private final Map<TransactionId, Integer> blockers = new HashMap<>();
@@ -77,11 +125,19 @@ public final class LockQueue {
 
   @GuardedBy("this") private boolean isWaking;
 
+  private final SharedMemory memory;
   private final Supplier<TransactionId> newOwner;
 
   /** Creates a queue whose plain writes get their names from {@code newOwner}. */
-  LockQueue(Supplier<TransactionId> newOwner) {
+  LockQueue(long bytesMax, Supplier<TransactionId> newOwner) {
+    this.memory = new SharedMemory(bytesMax, MEMORY_BLOCK_BYTES);
     this.newOwner = newOwner;
+  }
+
+  /** Refuses further locks to an owner that has too much memory. A first request always fits. */
+  public synchronized Optional<Refusal> reserve(TransactionId owner, List<StoredKey> keys) {
+    Places places = byOwner.get(owner);
+    return places == null || places.reserve(keys) ? Optional.empty() : Optional.of(FULL);
   }
 
   /**
@@ -180,7 +236,7 @@ public final class LockQueue {
     endTurn(place, /* isGranted= */ false);
     if (kept == RowLockMode.NONE || place.held == null) {
       queue.remove(place);
-      placesOf(owner).remove(key);
+      Objects.requireNonNull(byOwner.get(owner)).remove(key);
     } else if (place.held.covers(kept)) {
       place.held = kept;
     }
@@ -298,7 +354,8 @@ public final class LockQueue {
   }
 
   private synchronized Map<StoredKey, Place> placesOf(TransactionId owner) {
-    return byOwner.getOrDefault(owner, Map.of());
+    Places places = byOwner.get(owner);
+    return places == null ? Map.of() : places.byKey;
   }
 
   private synchronized boolean holds(TransactionId owner, StoredKey key, RowLockMode mode) {
@@ -311,7 +368,7 @@ public final class LockQueue {
     if (place == null) {
       place = new Place(owner);
       queues.computeIfAbsent(key, any -> new ArrayList<>(1)).add(place);
-      byOwner.computeIfAbsent(owner, any -> new LinkedHashMap<>()).put(key, place);
+      byOwner.computeIfAbsent(owner, any -> new Places(memory.newShare())).add(key, place);
     }
     return place;
   }

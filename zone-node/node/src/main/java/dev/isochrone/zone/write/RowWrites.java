@@ -59,6 +59,7 @@ public final class RowWrites {
     this.fenced = new FencedAnswers(router.localRegion(), localNode.fence());
     this.locks =
         new LockQueue(
+            budget.lockBytes(),
             () ->
                 new TransactionId(
                     answers.clock().issueAfter(HlcTimestamp.MIN, 1),

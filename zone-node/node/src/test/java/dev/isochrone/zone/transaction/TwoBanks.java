@@ -107,7 +107,7 @@ import java.util.stream.Stream;
 final class TwoBanks implements AutoCloseable {
   static final TableName ACCOUNTS = TableName.parse("accounts");
   static final TableName PLAIN = TableName.parse("plain");
-  private static final long MEMORY_BYTES = 8 << 20;
+  static final long MEMORY_BYTES = 3 << 20;
   private static final Duration TICK = Duration.ofMillis(50);
   private static final Refusal UNREACHABLE =
       Refusal.later(RefusalCode.HOME_UNREACHABLE, "no answer", TICK);
@@ -178,7 +178,7 @@ final class TwoBanks implements AutoCloseable {
               local,
               new NoForwarding(),
               ids::incrementAndGet,
-              new MemoryBudget(256L << 20, 32L << 20),
+              new MemoryBudget(96L << 20, 32L << 20),
               Runnable::run);
       transactions =
           new Transactions(self, gateway, local, clock, this, () -> ids.addAndGet(2), MEMORY_BYTES);

@@ -2,7 +2,7 @@ package dev.isochrone.zone.transaction.coordinator;
 
 /**
  * The bytes of the objects that a transaction keeps, with compressed references, and without the
- * contents of keys and payloads. {@code TransactionHeapTest} compares them with the real heap.
+ * contents of keys and payloads. {@code LargeTransactionsTest} compares them with the real heap.
  */
 final class HeapSizes {
   /** The entry of a map, and a key. */

@@ -59,6 +59,7 @@ record LockCalls(
   Step<Reply> acquire(PartitionReplica leader, Call.Acquire call, TimeLimit deadline)
       throws RefusedException {
     admit(leader, call.keys());
+    Step.require(locks.reserve(call.id(), call.keys()));
     Step<Step.Ok> recovered = recovery.await(leader);
     if (!recovered.future().isDone()) {
       return recovered.then(any -> acquire(leader, call, deadline));

@@ -35,6 +35,11 @@ public final class MemoryFiles implements TemporaryFile.Factory, Executor {
     return file;
   }
 
+  /** Lets a test measure the heap without the files, which can't be read afterwards. */
+  public void forgetContents() {
+    open.forEach(file -> ((MemoryFile) file).flushed.clear());
+  }
+
   private void assertMayBlock() {
     assertThat(runningCount).isPositive();
   }
