@@ -116,6 +116,11 @@ public final class InProcessCluster implements AutoCloseable {
     default PhysicalClock wallClock(NodeId node, PhysicalClock defaultClock) {
       return defaultClock;
     }
+
+    /** Returns the clock of all nodes' timeouts. */
+    default Ticker ticker() {
+      return Ticker.system();
+    }
   }
 
   /** What runs beside each node, such as its HTTP port. */
@@ -295,7 +300,7 @@ public final class InProcessCluster implements AutoCloseable {
                       draft.sql = Optional.of(sqlAddress(id));
                     }));
     ZoneNode.Clocks clocks =
-        new ZoneNode.Clocks(overrides.wallClock(id, PhysicalClock.system()), Ticker.system());
+        new ZoneNode.Clocks(overrides.wallClock(id, PhysicalClock.system()), overrides.ticker());
     Consumer<Throwable> onFault = fault -> onFailure.accept(id, fault);
     ZoneNode started =
         controllers.isEmpty()

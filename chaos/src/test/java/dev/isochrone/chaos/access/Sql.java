@@ -55,7 +55,7 @@ public record Sql(Connection connection) implements AutoCloseable {
   }
 
   /** The same on a thread of its own. */
-  CompletableFuture<String> start(String statement) {
+  public CompletableFuture<String> start(String statement) {
     return CompletableFuture.supplyAsync(() -> state(statement), task -> new Thread(task).start());
   }
 

@@ -381,6 +381,8 @@ class SqlClusterTest {
               "INSERT INTO visits (region, page) VALUES ('us-east', 'x')",
               "SELECT * FROM secrets",
               "DROP TABLE visits",
+              "SELECT 1; LOCK visits IN SHARE MODE",
+              "SELECT 1; LOCK secrets IN ACCESS SHARE MODE",
               "CREATE TABLE own (id int)")) {
         assertThat(ann.state(statement)).as(statement).isEqualTo("42501");
       }
@@ -396,6 +398,11 @@ class SqlClusterTest {
                         line ->
                             assertThat(line)
                                 .contains("root", "Tables/CreateTable", "default.secrets", "done"))
+                    .anySatisfy(
+                        line ->
+                            assertThat(line)
+                                .contains(
+                                    "ann", "Sql/LockTable", "default.visits", "NOT_PERMITTED"))
                     .anySatisfy(
                         line ->
                             assertThat(line)

@@ -11,13 +11,16 @@ import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.hlc.Ticker;
 import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
 import dev.isochrone.local.InProcessClusterConfig;
 import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -32,6 +35,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.awaitility.core.ConditionFactory;
 
@@ -44,7 +48,27 @@ final class Cluster implements AutoCloseable {
   private static final Duration DEADLINE = Duration.ofSeconds(90);
 
   private final InProcessCluster servers;
+  private final SkippingClocks clocks = new SkippingClocks();
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+
+  private static final class SkippingClocks implements InProcessCluster.NodeOverrides {
+    final AtomicLong skippedMillis = new AtomicLong();
+
+    @Override
+    public Directory directory(NodeId node, Directory directory) {
+      return directory;
+    }
+
+    @Override
+    public PhysicalClock wallClock(NodeId node, PhysicalClock defaultClock) {
+      return () -> defaultClock.millis() + skippedMillis.get();
+    }
+
+    @Override
+    public Ticker ticker() {
+      return () -> Ticker.system().nanos() + skippedMillis.get() * 1_000_000;
+    }
+  }
 
   /** What a command has printed on both streams, and its exit code. */
   record Result(int exit, String output) {
@@ -77,8 +101,7 @@ final class Cluster implements AutoCloseable {
             new RegionSettings(Maps.toMap(regions, any -> 3), List.of(), Map.of()),
             /* tls= */ false);
     servers =
-        InProcessCluster.withControllers(
-            config, InProcessCluster.NodeOverrides.NONE, (id, failure) -> failures.add(failure));
+        InProcessCluster.withControllers(config, clocks, (id, failure) -> failures.add(failure));
     servers.start(regions);
     patiently().until(servers::hasLeaders);
   }
@@ -134,6 +157,11 @@ final class Cluster implements AutoCloseable {
    */
   void kill(Region region) {
     servers.kill(node(region).id());
+  }
+
+  /** Moves the clocks of all nodes, as if they had paused. */
+  void pause(Duration time) {
+    clocks.skippedMillis.addAndGet(time.toMillis());
   }
 
   void restart(Region region) throws IOException {

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.activity;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.row.TransactionId;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,8 @@ import java.util.stream.Stream;
 public record LockState(
     List<TransactionId> owners, List<TransactionId> blockers, List<Lock> locks) {
   public static final LockState NONE = new LockState(List.of(), List.of(), List.of());
+
+  private static final long CONNECTION_TIME_MAX = (1L << 53) - 1;
 
   /**
    * A lock that is held or awaited. Of rows, only the awaited lock is listed.
@@ -44,6 +47,18 @@ public record LockState(
     public boolean isAdvisory() {
       return this == ADVISORY || this == ADVISORY_PAIR;
     }
+  }
+
+  /**
+   * The time in the id under which a connection owns table and advisory locks. It is in the 1970s.
+   */
+  public static HlcTimestamp timeOfConnection(long random) {
+    return new HlcTimestamp(random & CONNECTION_TIME_MAX);
+  }
+
+  /** The owners without the connection itself. */
+  public List<TransactionId> transactions() {
+    return owners.stream().filter(id -> id.began().packed() > CONNECTION_TIME_MAX).toList();
   }
 
   public Optional<Lock> awaited() {

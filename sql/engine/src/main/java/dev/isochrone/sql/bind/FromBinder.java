@@ -18,6 +18,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.From;
+import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.Query;
@@ -155,6 +156,7 @@ public record FromBinder(Binding binding, Scope outer) {
           .error("permission denied for table %s", table.name())
           .withHint("Ask an administrator for a grant on it.");
     }
+    binding.resolver().context().needLock(table, LockMode.ACCESS_SHARE);
     List<ValueSlot> slots = new ArrayList<>();
     List<NamedValue> columns = new ArrayList<>();
     for (SqlColumn column : table.columns()) {

@@ -9,9 +9,11 @@ import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.Query;
 import java.util.ArrayList;
@@ -62,12 +64,13 @@ public final class Locks {
   }
 
   /** Chooses the locks of a query. Of several clauses for one table, the strongest counts. */
-  Locks by(List<Query.Locking> clauses, List<Range> ranges) {
+  Locks by(List<Query.Locking> clauses, List<Range> ranges, Context context) {
     for (Query.Locking clause : clauses) {
       List<Node> named = clause.tables().stream().map(name -> find(name, ranges)).toList();
       for (Node each : inputs) {
         if (each instanceof TableScan scan && (named.isEmpty() || named.contains(scan))) {
           chosen.merge(scan, clause, Query.Locking::and);
+          context.needLock(scan.table(), LockMode.ROW_SHARE);
         } else if (named.isEmpty() && !(each instanceof Values)) {
           throw notTable();
         }

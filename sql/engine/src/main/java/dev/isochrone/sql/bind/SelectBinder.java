@@ -94,7 +94,9 @@ final class SelectBinder {
         : ordering.apply(
             rows,
             query.isForUpdate()
-                ? Optional.of(new Locks(from).by(query.locking(), scope.ranges()))
+                ? Optional.of(
+                    new Locks(from)
+                        .by(query.locking(), scope.ranges(), binding.resolver().context()))
                 : Optional.empty());
   }
 

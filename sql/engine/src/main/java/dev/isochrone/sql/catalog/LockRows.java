@@ -39,7 +39,7 @@ final class LockRows {
   }
 
   private void addAll(Backend backend) {
-    for (TransactionId id : backend.locks().owners()) {
+    for (TransactionId id : backend.locks().transactions()) {
       add(backend, "transactionid", "ExclusiveLock").set("transactionid", Backend.numberOf(id));
     }
     for (LockState.Lock lock : backend.locks().locks()) {

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.ddl;
 
-import com.google.common.collect.ImmutableSet;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -8,7 +7,6 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.ObjectDefinition;
-import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
@@ -18,8 +16,6 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Definition.Kind;
-import dev.isochrone.sql.write.SessionTransaction;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Runs DDL. It takes effect at once, whatever becomes of the session's transaction. */
@@ -73,7 +69,7 @@ public final class Definitions {
       editor.run(edit -> Removal.drop(edit, drop));
       return "DROP " + drop.kind();
     } else if (statement instanceof Definition.Truncate truncate) {
-      truncate(editor, truncate);
+      Truncation.run(editor, truncate);
       return "TRUNCATE TABLE";
     }
     editor.run(edit -> comment(edit, (Definition.Comment) statement));
@@ -96,42 +92,6 @@ public final class Definitions {
         StoredNames.table(name.startsWith("isochrone_") ? "sql_" + name : name, used::contains);
     edit.createWithoutRows(
         new TableName(stored, StoredNames.SCHEMA_TABLE), name, new ObjectDefinition.Namespace());
-  }
-
-  private static void truncate(Editor editor, Definition.Truncate truncate) {
-    Context context = editor.context();
-    Edit edit = editor.view();
-    List<Table> tables =
-        new ArrayList<>(truncate.tables().stream().map(edit::table).distinct().toList());
-    for (int i = 0; i < tables.size(); i++) {
-      for (Reference reference : edit.schema().referencesTo(tables.get(i))) {
-        Table child = reference.child();
-        if (tables.contains(child)) {
-          continue;
-        } else if (!truncate.isCascade()) {
-          throw SqlState.FEATURE_NOT_SUPPORTED
-              .error("cannot truncate a table referenced in a foreign key constraint")
-              .withDetail(
-                  "Table \"" + child.name() + "\" references \"" + tables.get(i).name() + "\".")
-              .withHint(
-                  "Truncate table \""
-                      + child.name()
-                      + "\" at the same time, or use TRUNCATE ... CASCADE.");
-        }
-        context.notice(
-            SqlState.SUCCESSFUL_COMPLETION.error(
-                "truncate cascades to table \"%s\"", child.name()));
-        tables.add(child);
-      }
-    }
-    if (truncate.restartsIdentity()) {
-      editor.run(restart -> tables.forEach(table -> SequenceSettings.restartAll(restart, table)));
-    }
-    Edit after = editor.view();
-    ((SessionTransaction) context.transaction())
-        .truncate(
-            after.schema(),
-            tables.stream().map(after::current).collect(ImmutableSet.toImmutableSet()));
   }
 
   private static void comment(Edit edit, Definition.Comment comment) {

@@ -8,6 +8,7 @@ import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.schema.Draft;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.util.List;
 import java.util.function.Consumer;
@@ -60,6 +61,7 @@ record Editor(Library library, Context context) {
         draft -> {
           Edit edit = edit(draft, step);
           draft.affected().forEach(spec -> checkUnused(draft.basis(), spec));
+          draft.affected().forEach(spec -> context.locks().lockTable(spec, LockMode.ROW_EXCLUSIVE));
           if (!isStored.test(edit)) {
             draft.discard();
           }

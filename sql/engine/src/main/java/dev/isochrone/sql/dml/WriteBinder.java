@@ -24,6 +24,7 @@ import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.From;
+import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.syntax.Write;
 import dev.isochrone.sql.type.Types;
@@ -58,6 +59,7 @@ final class WriteBinder {
     this.outer = outer;
     this.write = write;
     this.target = Target.bind(binding, write.table());
+    binding.resolver().context().needLock(target.table(), LockMode.ROW_EXCLUSIVE);
   }
 
   PlannedWrite bind() {

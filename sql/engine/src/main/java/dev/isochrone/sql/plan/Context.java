@@ -2,10 +2,12 @@ package dev.isochrone.sql.plan;
 
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.type.Environment;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,11 @@ public interface Context extends Environment {
 
   SessionActivity activity();
 
+  SessionLocks locks();
+
+  /** Notes that the statement that is being planned must lock a table before each run. */
+  default void needLock(Table table, LockMode mode) {}
+
   Optional<String> setting(String name);
 
   Map<String, String> settings();
@@ -34,9 +41,6 @@ public interface Context extends Environment {
   void set(String name, String value, boolean isLocal);
 
   void notice(SqlException notice);
-
-  /** Registers how to undo an effect that outlasts a rollback, in case the statement runs again. */
-  default void onRepeat(Runnable undo) {}
 
   /** The last value that the session got from each sequence, by its OID. */
   Map<Integer, Long> currentValues();

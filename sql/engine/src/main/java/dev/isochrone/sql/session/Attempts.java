@@ -36,13 +36,18 @@ final class Attempts {
   /** Returns the result of the first attempt that succeeds. Each has a new snapshot. */
   <T> T run(Supplier<T> attempt, Runnable beforeRepeat) {
     isRunning = true;
+    long lockMark = context.locks().mark();
     try {
       for (int repeats = 0, refusals = 0; ; repeats++) {
         try {
           return attempt.get();
         } catch (SqlException e) {
           refusals += e.refusal().isPresent() ? 1 : 0;
-          if (!isConflict(e) || repeats == REPEATS_MAX || refusals > REFUSALS_MAX || !undo()) {
+          if (!isConflict(e)
+              || repeats == REPEATS_MAX
+              || refusals > REFUSALS_MAX
+              || !context.locks().undoSince(lockMark)
+              || !undo()) {
             throw e;
           }
         }

@@ -13,6 +13,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.spill.SpillFile;
 import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.view.ViewFunctions;
@@ -30,7 +31,11 @@ public final class Engine {
   private final SpillSpace spillSpace;
   private final Samples samples;
   private final Library library =
-      Catalog.library(Routines.BUILT_IN.with(new Sequences()::define).with(ViewFunctions::define));
+      Catalog.library(
+          Routines.BUILT_IN
+              .with(new Sequences()::define)
+              .with(ViewFunctions::define)
+              .with(LockStatements::define));
   private final NodeActivity activity = new NodeActivity();
 
   private final SharedMemory memoryBlocks =
@@ -66,8 +71,19 @@ public final class Engine {
 
   /** A context with the default settings, for a transaction that no session runs. */
   public Context context(Store store, StoreTransaction transaction) {
+    return context(store, transaction, StoreLocks.IGNORED);
+  }
+
+  /** The same for a transaction that takes table locks. The caller releases them. */
+  public Context context(Store store, StoreTransaction transaction, StoreLocks locks) {
     return new SessionContext(
-        store, this, new Settings("", Map.of()), 0, () -> transaction, (notice, isWarning) -> {});
+        store,
+        locks,
+        this,
+        new Settings("", Map.of()),
+        0,
+        () -> transaction,
+        (notice, isWarning) -> {});
   }
 
   Memory newMemory(long workBytes) {

@@ -6,6 +6,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Type;
@@ -24,6 +25,7 @@ public final class Prepared {
       List<Type> parameterTypes,
       Optional<List<ResultColumn>> columns,
       Optional<Command> command,
+      List<NamedLock> locks,
       Optional<TimeLimit> expiry) {}
 
   /** What a plan depends on. Schemas are equal only if they are the same object. */
@@ -62,6 +64,11 @@ public final class Prepared {
   /** Its text must have a statement. */
   Parsed parsed() {
     return parsed.orElseThrow();
+  }
+
+  /** The table locks that its command needs. */
+  List<NamedLock> locks() {
+    return plan.locks();
   }
 
   Command command() {

@@ -7,6 +7,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.optimize.Planner;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.ResultColumn;
+import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Parsed;
@@ -65,6 +66,18 @@ final class PreparedStatements {
     }
   }
 
+  /** Takes a statement's table locks. It plans again if tables were replaced while it waited. */
+  void lockTables(Prepared prepared) {
+    List<NamedLock> taken = List.of();
+    while (!taken.equals(prepared.locks())) {
+      taken = prepared.locks();
+      for (NamedLock lock : taken) {
+        boolean unused = context.locks().lockForTransaction(lock, /* waits= */ true);
+      }
+      refresh(prepared);
+    }
+  }
+
   private Prepared.Basis basis() {
     return new Prepared.Basis(
         context.schema(), context.searchPath(), context.setting(Planner.REWRITE));
@@ -82,18 +95,21 @@ final class PreparedStatements {
     } else if (statement == null
         || statement instanceof Control
         || statement instanceof Definition) {
-      return new Prepared.Plan(types, columns(statement), Optional.empty(), Optional.empty());
+      return new Prepared.Plan(
+          types, columns(statement), Optional.empty(), List.of(), Optional.empty());
     }
     return planCommand(statement, types, /* returnsRows= */ true);
   }
 
   private Prepared.Plan planCommand(Statement statement, List<Type> types, boolean returnsRows) {
     long sampleUses = context.sampleUses();
+    var unused = context.takeNeededLocks();
     Command command = Commands.plan(context.library(), context, statement, types);
     return new Prepared.Plan(
         command.parameterTypes(),
         returnsRows ? command.columns() : Optional.empty(),
         Optional.of(command),
+        context.takeNeededLocks(),
         context.sampleUses() == sampleUses
             ? Optional.empty()
             : Optional.of(TimeLimit.in(Samples.AGE_MAX, context.engine().ticker())));

@@ -41,6 +41,7 @@ record Runner(
     statements.refresh(prepared);
     Statement statement = prepared.parsed().statement();
     prepared.parsed().asOf().ifPresent(transactions::readAloneAsOf);
+    lockTables(prepared);
     if (statement instanceof Definition definition) {
       return Output.of(define(definition));
     } else if (statement instanceof Control.Declare declare) {
@@ -68,16 +69,21 @@ record Runner(
     }
     transactions.onQuery(command.isWrite(), command.isOneRead());
     Memory memory = context.memory();
-    int effects = context.effects().mark();
     return transactions.attempt(
         () ->
             ReadAhead.of(
                 prepared.command().run(context, parameters), rowsMax, command.isWrite(), memory),
         () -> {
           memory.release();
-          context.effects().undoSince(effects);
           statements.refresh(prepared);
+          lockTables(prepared);
         });
+  }
+
+  private void lockTables(Prepared prepared) {
+    if (!prepared.locks().isEmpty() && transactions.readsPresent(prepared.command().isWrite())) {
+      statements.lockTables(prepared);
+    }
   }
 
   private String define(Definition definition) {
@@ -110,8 +116,15 @@ record Runner(
           : start(prepared, arguments(execute, prepared.parameterTypes()), rowsMax);
     } else if (control instanceof Control.Fetch fetch) {
       return fetch(fetch);
+    } else if (control instanceof Control.Lock lock) {
+      if (transactions.isAlone()) {
+        throw TransactionBlocks.outsideBlock("LOCK TABLE");
+      }
+      LockStatements.run(lock, context);
+      return Output.of("LOCK TABLE");
     } else if (control instanceof Control.CopyIn copy) {
       beginWrite("COPY FROM");
+      LockStatements.lockTarget(copy.table(), context);
       return Output.of("COPY " + new CopyIn(copy, context).run(client));
     }
     return Output.of(transact(control).or(() -> set(control)).orElseGet(() -> keepHouse(control)));
@@ -228,6 +241,7 @@ record Runner(
       portals.closeSince(0);
       statements.removeNamed();
       settings.resetAll();
+      context.locks().unlockAll();
     }
     if (what.equals("ALL") || what.equals("SEQUENCES")) {
       context.currentValues().clear();

@@ -48,6 +48,7 @@ public final class Session implements AutoCloseable {
   private boolean isRepeatable;
 
   private int repeats;
+  private long lockMark;
 
   /**
    * Opens a session.
@@ -65,12 +66,14 @@ public final class Session implements AutoCloseable {
     this.client = client;
     this.settings = new Settings(user, parameters);
     this.context =
-        new SessionContext(store, engine, settings, pid, this::storeTransaction, client::notice);
+        new SessionContext(
+            store, store.locks(), engine, settings, pid, this::storeTransaction, client::notice);
     this.portals = new Portals(Memory.BYTES_MAX);
     this.transactions = new TransactionBlocks(context, settings, portals);
     this.statements = new PreparedStatements(context, portals);
     this.runner = new Runner(context, client, settings, transactions, statements, portals);
     context.activity().allowSignals(/* isAllowed= */ true);
+    store.locks().onLoss(context.activity()::terminate);
   }
 
   private StoreTransaction storeTransaction() {
@@ -114,9 +117,10 @@ public final class Session implements AutoCloseable {
     context.forgetCancel();
     context.onStatementReceived();
     statements.beginRequest();
-    context.effects().keepAll();
+
     isRepeatable = transactions.state() == TransactionBlocks.State.IDLE;
     repeats = 0;
+    lockMark = context.locks().mark();
   }
 
   /**
@@ -316,16 +320,20 @@ public final class Session implements AutoCloseable {
 
   /** Undoes the request if it failed by a conflict and can run again. Otherwise does nothing. */
   public boolean prepareRepeat(SqlException error) {
+    // A deadlock over a lock of the session would only form again.
     boolean isConflict =
         error.state() == SqlState.SERIALIZATION_FAILURE
-            || error.state() == SqlState.DEADLOCK_DETECTED;
-    if (!isConflict || !isRepeatable || repeats >= REPEATS_MAX) {
+            || (error.state() == SqlState.DEADLOCK_DETECTED && !context.locks().hasSessionLocks());
+    if (!isConflict
+        || !isRepeatable
+        || repeats >= REPEATS_MAX
+        || !context.locks().undoSince(lockMark)) {
       return false;
     }
     repeats++;
     transactions.fail();
     statements.undoRequest();
-    context.effects().undoSince(0);
+
     return true;
   }
 
@@ -377,6 +385,7 @@ public final class Session implements AutoCloseable {
       portals.closeSince(0);
       transactions.rollBack();
     } finally {
+      context.store().locks().close();
       context.activity().close(); // It is listed for as long as it has locks.
     }
   }

@@ -1,21 +1,29 @@
 package dev.isochrone.sql.session;
 
+import com.google.common.collect.Comparators;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.LockName;
+import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.syntax.LockMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +44,9 @@ final class SessionContext implements Context {
   private final BiConsumer<SqlException, Boolean> notices;
   private final Map<Integer, Long> currentValues = new HashMap<>();
   private final AtomicReference<@Nullable SqlException> interruption = new AtomicReference<>();
-  private final Effects effects = new Effects();
+
+  private final SessionLocks locks;
+  private final Map<LockName, LockMode> neededLocks = new LinkedHashMap<>();
   private Memory memory;
   private long sampleUses;
   private Instant statementStart;
@@ -50,12 +60,14 @@ final class SessionContext implements Context {
    */
   SessionContext(
       Store store,
+      StoreLocks locks,
       Engine engine,
       Settings settings,
       int pid,
       Supplier<StoreTransaction> transaction,
       BiConsumer<SqlException, Boolean> notices) {
     this.store = store;
+    this.locks = new SessionLocks(locks, settings::lockTimeout, this::checkCancelled);
     this.engine = engine;
     this.settings = settings;
     this.transaction = transaction;
@@ -149,6 +161,24 @@ final class SessionContext implements Context {
   }
 
   @Override
+  public SessionLocks locks() {
+    return locks;
+  }
+
+  @Override
+  public void needLock(Table table, LockMode mode) {
+    neededLocks.merge(LockName.ofTable(table.spec().id()), mode, Comparators::max);
+  }
+
+  /** The locks that plans have asked for since the last call. */
+  List<NamedLock> takeNeededLocks() {
+    List<NamedLock> needed = new ArrayList<>(neededLocks.size());
+    neededLocks.forEach((name, mode) -> needed.add(new NamedLock(name, mode)));
+    neededLocks.clear();
+    return needed;
+  }
+
+  @Override
   public String user() {
     return settings.user();
   }
@@ -171,15 +201,6 @@ final class SessionContext implements Context {
   @Override
   public void notice(SqlException notice) {
     send(notice, /* isWarning= */ notice.state() == SqlState.WARNING);
-  }
-
-  @Override
-  public void onRepeat(Runnable undo) {
-    effects.add(undo);
-  }
-
-  Effects effects() {
-    return effects;
   }
 
   void warn(SqlException warning) {

@@ -50,7 +50,7 @@ final class TransactionBlocks {
     FAILED
   }
 
-  private record Savepoint(String name, long mark, Settings.Snapshot settings) {
+  private record Savepoint(String name, long mark, int locks, Settings.Snapshot settings) {
     /** Unlike the name, it is unique. */
     String id() {
       return Long.toString(mark);
@@ -181,14 +181,19 @@ final class TransactionBlocks {
   private StoreTransaction.Options options() {
     return new StoreTransaction.Options(
         isReadCommitted(),
-        asOf.orElseGet(this::level),
+        asOf.orElseGet(() -> level(isWrite)),
         WriteConcern.parse(settings.get(Setting.WRITE_CONCERN)),
         isAlone,
         isAlone && isOneRead);
   }
 
+  /** Whether the next statement reads strongly. Other reads wait for no lock. */
+  boolean readsPresent(boolean isWrite) {
+    return asOf.isEmpty() && level(isWrite).consistency() == Consistency.STRONG;
+  }
+
   /** A transaction that may write reads strongly. */
-  private ReadLevel level() {
+  private ReadLevel level(boolean isWrite) {
     boolean mayWrite = isAlone ? isWrite : !isReadOnly();
     return switch (mayWrite ? "strong" : settings.get(Setting.CONSISTENCY)) {
       case "bounded-staleness" ->
@@ -297,6 +302,7 @@ final class TransactionBlocks {
   void commit() {
     state = State.IMPLICIT;
     portals.keepHeld();
+    context.store().locks().checkHeld();
     context.stopTimeout();
     if (store != null) {
       store.commit();
@@ -331,6 +337,7 @@ final class TransactionBlocks {
 
   private void reset(boolean isCommitted) {
     settings.endTransaction(isCommitted);
+    context.locks().rollBackTo(0);
     savepoints.clear();
     definitions.clear();
     state = State.IDLE;
@@ -351,6 +358,9 @@ final class TransactionBlocks {
       } else if (store != null) {
         store.abortTo(savepoints.get(savepoints.size() - 1).id());
       }
+      context
+          .locks()
+          .rollBackTo(savepoints.isEmpty() ? 0 : savepoints.get(savepoints.size() - 1).locks());
     }
   }
 
@@ -365,7 +375,8 @@ final class TransactionBlocks {
       portals
           .drain(); // A rollback must not free the locks of rows that a cursor has yet to return.
     }
-    Savepoint savepoint = new Savepoint(name, ++mark, settings.snapshot());
+    Savepoint savepoint =
+        new Savepoint(name, ++mark, context.locks().savepoint(), settings.snapshot());
     if (store != null) {
       store.savepoint(savepoint.id());
     }
@@ -396,6 +407,7 @@ final class TransactionBlocks {
     }
     savepoints.subList(index + 1, savepoints.size()).clear();
     settings.restore(savepoint.settings());
+    context.locks().rollBackTo(savepoint.locks());
     portals.closeSince(savepoint.mark());
     state = State.BLOCK;
     warnOfDefinitions(savepoint.mark());

@@ -45,6 +45,14 @@ public interface Store {
   /** Notes in the audit log that a statement was refused, because the caller can't see a table. */
   default void recordDenial(TableSpec table) {}
 
+  /** The table and advisory locks of this connection. A caller must close them in the end. */
+  default StoreLocks locks() {
+    return StoreLocks.IGNORED;
+  }
+
+  /** Checks and audits a statement's own request for a lock. */
+  default void admit(NamedLock lock) {}
+
   /** The region of this node. */
   Region region();
 

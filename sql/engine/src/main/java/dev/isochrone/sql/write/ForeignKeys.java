@@ -14,6 +14,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.Constraint.Action;
+import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.type.Casts;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
@@ -109,6 +110,9 @@ final class ForeignKeys {
   }
 
   void checkParents(Reference reference, List<@Nullable Object[]> children) {
+    if (!children.isEmpty()) {
+      context.locks().lockTable(reference.parent().spec(), LockMode.ROW_SHARE);
+    }
     Optional<TableLoad> load = SessionTransaction.loadOf(context.transaction());
     if (load.isPresent()) {
       load.get().checkParents(reference, children, context);
@@ -176,6 +180,7 @@ final class ForeignKeys {
     Map<List<Object>, RowEdit> byValues = new HashMap<>();
     changes.forEach(
         change -> byValues.put(references.ofParent(requireNonNull(change.before())), change));
+    context.locks().lockTable(reference.child().spec(), LockMode.ROW_EXCLUSIVE);
     List<@Nullable Object[]> parents =
         Lists.transform(changes, change -> requireNonNull(change.before()));
     List<@Nullable Object[]> children =
@@ -217,6 +222,7 @@ final class ForeignKeys {
   }
 
   private Guard searchChildren(Reference reference, List<@Nullable Object[]> parents) {
+    context.locks().lockTable(reference.child().spec(), LockMode.ROW_SHARE);
     ReferenceReader references = new ReferenceReader(reference);
     TableReader reader = reader();
     List<@Nullable Object[]> kept = parents.stream().map(references::onlyReferenced).toList();

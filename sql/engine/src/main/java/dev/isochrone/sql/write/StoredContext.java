@@ -4,6 +4,7 @@ import com.google.common.base.CharMatcher;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Sample;
@@ -97,6 +98,11 @@ public class StoredContext implements Context {
   @Override
   public SessionActivity activity() {
     return session.activity();
+  }
+
+  @Override
+  public SessionLocks locks() {
+    return session.locks();
   }
 
   @Override

@@ -98,6 +98,8 @@ public sealed interface Control extends Statement {
   /** {@code what} is {@code ALL}, {@code PLANS}, {@code SEQUENCES} or {@code TEMP}. */
   record Discard(String what) implements Control {}
 
+  record Lock(List<QualifiedName> tables, LockMode mode, boolean isNoWait) implements Control {}
+
   /** {@code tag} is {@code VACUUM} or {@code ANALYZE}. */
   record Maintain(String tag, List<QualifiedName> tables) implements Control {}
 }

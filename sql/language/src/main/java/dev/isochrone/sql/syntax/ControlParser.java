@@ -244,4 +244,21 @@ final class ControlParser {
     in.optionalList(Tokens::name);
     return table;
   }
+
+  static Control lock(Tokens in) {
+    in.expect("lock");
+    in.accept("table");
+    List<QualifiedName> tables = in.list(FromParser::table);
+    LockMode mode = in.after("in", ControlParser::lockMode).orElse(LockMode.ACCESS_EXCLUSIVE);
+    return new Control.Lock(tables, mode, in.accept("nowait"));
+  }
+
+  private static LockMode lockMode(Tokens in) {
+    for (LockMode mode : LockMode.values()) {
+      if (in.accept(Ascii.toLowerCase(mode.name() + "_mode").split("_", -1))) {
+        return mode;
+      }
+    }
+    throw in.unexpected();
+  }
 }

@@ -85,7 +85,7 @@ public final class Parser {
           DefinitionParser.definition(in);
       case "grant", "revoke" ->
           throw in.notSupported("GRANT and REVOKE").withHint(DefinitionParser.ROLES_HINT);
-      case "lock" -> throw in.notSupported("LOCK").withHint("Lock rows with SELECT FOR UPDATE.");
+      case "lock" -> ControlParser.lock(in);
       case "listen", "unlisten", "notify" ->
           throw in.notSupported("LISTEN and NOTIFY").withHint("Use a change feed.");
       case "reindex" -> throw in.notSupported("REINDEX").withHint("Drop and create the index.");

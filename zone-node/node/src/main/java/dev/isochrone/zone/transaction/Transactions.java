@@ -6,10 +6,12 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.wire.failover.CutAnswer;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.transaction.coordinator.Coordinator;
@@ -21,6 +23,7 @@ import dev.isochrone.zone.transaction.participant.SnapshotReads;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
 import dev.isochrone.zone.transaction.protocol.OpenTransaction;
+import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Step;
 import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
@@ -29,6 +32,7 @@ import dev.isochrone.zone.transaction.recovery.Recovery;
 import dev.isochrone.zone.transaction.recovery.Verdicts;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
@@ -50,6 +54,7 @@ public final class Transactions {
   private final Cuts cuts;
   private final LockRecovery lockRecovery;
   private volatile @Nullable FragmentServer fragments;
+  private volatile Optional<NamedLocks> namedLocks = Optional.empty();
 
   /**
    * Starts no threads.
@@ -80,6 +85,11 @@ public final class Transactions {
     return coordinator;
   }
 
+  /** Call it before the node's ports open. */
+  public void respect(NamedLocks locks) {
+    namedLocks = Optional.of(locks);
+  }
+
   /** Creates the server of fragments. Call it before the node's ports open. */
   public <T extends FragmentServer> T serveFragments(BiFunction<Calls, SnapshotReads, T> create) {
     T server = create.apply(calls, reads);
@@ -101,7 +111,7 @@ public final class Transactions {
 
   private Step<Reply> answer(int partition, Call call, TimeLimit deadline) {
     if (call instanceof Call.Status status) {
-      return Step.done(coordinator.status(status.id()));
+      return Step.done(status(status.id()));
     } else if (call instanceof Call.Collect collect) {
       return Step.done(coordinator.holdings(collect));
     } else if (call instanceof Call.Visit visit) {
@@ -112,7 +122,33 @@ public final class Transactions {
     } else if (call instanceof Call.Cancel cancel) {
       return requireNonNull(fragments).cancel(partition, cancel.id());
     }
-    return participant.serve(partition, call, deadline);
+    return isFenced(call)
+        ? Step.refused(Refusals.SKIPPED)
+        : participant.serve(partition, call, deadline);
+  }
+
+  /** In the search for deadlocks, a connection waits for its own transactions. */
+  private Reply status(TransactionId id) {
+    Reply reply = coordinator.status(id);
+    return reply instanceof Reply.Unknown
+        ? namedLocks
+            .flatMap(locks -> locks.transactionsOf(id))
+            .<Reply>map(Reply.Waiting::new)
+            .orElse(reply)
+        : reply;
+  }
+
+  private boolean isFenced(Call call) {
+    return (call instanceof Call.Write write && isFenced(write.id(), write.command().mutations()))
+        || (call instanceof Call.Prepare prepare
+            && isFenced(prepare.owner(), prepare.command().mutations()));
+  }
+
+  private boolean isFenced(TransactionId writer, List<Mutation> rows) {
+    NamedLocks locks = namedLocks.orElse(null);
+    return locks != null
+        && rows.stream()
+            .anyMatch(row -> !row.isCheck() && locks.isFenced(writer, row.key().tableId()));
   }
 
   /**

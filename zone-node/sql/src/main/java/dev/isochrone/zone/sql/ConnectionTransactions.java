@@ -1,15 +1,15 @@
 package dev.isochrone.zone.sql;
 
-import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.sql.activity.LockState;
 import dev.isochrone.zone.transaction.coordinator.Coordinator;
 import dev.isochrone.zone.transaction.coordinator.Locking;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * The open transactions of one connection: that of its session, and those for sequences and DDL.
@@ -18,23 +18,35 @@ import java.util.stream.Stream;
 final class ConnectionTransactions {
   private final Coordinator coordinator;
 
-  /** Ids keep no writes of ended transactions in memory. */
-  private final Set<TransactionId> ids = ConcurrentHashMap.newKeySet();
+  private final Queue<Transaction> open = new ConcurrentLinkedQueue<>();
 
   ConnectionTransactions(Coordinator coordinator) {
     this.coordinator = coordinator;
   }
 
-  Outcome<Transaction> begin(Transaction.Options options) {
-    ids.retainAll(coordinator.open().keySet());
-    Outcome<Transaction> begun = coordinator.begin(options);
-    begun.toOptional().map(Transaction::id).ifPresent(ids::add);
+  Transaction begin(Transaction.Options options, Waiter waiter) {
+    Transaction begun =
+        SqlErrors.valueOf(
+            waiter.repeat(
+                waiter.deadline(),
+                refusal -> refusal.code() == RefusalCode.CLOCK_STALLED,
+                deadline -> CompletableFuture.completedFuture(coordinator.begin(options))));
+    add(begun);
     return begun;
   }
 
+  void add(Transaction transaction) {
+    open.add(transaction);
+    transaction.onEnd(() -> open.remove(transaction));
+  }
+
+  /** The oldest first. */
+  List<Transaction> open() {
+    return List.copyOf(open);
+  }
+
   LockState lockState() {
-    return ids.stream()
-        .flatMap(id -> Stream.ofNullable(coordinator.open().get(id)))
+    return open.stream()
         .map(ConnectionTransactions::lockStateOf)
         .reduce(LockState.NONE, LockState::plus);
   }

@@ -13,8 +13,11 @@ import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.lock.SessionLocks;
+import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.write.DocumentWriter;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
@@ -37,6 +40,7 @@ final class DocumentStatement {
   private final TimeLimit deadline;
   private final Transaction.View view;
   private final DocumentWriter writer;
+  private final SessionLocks locks;
 
   DocumentStatement(Engine engine, NodeStore store, Transaction transaction, TimeLimit deadline) {
     Runnable checkDeadline =
@@ -59,7 +63,14 @@ final class DocumentStatement {
     this.waiter = new Waiter(deadline.ticker(), () -> {});
     this.deadline = deadline;
     this.view = joined.join(transaction);
-    this.writer = new DocumentWriter(engine.library(), engine.context(store, joined));
+    Context session =
+        engine.context(
+            store,
+            joined,
+            OwnerLocks.ofTransaction(
+                context, transaction, new Waiter(deadline.ticker(), checkDeadline)));
+    this.locks = session.locks();
+    this.writer = new DocumentWriter(engine.library(), session);
   }
 
   ColumnView columns(TableSpec table) {
@@ -68,6 +79,7 @@ final class DocumentStatement {
 
   /** Puts rows, and deletes those without a document. If that fails, it has no effect. */
   void write(TableSpec table, Map<Key, Optional<Document>> rows) {
+    locks.lockTable(table, LockMode.ROW_EXCLUSIVE);
     SqlErrors.throwIfRefused(transaction.savepoint(SAVEPOINT));
     transaction.dependOn(table);
     boolean isDone = false;
@@ -95,6 +107,7 @@ final class DocumentStatement {
 
   /** The newest versions of rows, once the transaction has their locks. */
   List<Transaction.Row> lock(TableSpec table, List<Key> keys) {
+    locks.lockTable(table, LockMode.ROW_EXCLUSIVE);
     return await(transaction.lock(place(table, keys), deadline));
   }
 

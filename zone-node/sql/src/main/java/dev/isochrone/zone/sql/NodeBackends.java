@@ -25,7 +25,10 @@ public record NodeBackends(NodeId node, NodeActivity activity, Coordinator coord
     }
     // Only a transaction that is open before and after the look at the sessions surely has none.
     Map<TransactionId, Transaction> others =
-        new HashMap<>(Maps.filterValues(coordinator.open(), open -> open.locking().isUsed()));
+        new HashMap<>(
+            Maps.filterValues(
+                coordinator.open(),
+                open -> open.locking().isUsed() || !open.locking().waits().holders().isEmpty()));
     List<Backend> all = new ArrayList<>(activity.describe(node.name()));
     all.forEach(session -> session.locks().owners().forEach(others::remove));
     others.keySet().retainAll(coordinator.open().keySet());

@@ -31,8 +31,10 @@ import dev.isochrone.sql.activity.Backends;
 import dev.isochrone.sql.activity.LockState;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLoad;
+import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
@@ -69,6 +71,7 @@ final class NodeStore implements Store {
   private final AtomicReference<SessionToken> seen;
 
   private final AtomicLong usedNanos;
+  private final OwnerLocks locks;
 
   /** What DDL needs on one table, under the name of the same call of gRPC. */
   private record Need(String call, Demand demand) {}
@@ -86,6 +89,7 @@ final class NodeStore implements Store {
     this.transactions = new ConnectionTransactions(context.coordinator());
     this.usedNanos = new AtomicLong(context.node().ticker().nanos());
     this.seen = new AtomicReference<>(SessionToken.empty(context.node().cluster()));
+    this.locks = OwnerLocks.ofConnection(context, transactions, waiter(() -> {}));
   }
 
   @Override
@@ -131,6 +135,16 @@ final class NodeStore implements Store {
   @Override
   public boolean isEncrypted() {
     return context.node().controllers().newestCopy().flatMap(FetchedDirectory::keys).isPresent();
+  }
+
+  @Override
+  public StoreLocks locks() {
+    return locks;
+  }
+
+  @Override
+  public void admit(NamedLock lock) {
+    grants.lock(lock);
   }
 
   @Override
@@ -197,7 +211,7 @@ final class NodeStore implements Store {
 
   @Override
   public LockState lockState() {
-    return transactions.lockState();
+    return transactions.lockState().plus(locks.state());
   }
 
   @Override
@@ -222,7 +236,7 @@ final class NodeStore implements Store {
 
   @Override
   public NodeTransaction begin(StoreTransaction.Options options, Runnable checkCancelled) {
-    return new NodeTransaction(grants, transactions, options, waiter(checkCancelled), seen);
+    return new NodeTransaction(grants, transactions, locks, options, waiter(checkCancelled), seen);
   }
 
   @Override
@@ -307,6 +321,7 @@ final class NodeStore implements Store {
 
   /** Runs a change if the caller may make it, once the audit log has it on the disk. */
   private void audited(List<Need> needs, Waiter waiter, Runnable change) {
+    locks.checkHeld();
     needs.forEach(
         need -> SqlErrors.throwIfRefused(grants.caller().admit(need.call(), need.demand())));
     if (!waiter.await(record(needs, AuditEvent.STARTED))) {

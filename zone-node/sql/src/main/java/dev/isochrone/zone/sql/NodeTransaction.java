@@ -16,7 +16,6 @@ import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
@@ -87,6 +86,8 @@ final class NodeTransaction implements StoreTransaction {
   private final AtomicReference<SessionToken> seen;
   private final PlainRows plain;
 
+  private final OwnerLocks namedLocks;
+
   /** Fixed at the begin, so that no statement sees it change. */
   private final boolean hasLockModes;
 
@@ -112,6 +113,7 @@ final class NodeTransaction implements StoreTransaction {
   NodeTransaction(
       TableGrants grants,
       ConnectionTransactions transactions,
+      OwnerLocks namedLocks,
       Options options,
       Waiter waiter,
       AtomicReference<SessionToken> seen) {
@@ -121,6 +123,7 @@ final class NodeTransaction implements StoreTransaction {
     this.options = options;
     this.waiter = waiter;
     this.seen = seen;
+    this.namedLocks = namedLocks;
     this.plain = new PlainRows(context, waiter, seen);
     this.hasLockModes = FormatFeature.LOCK_MODES.isOn(context.node().formatLevel());
     this.isFlexible = hasLockModes && options.isReadCommitted();
@@ -164,12 +167,7 @@ final class NodeTransaction implements StoreTransaction {
               /* waivesStandbys= */ false,
               options.isReadCommitted(),
               /* failsAlone= */ true);
-      use(
-          SqlErrors.valueOf(
-              waiter.repeat(
-                  waiter.deadline(),
-                  refusal -> refusal.code() == RefusalCode.CLOCK_STALLED,
-                  deadline -> CompletableFuture.completedFuture(transactions.begin(wanted)))));
+      use(transactions.begin(wanted, waiter));
       isHeld = !options.isReadCommitted();
       requireNonNull(begun).transaction().measure(traffic.map(TrafficCounter::new));
     }
@@ -623,6 +621,7 @@ final class NodeTransaction implements StoreTransaction {
     try {
       plain.commit(options.concern());
       if (begun != null && isHeld && !plain.hasWrites()) {
+        namedLocks.guard(begun.transaction());
         Waiter toEnd = waiter.uncancellable();
         Transaction.Committed committed =
             SqlErrors.valueOf(

@@ -40,6 +40,7 @@ public record StoreContext(
     Gateway gateway,
     Coordinator coordinator,
     BackendCalls backends,
+    GatewayLocks locks,
     Function<ScanRequest, CompletableFuture<Outcome<ScanPage<ScannedRow>>>> scans,
     Function<FeedRequest, CompletableFuture<Outcome<FeedPage>>> feeds,
     Supplier<String> requestIds) {

@@ -12,13 +12,17 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.audit.AuditLevel;
+import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.zone.grpc.RowDemands;
+import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Checks and audits what a statement does to rows, as the same request of gRPC. Used by one thread
@@ -95,6 +99,31 @@ record TableGrants(
     if (!isImplied(table, /* isForWrite= */ true)) {
       admit("Data/Delete", onRows(Action.DELETE, AuditLevel.WRITES, table, List.of(key)));
     }
+  }
+
+  /** Any caller may take advisory locks. Only ACCESS SHARE is open to the readers of a table. */
+  void lock(NamedLock lock) {
+    String text = detail + " " + lock.mode().label();
+    if (!lock.name().isTable()) {
+      admit("Sql/AdvisoryLock", Demand.KNOWN_CALLER.withDetail(text));
+      return;
+    }
+    TableSpec table =
+        context
+            .directory()
+            .table((int) lock.name().key())
+            .orElseThrow(() -> SqlErrors.of(Refusals.TABLE_GONE));
+    Demand demand = toScan(table, table, List.of(ScanRange.ALL)).withDetail(text);
+    if (lock.mode() != LockMode.ACCESS_SHARE) {
+      Target rows = demand.target();
+      Action action =
+          Stream.of(Action.WRITE, Action.DELETE, Action.SCHEMA)
+              .filter(each -> caller.meets(Demand.toInspect(each).on(rows)))
+              .findFirst()
+              .orElse(Action.WRITE);
+      demand = new Demand(Set.of(action), rows, AuditLevel.WRITES, max -> List.of(), text);
+    }
+    admit("Sql/LockTable", demand);
   }
 
   private boolean isImplied(TableSpec table, boolean isForWrite) {

@@ -111,7 +111,7 @@ record Commit(
             calls.isOn(FormatFeature.LOCK_MODES));
     checkConcern(routes, plan, concern);
     plan.shares().keySet().forEach(locks::add);
-    return plan.isOnePhase()
+    return plan.isOnePhase() && !locks.needsLease()
         ? inOnePhase(plan)
         : awaitStandbys(routes, plan, reads).then(any -> inTwoPhases(plan, reads));
   }
@@ -247,6 +247,10 @@ record Commit(
   }
 
   private Step<Applied> commit(CommitPlan plan, int parts, HlcTimestamp prepared) {
+    Optional<Refusal> expired = locks.checkLease();
+    if (expired.isPresent()) {
+      return abort(plan.shares().keySet(), expired.get());
+    }
     TransactionCommand.Commit commit = plan.commit(id, parts, prepared);
     Optional<OriginPartition> deputy = plan.deciders().deputy();
     return commitAt(plan, plan.primary(), commit)

@@ -8,6 +8,7 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
@@ -31,6 +32,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,12 +62,25 @@ final class HeldLocks {
   @GuardedBy("this") private final List<StoredKey> grants = new ArrayList<>();
 
   private volatile boolean isReleased;
+  private volatile Optional<Supplier<Optional<Refusal>>> lease = Optional.empty();
 
   HeldLocks(TransactionId id, Calls calls, RoundTrips trips, NewLeaders leaders) {
     this.id = id;
     this.calls = calls;
     this.trips = trips;
     this.leaders = leaders;
+  }
+
+  void requireLease(Supplier<Optional<Refusal>> check) {
+    lease = Optional.of(check);
+  }
+
+  boolean needsLease() {
+    return lease.isPresent();
+  }
+
+  Optional<Refusal> checkLease() {
+    return lease.flatMap(Supplier::get);
   }
 
   TransactionId owner() {

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.row.RecordCodec;
@@ -23,6 +24,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +68,14 @@ public final class Locking {
   /** Empty unless a statement is taking locks. Thread-safe. */
   public Optional<Wanted> wanted() {
     return Optional.ofNullable(running).flatMap(Acquisition::wanted);
+  }
+
+  /**
+   * Makes the commit depend on locks that can expire. It then takes two phases, and runs the check
+   * between them, when the next holder of those locks would wait for its rows.
+   */
+  public void requireLease(Supplier<Optional<Refusal>> check) {
+    locks.requireLease(check);
   }
 
   public RowLockMode modeOf(PlacedKey key) {

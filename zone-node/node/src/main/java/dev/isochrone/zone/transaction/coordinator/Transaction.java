@@ -180,6 +180,7 @@ public final class Transaction {
   private volatile Ending rollback = Ending.ROLLED_BACK;
 
   private volatile Step<?> unlocked = Step.OK;
+  private final CompletableFuture<Ending> end = new CompletableFuture<>();
 
   Transaction(Coordinator node, TransactionId id, Options options) {
     this.node = node;
@@ -531,7 +532,8 @@ public final class Transaction {
       return !reads.needed().isEmpty() && !reads.isFixed();
     }
     return refusal.code() == RefusalCode.TRANSACTION_CONFLICT
-        && Stream.of(Refusals.RANGE_MOVED, Refusals.TABLE_GONE, SchemaVersions.CHANGED)
+        && Stream.of(
+                Refusals.RANGE_MOVED, Refusals.SKIPPED, Refusals.TABLE_GONE, SchemaVersions.CHANGED)
             .noneMatch(lasting -> Refusals.is(lasting, refusal));
   }
 
@@ -573,6 +575,11 @@ public final class Transaction {
       ended = TOO_OLD;
       end(State.OPEN, Ending.EXPIRED);
     }
+  }
+
+  /** Runs an action when the transaction has ended, on any thread. It must not block. */
+  public void onEnd(Runnable action) {
+    var unused = end.thenRun(action);
   }
 
   public Locking locking() {
@@ -653,6 +660,7 @@ public final class Transaction {
     if (state.compareAndSet(from, State.ENDED)) {
       node.onEnd(id, ending);
       letGo();
+      end.complete(ending);
     }
   }
 

@@ -10,6 +10,7 @@ import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The holders for which one transaction waits, whatever the kind of lock. It finds deadlocks by
@@ -44,7 +45,9 @@ public final class Waits {
    */
   public Step<Step.Ok> await(List<TransactionId> present, TimeLimit deadline) {
     holders = List.copyOf(present);
-    return leadsBack(holders, new HashSet<>(), deadline)
+    Set<TransactionId> asked = new HashSet<>();
+    // A cycle with a younger transaction is left to that one.
+    return leadsBack(holders, other -> other.compareTo(id) < 0 && asked.add(other), deadline)
         .then(
             isInCycle -> {
               boolean isDeadlock = isInCycle && wasInCycle;
@@ -58,17 +61,19 @@ public final class Waits {
     wasInCycle = false;
   }
 
-  /** A cycle with a younger transaction is left to that one. */
+  /** Whether one of these holders waits for this transaction, perhaps through others of any age. */
+  public Step<Boolean> wouldCloseCycle(List<TransactionId> present, TimeLimit deadline) {
+    return leadsBack(present, new HashSet<TransactionId>()::add, deadline);
+  }
+
   private Step<Boolean> leadsBack(
-      List<TransactionId> reached, Set<TransactionId> asked, TimeLimit deadline) {
+      List<TransactionId> reached, Predicate<TransactionId> isFollowed, TimeLimit deadline) {
     if (reached.isEmpty() || reached.contains(id)) {
       return Step.done(!reached.isEmpty());
     }
-    return Step.all(
-            reached.stream()
-                .filter(other -> other.compareTo(id) < 0 && asked.add(other))
-                .map(other -> holdersOf(other, deadline)))
-        .then(next -> leadsBack(next.stream().flatMap(List::stream).toList(), asked, deadline));
+    return Step.all(reached.stream().filter(isFollowed).map(other -> holdersOf(other, deadline)))
+        .then(
+            next -> leadsBack(next.stream().flatMap(List::stream).toList(), isFollowed, deadline));
   }
 
   private Step<List<TransactionId>> holdersOf(TransactionId other, TimeLimit deadline) {

@@ -15,6 +15,9 @@ public final class Refusals {
       conflict("a table of the transaction was dropped, or replaced by a load");
   public static final Refusal RANGE_MOVED =
       conflict("rows that the transaction scanned have moved");
+  public static final Refusal SKIPPED =
+      conflict(
+          "another session has locked a table of the transaction while this node did not answer");
   public static final Refusal TOO_MUCH =
       Refusal.of(RefusalCode.TOO_LARGE, "the rows have more than 2 MiB; get fewer at once");
   public static final Refusal ENDED =

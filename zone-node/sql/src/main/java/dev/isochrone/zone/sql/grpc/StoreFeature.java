@@ -16,6 +16,7 @@ import dev.isochrone.zone.scan.grpc.ScanChunk;
 import dev.isochrone.zone.scan.grpc.ScanForwarder;
 import dev.isochrone.zone.sql.ContinuousViews;
 import dev.isochrone.zone.sql.DefinedTables;
+import dev.isochrone.zone.sql.GatewayLocks;
 import dev.isochrone.zone.sql.NodeBackends;
 import dev.isochrone.zone.sql.NodeStores;
 import dev.isochrone.zone.sql.SpilledWrites;
@@ -29,11 +30,14 @@ import java.util.concurrent.atomic.AtomicLong;
 /** What SQL needs of a node: the engine, and the store of each connection. */
 final class StoreFeature implements NodeFeature {
   private static final Duration LOAD_RENEWAL = Duration.ofSeconds(10);
+  private static final Duration LOCK_RENEWAL = Duration.ofSeconds(1);
 
   private final ScanForwarder scanForwarder;
   private final DirectorySpread spread;
   private final GrpcDirectoryChanges changes;
   private final GrpcBackendCalls backends;
+  private final GrpcLocks lockCalls;
+  private final GatewayLocks locks;
   private final NodeStores stores;
   private final Engine engine;
   private final DefinedTables defined;
@@ -59,6 +63,9 @@ final class StoreFeature implements NodeFeature {
             node.channels(),
             new NodeBackends(
                 node.self().id(), engine.activity(), parts.transactions().coordinator()));
+    this.lockCalls = new GrpcLocks(node);
+    this.locks = new GatewayLocks(lockCalls);
+    parts.transactions().respect(locks);
     AtomicLong requests = new AtomicLong();
     var context =
         new StoreContext(
@@ -66,6 +73,7 @@ final class StoreFeature implements NodeFeature {
             gateway,
             parts.transactions().coordinator(),
             backends,
+            locks,
             request -> ScanChunk.read(scans, scanForwarder, node.stats().clients(), request),
             parts.feeds()::read,
             () -> "sql-" + requests.incrementAndGet());
@@ -104,12 +112,15 @@ final class StoreFeature implements NodeFeature {
   public void serve(Services clients, Services servers) {
     spread.serve(servers);
     backends.serve(servers);
+    lockCalls.serve(servers, locks.keeper());
   }
 
   @Override
   public void schedule(NodeTasks tasks) {
     tasks.every(LOAD_RENEWAL, changes::renewLoads, engine::tick);
-    tasks.every(NodeTasks.TICK, views::tick, fragments::tick);
+    tasks.every(NodeTasks.TICK, views::tick, fragments::tick, locks.keeper()::tick);
+    tasks.every(LOCK_RENEWAL, locks::renew);
+    tasks.now(locks.keeper()::tick);
   }
 
   @Override

@@ -1,0 +1,242 @@
+package dev.isochrone.chaos.application;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Transaction;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.sql.syntax.LockMode;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Table and advisory locks between two gateways. Only {@code a} is connected to their home. */
+@Tag("ci")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class NamedLocksTest {
+  private static final String DONE = "00000";
+  private static final String BUSY = "55P03";
+
+  private Cluster cluster;
+  private Sql a;
+  private Sql b;
+  private Sql c;
+
+  @BeforeAll
+  void start(@TempDir Path dir) throws Exception {
+    cluster = new Cluster(dir, Set.of(Cluster.EU, Cluster.US));
+    try (Sql sql = cluster.connectSql(Cluster.EU)) {
+      sql.run(
+          "CREATE TABLE t (id int PRIMARY KEY)",
+          "CREATE TABLE child (id int REFERENCES t ON DELETE CASCADE)");
+    }
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void connect() throws SQLException {
+    a = cluster.connectSql(Cluster.EU);
+    b = cluster.connectSql(Cluster.US);
+    c = cluster.connectSql(Cluster.US);
+    a.run("TRUNCATE t, child", "INSERT INTO t VALUES (1)", "SELECT pg_advisory_xact_lock(1)");
+  }
+
+  @AfterEach
+  void disconnect() throws SQLException {
+    for (Sql sql : List.of(a, b, c)) {
+      sql.close();
+    }
+  }
+
+  @Test
+  void lock_eachPairOfModes_conflictsAsInPostgres() throws SQLException {
+    List<String> free = new ArrayList<>();
+    for (LockMode held : LockMode.values()) {
+      a.run(lock(held));
+      StringBuilder row = new StringBuilder();
+      for (LockMode wanted : LockMode.values()) {
+        row.append(b.state(lock(wanted) + " NOWAIT").equals(DONE) ? '+' : ' ');
+        b.run("ROLLBACK");
+      }
+      a.run("COMMIT");
+      free.add(row.toString().stripTrailing());
+    }
+    assertThat(free).containsExactly("+++++++", "++++++", "++++", "+++", "++  +", "++", "+", "");
+  }
+
+  private static String lock(LockMode mode) {
+    return "BEGIN; LOCK t IN " + mode.name().replace('_', ' ') + " MODE";
+  }
+
+  @Test
+  void statements_besideAnExclusiveLock_onlyRead() throws SQLException {
+    a.run(lock(LockMode.EXCLUSIVE));
+    b.run("SET lock_timeout = 1", "TABLE t");
+    assertThat(
+            List.of(
+                "SELECT FROM t FOR SHARE",
+                "DELETE FROM t WHERE false",
+                "INSERT INTO child VALUES (1)",
+                "COPY t FROM STDIN",
+                "ALTER TABLE t ADD x int"))
+        .extracting(b::state)
+        .containsOnly(BUSY);
+    a.run("COMMIT; BEGIN; LOCK child IN SHARE MODE");
+    assertThat(b.state("DELETE FROM t")).isEqualTo(BUSY);
+  }
+
+  @Test
+  void truncate_waitsForAWriter_andLaterStatementsQueueBehindIt() throws Exception {
+    b.run("BEGIN; INSERT INTO t VALUES (2)");
+    var truncate = blocked(a, "TRUNCATE t CASCADE; INSERT INTO t VALUES (10)");
+    var copy = blocked(c, "INSERT INTO t SELECT id + 100 FROM t");
+    b.run("LOCK t IN SHARE MODE", "COMMIT");
+    assertThat(List.of(truncate.get(), copy.get())).containsOnly(DONE);
+    assertThat(b.rows("TABLE t")).containsExactlyInAnyOrder("10", "110");
+  }
+
+  @Test
+  void cycle_throughTheOrderOfAQueue_failsNobody() throws Exception {
+    a.run("BEGIN; TABLE t");
+    c.run("BEGIN; SELECT pg_advisory_xact_lock(1)");
+    var strong = blocked(b, "BEGIN; LOCK t; COMMIT");
+    var queued = blocked(c, "TABLE t; COMMIT");
+    a.run("SELECT pg_advisory_xact_lock(1); COMMIT");
+    assertThat(List.of(strong.get(), queued.get())).containsOnly(DONE);
+  }
+
+  @Test
+  void cycle_overARowATableAndAnAdvisoryLock_failsTheYoungest() throws Exception {
+    a.run("SELECT pg_advisory_lock(1)", "BEGIN; TABLE t");
+    b.run("BEGIN; SELECT FROM t FOR UPDATE");
+    c.run("BEGIN; LOCK child");
+    var forRow = blocked(a, "SELECT FROM t FOR UPDATE");
+    var forTable = blocked(b, "TABLE child; COMMIT");
+    assertThat(c.state("SELECT pg_advisory_lock(1)")).isEqualTo("40P01");
+    assertThat(List.of(forRow.get(), forTable.get())).containsOnly(DONE);
+  }
+
+  @Test
+  void error_freesTheTransactionsLocksAfterTheSavepoint() throws SQLException {
+    b.run(
+        "BEGIN READ ONLY; SELECT pg_advisory_xact_lock(11); SAVEPOINT s",
+        "LOCK t",
+        "SELECT pg_advisory_xact_lock(11), pg_advisory_xact_lock(12), pg_advisory_lock(13)");
+    assertThat(b.state("SELECT 1 / 0")).isEqualTo("22012");
+    String free = "SELECT k FROM t, generate_series(11, 13) k WHERE pg_try_advisory_xact_lock(k)";
+    assertThat(a.rows(free)).containsExactly("12");
+    b.run("ROLLBACK TO s; LOCK t; ROLLBACK TO s");
+    assertThat(a.rows(free)).containsExactly("12");
+    b.run("COMMIT", "DISCARD ALL");
+    assertThat(a.rows(free)).hasSize(3);
+  }
+
+  @Test
+  void wait_endsByACancel_orWhenTheHolderDisconnects() throws Exception {
+    b.run("SELECT pg_advisory_lock_shared(1)");
+    var cancelled = blocked(a, "SELECT pg_advisory_lock(1)");
+    assertThat(c.rows("SELECT pg_try_advisory_xact_lock_shared(1), pg_try_advisory_lock(0, 1)"))
+        .containsExactly("f t");
+    assertThat(c.rows("SELECT mode, granted FROM pg_locks WHERE objid = 1 AND objsubid = 1"))
+        .containsExactlyInAnyOrder("ShareLock t", "ExclusiveLock f");
+    c.run("SELECT pg_cancel_backend(pid) FROM pg_locks WHERE NOT granted");
+    assertThat(cancelled.get()).isEqualTo("57014");
+    c.run("SELECT pg_advisory_xact_lock_shared(1)");
+    var next = blocked(a, "SELECT pg_advisory_lock(1)");
+    b.close();
+    assertThat(next.get()).isEqualTo(DONE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"read committed", "serializable"})
+  void repeat_ofAStatementOrRequest_takesASessionLockOnce(String isolation) throws Exception {
+    a.run("BEGIN; UPDATE t SET id = 2");
+    b.run("SET default_transaction_isolation = '" + isolation + "'");
+    var repeated = blocked(b, "DELETE FROM t WHERE (SELECT pg_try_advisory_lock(1))");
+    a.run("COMMIT");
+    assertThat(repeated.get()).isEqualTo(DONE);
+    assertThat(b.rows("SELECT pg_advisory_unlock(1), pg_advisory_unlock(1), count(*) FROM t"))
+        .containsExactly("t f 0");
+  }
+
+  @Test
+  void grpcWriter_holdsTheTable_andWaitsForIt() throws Exception {
+    try (IsochroneClient client = cluster.connect(Cluster.US);
+        Transaction writer = client.begin()) {
+      writer.put(client.table("t"), KeyForm.of(2), Document.EMPTY);
+      writer.flush();
+      var strong = blocked(a, lock(LockMode.SHARE));
+      var unused = writer.commit();
+      assertThat(strong.get()).isEqualTo(DONE);
+      var put = new FutureTask<>(() -> client.table("t").put("3", Document.EMPTY));
+      new Thread(put).start();
+      assertThatThrownBy(() -> put.get(300, TimeUnit.MILLISECONDS))
+          .isInstanceOf(TimeoutException.class);
+      assertThat(a.rows("TABLE t")).containsExactlyInAnyOrder("1", "2");
+      a.run("COMMIT");
+      assertThat(put.get()).isNotNull();
+    }
+  }
+
+  @Test
+  void holder_wakesFromAPause_losesItsConnectionAndItsWrites() throws SQLException {
+    b.run("SELECT pg_advisory_lock(1)", "BEGIN; INSERT INTO t VALUES (2)");
+    cluster.pause(Duration.ofSeconds(13));
+    a.run("SELECT pg_advisory_lock(1)");
+    assertThat(b.state("COMMIT")).isNotEqualTo(DONE);
+    assertThat(b.connection().isValid(60)).isFalse();
+    assertThat(a.rows("TABLE t")).containsExactly("1");
+  }
+
+  @Test
+  @Tag("full")
+  void gateway_isKilled_holdsNoLockUp_andObeysAfterItsRestart() throws Exception {
+    b.run("BEGIN; INSERT INTO t VALUES (2); SELECT pg_advisory_lock(1)");
+    cluster.kill(Cluster.US);
+    a.run(lock(LockMode.SHARE), "SELECT pg_advisory_lock(1)");
+    cluster.restart(Cluster.US);
+    try (Sql again = cluster.connectSql(Cluster.US)) {
+      assertThat(again.state("SET lock_timeout = 1; INSERT INTO t VALUES (3)")).isEqualTo(BUSY);
+      a.run("COMMIT");
+      again.run("INSERT INTO t VALUES (3)");
+    }
+  }
+
+  /** Starts statements, and returns once they wait for a lock. */
+  private CompletableFuture<String> blocked(Sql sql, String statements) throws SQLException {
+    String blockers =
+        "SELECT unnest(pg_blocking_pids(%s))".formatted(sql.rows("SELECT pg_backend_pid()").get(0));
+    CompletableFuture<String> state = sql.start(statements);
+    try (Sql watcher = cluster.connectSql(Cluster.EU)) {
+      Cluster.patiently()
+          .pollInterval(Duration.ofMillis(20))
+          .until(() -> state.isDone() || !watcher.rows(blockers).isEmpty());
+    }
+    assertThat(state).isNotDone();
+    return state;
+  }
+}

@@ -1,0 +1,84 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.ImmutableSet;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.LockName;
+import dev.isochrone.sql.store.NamedLock;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.write.SessionTransaction;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs {@code TRUNCATE}. */
+final class Truncation {
+  private Truncation() {}
+
+  static void run(Editor editor, Definition.Truncate truncate) {
+    Context context = editor.context();
+    List<Table> tables = lock(editor, truncate);
+    long namedCount = truncate.tables().stream().map(editor.view()::table).distinct().count();
+    tables.stream()
+        .skip(namedCount)
+        .forEach(
+            child ->
+                context.notice(
+                    SqlState.SUCCESSFUL_COMPLETION.error(
+                        "truncate cascades to table \"%s\"", child.name())));
+    if (truncate.restartsIdentity()) {
+      editor.run(restart -> tables.forEach(table -> SequenceSettings.restartAll(restart, table)));
+    }
+    Edit after = editor.view();
+    ((SessionTransaction) context.transaction())
+        .truncate(
+            after.schema(),
+            tables.stream().map(after::current).collect(ImmutableSet.toImmutableSet()));
+  }
+
+  /** Locks the tables, and looks again if the schema has changed during the wait. */
+  private static List<Table> lock(Editor editor, Definition.Truncate truncate) {
+    Context context = editor.context();
+    while (true) {
+      long version = context.store().tables().version();
+      List<Table> tables = find(editor.view(), truncate);
+      for (Table table : tables) {
+        context
+            .store()
+            .admit(new NamedLock(LockName.ofTable(table.spec().id()), LockMode.ACCESS_EXCLUSIVE));
+        context.locks().lockTable(table.spec(), LockMode.ACCESS_EXCLUSIVE);
+      }
+      if (context.store().tables().version() == version) {
+        return tables;
+      }
+    }
+  }
+
+  /** The named tables, and then those that refer to them. */
+  private static List<Table> find(Edit edit, Definition.Truncate truncate) {
+    List<Table> tables =
+        new ArrayList<>(truncate.tables().stream().map(edit::table).distinct().toList());
+    for (int i = 0; i < tables.size(); i++) {
+      for (Reference reference : edit.schema().referencesTo(tables.get(i))) {
+        Table child = reference.child();
+        if (tables.contains(child)) {
+          continue;
+        } else if (!truncate.isCascade()) {
+          throw SqlState.FEATURE_NOT_SUPPORTED
+              .error("cannot truncate a table referenced in a foreign key constraint")
+              .withDetail(
+                  "Table \"" + child.name() + "\" references \"" + tables.get(i).name() + "\".")
+              .withHint(
+                  "Truncate table \""
+                      + child.name()
+                      + "\" at the same time, or use TRUNCATE ... CASCADE.");
+        }
+
+        tables.add(child);
+      }
+    }
+    return tables;
+  }
+}

@@ -1,0 +1,160 @@
+package dev.isochrone.sql.lock;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.LockName;
+import dev.isochrone.sql.store.NamedLock;
+import dev.isochrone.sql.store.StoreLocks;
+import dev.isochrone.sql.syntax.LockMode;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Knows how long a session keeps each table and advisory lock. A lock of the transaction ends with
+ * that transaction or its savepoint. A lock of the session ends when it was unlocked as often as
+ * locked. Not thread-safe.
+ */
+public final class SessionLocks {
+  private static final int LOCKS_MAX = 20_000;
+
+  private final StoreLocks store;
+  private final Supplier<Duration> timeout;
+  private final Runnable checkCancelled;
+  private final Set<NamedLock> ofTransaction = new HashSet<>();
+  private final List<NamedLock> inOrder = new ArrayList<>();
+  private final Multiset<NamedLock> ofSession = HashMultiset.create();
+
+  /** The last changes of {@link #ofSession}, as far as they added locks. */
+  private final Deque<NamedLock> undoable = new ArrayDeque<>();
+
+  private long changeCount;
+
+  public SessionLocks(StoreLocks store, Supplier<Duration> timeout, Runnable checkCancelled) {
+    this.store = store;
+    this.timeout = timeout;
+    this.checkCancelled = checkCancelled;
+  }
+
+  /** Waits for the lock of a table, and keeps it for the transaction. */
+  public void lockTable(TableSpec table, LockMode mode) {
+    boolean unused =
+        lockForTransaction(new NamedLock(LockName.ofTable(table.id()), mode), /* waits= */ true);
+  }
+
+  /** Returns false if it would have to wait, and may not. */
+  public boolean lockForTransaction(NamedLock lock, boolean waits) {
+    boolean isGranted = acquire(lock, waits);
+    if (isGranted && ofTransaction.add(lock)) {
+      inOrder.add(lock);
+    }
+    return isGranted;
+  }
+
+  /** Returns false if it would have to wait, and may not. */
+  public boolean lockForSession(NamedLock lock, boolean waits) {
+    boolean isGranted = acquire(lock, waits);
+    if (isGranted) {
+      ofSession.add(lock);
+      changeCount++;
+      undoable.push(lock);
+      if (undoable.size() > LOCKS_MAX) {
+        undoable.removeLast();
+      }
+    }
+    return isGranted;
+  }
+
+  private boolean acquire(NamedLock lock, boolean waits) {
+    if (isHeld(lock)) {
+      return true;
+    } else if (!lock.name().isTable()
+        && ofTransaction.size() + ofSession.elementSet().size() >= LOCKS_MAX) {
+      throw SqlState.OUT_OF_MEMORY
+          .error("a session holds at most %s locks", LOCKS_MAX)
+          .withHint("Release advisory locks that are no longer needed.");
+    }
+    return store.acquire(lock, new StoreLocks.Patience(waits, timeout.get()), checkCancelled);
+  }
+
+  private boolean isHeld(NamedLock lock) {
+    return ofTransaction.contains(lock) || ofSession.contains(lock);
+  }
+
+  /** Takes back one {@link #lockForSession}. Returns false if there was none. */
+  public boolean unlock(NamedLock lock) {
+    boolean wasHeld = ofSession.remove(lock);
+    if (wasHeld) {
+      onUnlocked(List.of(lock));
+    }
+    return wasHeld;
+  }
+
+  /** Ends the locks of the session, and leaves those of the transaction. */
+  public void unlockAll() {
+    List<NamedLock> all = List.copyOf(ofSession.elementSet());
+    ofSession.clear();
+    if (!all.isEmpty()) {
+      onUnlocked(all);
+    }
+  }
+
+  private void onUnlocked(List<NamedLock> locks) {
+    changeCount++;
+    undoable.clear();
+    releaseUnheld(locks);
+  }
+
+  /** Names the present moment for {@link #rollBackTo}. A transaction begins at 0. */
+  public int savepoint() {
+    return inOrder.size();
+  }
+
+  /** Ends the locks that the transaction has taken after a savepoint. */
+  public void rollBackTo(int savepoint) {
+    List<NamedLock> later = inOrder.subList(savepoint, inOrder.size());
+    later.forEach(ofTransaction::remove);
+    releaseUnheld(later);
+    later.clear();
+  }
+
+  /** Names the present moment for {@link #undoSince}. */
+  public long mark() {
+    return changeCount;
+  }
+
+  /**
+   * Takes back the session's locks after a mark, so that statements can run again. Returns false,
+   * and does nothing, if they have released a lock, which others may have by now.
+   */
+  public boolean undoSince(long mark) {
+    if (changeCount - mark > undoable.size()) {
+      return false;
+    }
+    List<NamedLock> undone = new ArrayList<>();
+    for (; changeCount > mark; changeCount--) {
+      undone.add(undoable.pop());
+    }
+    undone.forEach(ofSession::remove);
+    releaseUnheld(undone);
+    return true;
+  }
+
+  /** Whether a lock would outlast a rollback. */
+  public boolean hasSessionLocks() {
+    return !ofSession.isEmpty();
+  }
+
+  private void releaseUnheld(List<NamedLock> locks) {
+    if (!locks.isEmpty()) {
+      store.release(locks.stream().filter(lock -> !isHeld(lock)).toList());
+    }
+  }
+}

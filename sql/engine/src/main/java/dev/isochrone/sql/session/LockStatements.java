@@ -1,0 +1,163 @@
+package dev.isochrone.sql.session;
+
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.sql.bind.Resolver;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.FunctionCall;
+import dev.isochrone.sql.function.Overloads;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.store.LockName;
+import dev.isochrone.sql.store.NamedLock;
+import dev.isochrone.sql.syntax.Control;
+import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.syntax.QualifiedName;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** {@code LOCK}, and the functions for advisory locks. */
+final class LockStatements {
+  /** The value of the type void. */
+  private static final String VOID = "";
+
+  private LockStatements() {}
+
+  /** Runs {@code LOCK}. */
+  static void run(Control.Lock lock, SessionContext context) {
+    requireLevel(context, "LOCK");
+
+    for (QualifiedName name : lock.tables()) {
+      withCurrent(
+          name,
+          context,
+          relation -> {
+            if (!(relation instanceof View) && !isPlainTable(relation)) {
+              throw SqlState.WRONG_OBJECT_TYPE.error(
+                  "cannot lock relation \"%s\"", relation.name());
+            }
+            lockRelation(relation, lock, context);
+          });
+    }
+  }
+
+  /** Locks the target of {@code COPY}, which has no plan. */
+  static void lockTarget(QualifiedName name, SessionContext context) {
+    withCurrent(
+        name,
+        context,
+        relation -> {
+          if (context.store().canSee(relation.spec())) {
+            context.locks().lockTable(relation.spec(), LockMode.ROW_EXCLUSIVE);
+          }
+        });
+  }
+
+  /** A name may mean another table after a wait for its lock. */
+  private static void withCurrent(
+      QualifiedName name, SessionContext context, Consumer<Relation> lock) {
+    Resolver resolver = new Resolver(context.library(), context);
+    Relation relation;
+    do {
+      relation = resolver.relation(name);
+      lock.accept(relation);
+    } while (resolver.relation(name).spec().id() != relation.spec().id());
+  }
+
+  private static boolean isPlainTable(Relation relation) {
+    return relation instanceof Table table && table.materialization().isEmpty();
+  }
+
+  private static void lockRelation(Relation relation, Control.Lock lock, Context context) {
+    if (relation instanceof View view) {
+      view.widths().keySet().stream()
+          .sorted()
+          .flatMap(oid -> context.schema().relation(oid).stream())
+          .forEach(used -> lockRelation(used, lock, context));
+    } else if (isPlainTable(relation)) {
+      NamedLock wanted = new NamedLock(LockName.ofTable(relation.spec().id()), lock.mode());
+      context.store().admit(wanted);
+      if (lock.mode().excludesWriters() && !relation.spec().attributes().hasDefinition()) {
+        throw SqlException.notSupported("this mode of LOCK for a table that SQL has not defined")
+            .withDetail("Writes through gRPC would not wait for it.");
+      } else if (!context.locks().lockForTransaction(wanted, !lock.isNoWait())) {
+        throw SqlState.LOCK_NOT_AVAILABLE.error(
+            "could not obtain lock on relation \"%s\"", relation.name());
+      }
+    }
+  }
+
+  static void define(Overloads functions) {
+    for (LockMode mode : List.of(LockMode.EXCLUSIVE, LockMode.SHARE)) {
+      String suffix = mode == LockMode.SHARE ? "_shared" : "";
+      defineForKey(
+          functions,
+          suffix + "(int8)",
+          call -> new NamedLock(new LockName(LockName.Kind.ADVISORY, call.integer(0)), mode));
+      defineForKey(functions, suffix + "(int4, int4)", call -> new NamedLock(pairOf(call), mode));
+    }
+    functions.scalar(
+        "pg_advisory_unlock_all() void volatile",
+        call -> {
+          contextOf(call).locks().unlockAll();
+          return VOID;
+        });
+  }
+
+  private static LockName pairOf(FunctionCall call) {
+    return new LockName(
+        LockName.Kind.ADVISORY_PAIR, (call.integer(0) << 32) | (call.integer(1) & 0xFFFF_FFFFL));
+  }
+
+  private static void defineForKey(
+      Overloads functions, String suffix, Function<FunctionCall, NamedLock> lockOf) {
+    for (String name : List.of("advisory_lock", "advisory_xact_lock")) {
+      boolean isForSession = name.equals("advisory_lock");
+      functions.scalar(
+          "pg_try_" + name + suffix + " bool volatile",
+          call -> lock(contextOf(call), lockOf.apply(call), isForSession, /* waits= */ false));
+      functions.scalar(
+          "pg_" + name + suffix + " void volatile",
+          call -> {
+            boolean unused =
+                lock(contextOf(call), lockOf.apply(call), isForSession, /* waits= */ true);
+            return VOID;
+          });
+    }
+    functions.scalar(
+        "pg_advisory_unlock" + suffix + " bool volatile",
+        call -> unlock(contextOf(call), lockOf.apply(call)));
+  }
+
+  private static boolean lock(
+      Context context, NamedLock lock, boolean isForSession, boolean waits) {
+    requireLevel(context, "an advisory lock");
+    context.store().admit(lock);
+    return isForSession
+        ? context.locks().lockForSession(lock, waits)
+        : context.locks().lockForTransaction(lock, waits);
+  }
+
+  private static boolean unlock(Context context, NamedLock lock) {
+    boolean wasHeld = context.locks().unlock(lock);
+    if (!wasHeld) {
+      context.notice(
+          SqlState.WARNING.error("you don't own a lock of type %s", lock.mode().label()));
+    }
+    return wasHeld;
+  }
+
+  private static void requireLevel(Context context, String what) {
+    if (!context.store().isOn(FormatFeature.NAMED_LOCKS)) {
+      throw SqlException.notSupported(what + " during an upgrade")
+          .withHint("Run 'isochrone upgrade finalize'.");
+    }
+  }
+
+  private static Context contextOf(FunctionCall call) {
+    return (Context) call.environment();
+  }
+}

@@ -1,0 +1,51 @@
+package dev.isochrone.zone.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** What table and advisory locks demand of a commit. */
+class NamedLockCommitsTest extends BankFixture {
+  @Test
+  void commit_leaseEndsWhileItsFirstCallIsUnderWay_hasNoEffect() {
+    Transaction late = transfer(banks.asia, ann, amy);
+    AtomicBoolean isLost = new AtomicBoolean();
+    late.locking().requireLease(() -> Optional.of(Refusals.ENDED).filter(any -> isLost.get()));
+    banks.network = call -> TwoBanks.Fate.DELAY;
+    var commit = commit(late);
+    isLost.set(true);
+
+    assertThat(codeOf(commit)).isEqualTo(RefusalCode.TRANSACTION_ENDED);
+    assertThat(balances(ann, amy)).containsExactly(10L, 10L);
+  }
+
+  @Test
+  void commit_ofASkippedGateway_isRefusedByTheLeaders() {
+    banks.eu.transactions.respect(
+        new NamedLocks() {
+          @Override
+          public Optional<List<TransactionId>> transactionsOf(TransactionId owner) {
+            return Optional.empty();
+          }
+
+          @Override
+          public boolean isFenced(TransactionId writer, int tableId) {
+            return writer.origin().equals(banks.asia.region.origin());
+          }
+        });
+
+    for (String to : List.of(amy, bob)) {
+      assertThat(codeOf(commit(transfer(banks.asia, ann, to))))
+          .isEqualTo(RefusalCode.TRANSACTION_CONFLICT);
+    }
+    done(commit(transfer(banks.eu, ann, bob)));
+    assertThat(balances(ann, amy, bob)).containsExactly(9L, 10L, 11L);
+  }
+}

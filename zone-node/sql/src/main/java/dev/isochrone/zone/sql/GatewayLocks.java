@@ -1,0 +1,59 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.sql.lock.Claims;
+import dev.isochrone.zone.sql.lock.LockEnvironment;
+import dev.isochrone.zone.sql.lock.LockKeeper;
+import dev.isochrone.zone.transaction.NamedLocks;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The owners of table and advisory locks at one node. Thread-safe; never blocks. */
+public final class GatewayLocks implements NamedLocks {
+  private final LockKeeper keeper;
+  private final Claims claims;
+  private final Map<TransactionId, OwnerLocks> owners = new ConcurrentHashMap<>();
+
+  public GatewayLocks(LockEnvironment cluster) {
+    this.keeper = new LockKeeper(cluster);
+    this.claims = new Claims(cluster, keeper);
+  }
+
+  public LockKeeper keeper() {
+    return keeper;
+  }
+
+  Claims claims() {
+    return claims;
+  }
+
+  void add(TransactionId id, OwnerLocks owner) {
+    owners.put(id, owner);
+  }
+
+  void remove(TransactionId id) {
+    owners.remove(id);
+  }
+
+  Optional<OwnerLocks> find(TransactionId id) {
+    return Optional.ofNullable(owners.get(id));
+  }
+
+  @Override
+  public boolean isFenced(TransactionId writer, int tableId) {
+    return keeper.isFenced(writer, tableId);
+  }
+
+  @Override
+  public Optional<List<TransactionId>> transactionsOf(TransactionId owner) {
+    return find(owner).map(OwnerLocks::transactionIds);
+  }
+
+  /** Renews the locks, and ends the sessions that have lost one. Call it once a second. */
+  public void renew() {
+    claims.renew();
+    owners.values().forEach(OwnerLocks::supervise);
+  }
+}

@@ -1,0 +1,124 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.zone.sql.lock.Claim;
+import dev.isochrone.zone.sql.lock.Claims;
+import dev.isochrone.zone.sql.lock.LockKeeper;
+import dev.isochrone.zone.sql.lock.OwnClaim;
+import dev.isochrone.zone.transaction.coordinator.Waits;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * One request for a table or advisory lock. Its calls block. After a failure, the caller withdraws
+ * the request.
+ */
+final class LockAttempt {
+  /** How long a bid waits for the outcome of later ones. */
+  private static final Duration BID_PATIENCE = Duration.ofSeconds(1);
+
+  private static final Duration QUEUE_PATIENCE = Duration.ofMillis(200);
+
+  /** Outlasts the time in which the keepers of a new home don't vote. */
+  private static final Duration NO_QUORUM_MAX = LockKeeper.EXPIRY.plusSeconds(3);
+
+  private static final Refusal NO_QUORUM =
+      Refusal.of(
+          RefusalCode.HOME_UNREACHABLE,
+          "no majority of the nodes in the lock's home region answers");
+
+  private final Claims claims;
+  private final OwnClaim own;
+  private final LockMode mode;
+  private Waiter waiter;
+  private HlcTimestamp since;
+  private List<TransactionId> blockers = List.of();
+
+  LockAttempt(Claims claims, OwnClaim own, LockMode mode, Waiter waiter) {
+    this.claims = claims;
+    this.own = own;
+    this.mode = mode;
+    this.waiter = waiter;
+    this.since = claims.nextTime();
+  }
+
+  /** Takes the lock if it is free. */
+  boolean bid() {
+    Claims.Round round = ask(new Claim.Request(mode, since, /* isBid= */ true), BID_PATIENCE);
+    if (round.vote().isFree()) {
+      var unused = waiter.await(claims.take(own, mode, round));
+    }
+    return round.vote().isFree();
+  }
+
+  /** Waits in the queue until a bid succeeds. A timeout of zero means no limit. */
+  void await(Supplier<Waits> ofTransaction, Duration timeout) {
+    limitTo(timeout);
+    while (!ask(new Claim.Request(mode, since, /* isBid= */ false), QUEUE_PATIENCE).vote().isFree()
+        || !bid()) {
+      Waits waits = ofTransaction.get();
+      if (!since.equals(HlcTimestamp.MIN)
+          && valueOf(waits.wouldCloseCycle(blockers, waiter.deadline()))) {
+        // The cycle is no deadlock if it ends when this request passes the queue.
+        since = HlcTimestamp.MIN;
+        waits.end();
+      } else {
+        Step.Ok unused = valueOf(waits.await(blockers, waiter.deadline()));
+      }
+    }
+  }
+
+  private void limitTo(Duration timeout) {
+    TimeLimit limit = TimeLimit.in(timeout, waiter.ticker());
+    Runnable checkCancelled = waiter.checkCancelled();
+    Runnable check =
+        () -> {
+          checkCancelled.run();
+          if (!timeout.isZero() && limit.isExpired()) {
+            throw SqlState.LOCK_NOT_AVAILABLE.error("canceling statement due to lock timeout");
+          }
+        };
+    waiter = new Waiter(waiter.ticker(), check, waiter.usedNanos());
+  }
+
+  /** Asks until the request is either free or blocked. */
+  private Claims.Round ask(Claim.Request request, Duration patience) {
+    waiter.checkCancelled().run();
+    Claims.Round round =
+        SqlErrors.valueOf(
+            waiter.repeat(
+                TimeLimit.in(NO_QUORUM_MAX, waiter.ticker()),
+                refusal -> {
+                  withdraw();
+                  return true;
+                },
+                deadline -> claims.ask(own, request, patience).thenApply(LockAttempt::ifDecided)));
+    blockers = round.vote().blockers();
+    return round;
+  }
+
+  /** A request that can't be decided must not hold up the statements of other regions. */
+  private void withdraw() {
+    var unused = waiter.await(claims.keepOnly(Map.of(own, own.get().held())));
+  }
+
+  private static Outcome<Claims.Round> ifDecided(Claims.Round round) {
+    return round.vote().isValid() || !round.vote().blockers().isEmpty()
+        ? Outcome.done(round)
+        : Outcome.refused(NO_QUORUM);
+  }
+
+  private <T> T valueOf(Step<T> step) {
+    return SqlErrors.valueOf(waiter.await(step.future()));
+  }
+}

@@ -1,0 +1,299 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.TransactionLimits;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.sql.activity.LockState;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.LockName;
+import dev.isochrone.sql.store.NamedLock;
+import dev.isochrone.sql.store.StoreLocks;
+import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.sql.lock.Claim;
+import dev.isochrone.zone.sql.lock.Claims;
+import dev.isochrone.zone.sql.lock.OwnClaim;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.coordinator.Waits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** The table and advisory locks of one connection, or of one transaction of gRPC. */
+final class OwnerLocks implements StoreLocks {
+  private static final Refusal LOST =
+      Refusal.of(
+          RefusalCode.TRANSACTION_ENDED,
+          "terminating connection because its node could not renew a table or advisory lock");
+
+  /** Spares a session with many locks a look at each of them in each statement. */
+  private static final Duration CHECK_AGE_MAX = Duration.ofMillis(100);
+
+  private final StoreContext context;
+  private final Claims claims;
+  private final Waiter waiter;
+  private final Map<LockName, OwnClaim> byName = new ConcurrentHashMap<>();
+
+  private final ConnectionTransactions transactions;
+  private final TransactionId id;
+
+  private volatile boolean isRegistered;
+  private volatile Consumer<SqlException> onLoss = error -> {};
+  private volatile TimeLimit nextCheck;
+  private volatile boolean isLost;
+  private volatile boolean isClosed;
+
+  private OwnerLocks(
+      StoreContext context, TransactionId id, ConnectionTransactions transactions, Waiter waiter) {
+    this.id = id;
+    this.transactions = transactions;
+    this.context = context;
+    this.claims = context.locks().claims();
+    this.waiter = waiter;
+    this.nextCheck = TimeLimit.in(Duration.ZERO, waiter.ticker());
+  }
+
+  /**
+   * Its id has a random time long ago. So the youngest id of a deadlock is never this one, but that
+   * of a transaction, which can give up.
+   */
+  static OwnerLocks ofConnection(
+      StoreContext context, ConnectionTransactions transactions, Waiter waiter) {
+    NodeParts node = context.node();
+    HlcTimestamp longAgo = LockState.timeOfConnection(node.random().getAsLong());
+    return new OwnerLocks(
+        context,
+        new TransactionId(longAgo, node.region().origin(), node.self().id()),
+        transactions,
+        waiter);
+  }
+
+  /** The locks of a transaction of gRPC. They end with it. */
+  static StoreLocks ofTransaction(StoreContext context, Transaction transaction, Waiter waiter) {
+    OwnerLocks locks =
+        context
+            .locks()
+            .find(transaction.id())
+            .orElseGet(
+                () ->
+                    new OwnerLocks(
+                        context,
+                        transaction.id(),
+                        new ConnectionTransactions(context.coordinator()),
+                        waiter));
+    if (!locks.isRegistered) {
+      locks.register();
+      locks.transactions.add(transaction);
+      transaction.onEnd(locks::close);
+    }
+    return (lock, patience, ignored) -> {
+      if (lock.mode().isStrong()) {
+        throw SqlException.notSupported("an advisory lock in a write through gRPC");
+      }
+      return locks.acquire(lock, patience, waiter.checkCancelled());
+    };
+  }
+
+  private void register() {
+    if (!isRegistered) {
+      isRegistered = true;
+      context.locks().add(id, this);
+    }
+  }
+
+  List<TransactionId> transactionIds() {
+    return transactions.open().stream().map(Transaction::id).toList();
+  }
+
+  @Override
+  public boolean acquire(NamedLock lock, Patience patience, Runnable checkCancelled) {
+    if (lock.mode().isStrong() && !FormatFeature.NAMED_LOCKS.isOn(context.node().formatLevel())) {
+      return true; // Only TRUNCATE comes here, and its commit validates what it has deleted.
+    }
+    boolean unused = waiter.await(context.locks().keeper().started());
+    register();
+    OwnClaim own = byName.computeIfAbsent(lock.name(), name -> claims.create(id, name));
+    boolean isGranted = false;
+    try {
+      isGranted =
+          own.get().held().contains(lock.mode())
+              || own.takeIfUncontended(lock.mode())
+              || request(own, lock, patience, checkCancelled);
+      return isGranted;
+    } finally {
+
+      if (isClosed) {
+        keepOnly(Map.of(own, Set.of()));
+      } else if (!isGranted) {
+        release(List.of(lock));
+      }
+    }
+  }
+
+  private boolean request(
+      OwnClaim own, NamedLock lock, Patience patience, Runnable checkCancelled) {
+    if (lock.name().isTable() && lock.mode().isStrong()) {
+      own.setTableHomes(
+          context
+              .directory()
+              .table((int) lock.name().key())
+              .<Set<Region>>map(table -> context.homes(table, ScanRange.ALL))
+              .orElse(Set.of()));
+    }
+    var next =
+        new LockAttempt(
+            claims,
+            own,
+            lock.mode(),
+            new Waiter(waiter.ticker(), checkCancelled, waiter.usedNanos()));
+
+    boolean isGranted = next.bid();
+    if (isGranted || !patience.waits()) {
+      return isGranted;
+    }
+    List<Transaction> before = transactions.open();
+    try {
+      next.await(this::waits, patience.timeout());
+      return true;
+    } finally {
+      before.forEach(transaction -> transaction.locking().waits().end());
+      transactions.open().stream()
+          .filter(each -> !before.contains(each))
+          .forEach(Transaction::rollBack);
+    }
+  }
+
+  /** Only a transaction can wait, so a connection without one begins one for the wait. */
+  private Waits waits() {
+    var options = new Transaction.Options(Optional.empty(), /* locksAll= */ false);
+    return transactions.open().stream()
+        .findFirst()
+        .orElseGet(() -> transactions.begin(options, waiter))
+        .locking()
+        .waits();
+  }
+
+  @Override
+  public void release(List<NamedLock> locks) {
+    Map<OwnClaim, Set<LockMode>> kept = new HashMap<>();
+    for (NamedLock lock : locks) {
+      OwnClaim own = byName.get(lock.name());
+      if (own != null) {
+        kept.computeIfAbsent(own, any -> Sets.newEnumSet(own.get().held(), LockMode.class))
+            .remove(lock.mode());
+      }
+    }
+    keepOnly(kept);
+  }
+
+  private void keepOnly(Map<OwnClaim, Set<LockMode>> kept) {
+    kept.forEach(
+        (own, modes) -> {
+          if (own.isLost()) {
+            lose();
+          }
+          if (modes.isEmpty()) {
+            byName.remove(own.get().name());
+          }
+        });
+    boolean unused = Waiter.endsSoon(claims.keepOnly(kept));
+  }
+
+  /** Lets a commit fail if a lock is lost before its rows are prepared. */
+  void guard(Transaction transaction) {
+    if (Iterables.any(byName.values(), own -> own.get().holdsStrong())) {
+      transaction.locking().requireLease(this::findLoss);
+    }
+  }
+
+  /** Ends the session if it has lost a lock, or keeps a table locked while idle. Thread-safe. */
+  void supervise() {
+    if (findLoss().isEmpty()
+        && waiter.idleFor().compareTo(TransactionLimits.AGE_MAX) >= 0
+        && Iterables.any(byName.values(), own -> own.get().excludesWriters())) {
+      onLoss.accept(
+          SqlState.ADMIN_SHUTDOWN.error(
+              "terminating connection after %s minutes in which it was idle and kept a table locked",
+              TransactionLimits.AGE_MAX.toMinutes()));
+    }
+  }
+
+  private Optional<Refusal> findLoss() {
+    if (nextCheck.isExpired()) {
+      TimeLimit next = TimeLimit.in(CHECK_AGE_MAX, waiter.ticker());
+      if (Iterables.any(byName.values(), OwnClaim::isLost)) {
+        lose();
+      }
+      nextCheck = next;
+    }
+    return isLost ? Optional.of(LOST) : Optional.empty();
+  }
+
+  private void lose() {
+    isLost = true;
+    onLoss.accept(lossError());
+  }
+
+  @Override
+  public void checkHeld() {
+    if (findLoss().isPresent()) {
+      throw lossError();
+    }
+  }
+
+  private static SqlException lossError() {
+    return SqlState.ADMIN_SHUTDOWN
+        .error("%s", LOST.message())
+        .withHint("Connect again. Another session may have the lock now.");
+  }
+
+  @Override
+  public void onLoss(Consumer<SqlException> listener) {
+    onLoss = listener;
+  }
+
+  /** With only weak locks it does not block, and any thread may call it. */
+  @Override
+  public void close() {
+    isClosed = true;
+    keepOnly(Maps.toMap(byName.values(), own -> Set.of()));
+    context.locks().remove(id);
+  }
+
+  /** The blockers are in the state of the transaction that waits. Thread-safe. */
+  LockState state() {
+    List<LockState.Lock> locks = new ArrayList<>();
+    for (OwnClaim own : byName.values()) {
+      Claim claim = own.get();
+      claim.held().forEach(mode -> locks.add(describe(claim, mode)));
+      claim.request().ifPresent(request -> locks.add(describe(claim, request.mode())));
+    }
+    return locks.isEmpty() ? LockState.NONE : new LockState(List.of(id), List.of(), locks);
+  }
+
+  private static LockState.Lock describe(Claim claim, LockMode mode) {
+    LockState.Kind kind =
+        switch (claim.name().kind()) {
+          case TABLE -> LockState.Kind.TABLE;
+          case ADVISORY -> LockState.Kind.ADVISORY;
+          case ADVISORY_PAIR -> LockState.Kind.ADVISORY_PAIR;
+        };
+    return new LockState.Lock(kind, claim.name().key(), mode.label(), claim.held().contains(mode));
+  }
+}

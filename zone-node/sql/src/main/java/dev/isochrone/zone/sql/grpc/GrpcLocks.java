@@ -1,0 +1,213 @@
+package dev.isochrone.zone.sql.grpc;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.api.internal.v1.CollectedClaims;
+import dev.isochrone.api.internal.v1.LockClaimsRequest;
+import dev.isochrone.api.internal.v1.PublishedClaims;
+import dev.isochrone.api.internal.v1.SqlLocksGrpc;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.server.Services;
+import dev.isochrone.server.directory.ControllerClient;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.sql.lock.Claim;
+import dev.isochrone.zone.sql.lock.LockEnvironment;
+import dev.isochrone.zone.sql.lock.LockPeer;
+import dev.isochrone.zone.sql.lock.Vote;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Both ends of {@code isochrone.internal.v1.SqlLocks}, and the keepers by a node's directory. */
+final class GrpcLocks implements LockEnvironment {
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
+
+  private final NodeParts node;
+  private volatile Members members;
+
+  private record Members(
+      long version, Map<NodeId, NodeEntry> nodes, Map<Region, Set<NodeId>> regions, Region home) {
+    static Members of(Directory directory) {
+      Map<NodeId, NodeEntry> nodes = new TreeMap<>();
+      Map<Region, Set<NodeId>> regions = new TreeMap<>();
+      directory
+          .regions()
+          .forEach(
+              (region, entry) -> {
+                nodes.putAll(entry.nodes());
+                if (!directory.overrides().versions().failovers().containsKey(region)) {
+                  regions.put(region, entry.nodes().keySet());
+                }
+              });
+      Region oldest =
+          directory.regions().values().stream()
+              .filter(entry -> regions.containsKey(entry.region()))
+              .min(Comparator.comparing(RegionEntry::origin))
+              .map(RegionEntry::region)
+              .orElse(directory.regions().firstKey());
+      return new Members(directory.version(), nodes, regions, oldest);
+    }
+  }
+
+  GrpcLocks(NodeParts node) {
+    this.node = node;
+    this.members = Members.of(node.directory().get());
+  }
+
+  private Members members() {
+    Directory directory = node.directory().get();
+    Members known = members;
+    if (known.version() != directory.version()) {
+      known = Members.of(directory);
+      members = known;
+    }
+    return known;
+  }
+
+  @Override
+  public NodeId self() {
+    return node.self().id();
+  }
+
+  @Override
+  public Ticker ticker() {
+    return node.ticker();
+  }
+
+  @Override
+  public HlcTimestamp now() {
+    return node.clock().now();
+  }
+
+  @Override
+  public Set<NodeId> nodes() {
+    return members().nodes().keySet();
+  }
+
+  @Override
+  public Map<Region, Set<NodeId>> regions() {
+    return members().regions();
+  }
+
+  @Override
+  public Region advisoryHome() {
+    return members().home();
+  }
+
+  @Override
+  public boolean servesAdvisoryHome() {
+    int homeVersion = node.directory().get().overrides().versions().current();
+    return advisoryHome().equals(node.region().region())
+        && node.controllers().checkLease(homeVersion).isEmpty();
+  }
+
+  @Override
+  public LockPeer peer(NodeId other) {
+    return new LockPeer() {
+      @Override
+      public CompletableFuture<Optional<Vote>> ask(Claim claim, Duration patience) {
+        return call(
+            other, SqlLocksGrpc.getAskMethod(), List.of(claim), patience, LockWire::fromProto);
+      }
+
+      @Override
+      public CompletableFuture<Optional<Boolean>> publish(List<Claim> claims) {
+        return call(
+            other,
+            SqlLocksGrpc.getPublishMethod(),
+            claims,
+            Duration.ZERO,
+            PublishedClaims::getHome);
+      }
+
+      @Override
+      public CompletableFuture<Optional<List<Claim>>> collect() {
+        return call(
+            other,
+            SqlLocksGrpc.getCollectMethod(),
+            List.of(),
+            Duration.ZERO,
+            answer -> LockWire.fromProto(answer.getClaimList()));
+      }
+    };
+  }
+
+  private <A, T> CompletableFuture<Optional<T>> call(
+      NodeId to,
+      MethodDescriptor<LockClaimsRequest, A> method,
+      List<Claim> claims,
+      Duration patience,
+      Function<A, T> read) {
+    NodeEntry other = members().nodes().get(to);
+    if (other == null) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    LockClaimsRequest request =
+        LockClaimsRequest.newBuilder()
+            .setClusterId(node.cluster().hex())
+            .addAllClaim(Lists.transform(claims, LockWire::toProto))
+            .setPatienceMillis((int) patience.toMillis())
+            .build();
+    return new ControllerClient(node.channels(), List.of(Address.of(other.internal())), SILENCE_MAX)
+        .callAny(method, request)
+        .thenApply(answer -> answer.toOptional().map(read));
+  }
+
+  void serve(Services servers, LockPeer keeper) {
+    servers.add(
+        SqlLocksGrpc.getAskMethod(),
+        request ->
+            done(
+                keeper.ask(
+                    claimsOf(request).get(0), Duration.ofMillis(request.getPatienceMillis()))),
+        (Vote vote) -> LockWire.toProto(vote));
+    servers.add(
+        SqlLocksGrpc.getPublishMethod(),
+        request -> done(keeper.publish(claimsOf(request))),
+        isHome -> PublishedClaims.newBuilder().setHome(isHome).build());
+    servers.add(
+        SqlLocksGrpc.getCollectMethod(),
+        request -> {
+          checkCluster(request);
+          return done(keeper.collect());
+        },
+        claims ->
+            CollectedClaims.newBuilder()
+                .addAllClaim(Lists.transform(claims, LockWire::toProto))
+                .build());
+  }
+
+  private List<Claim> claimsOf(LockClaimsRequest request) throws RefusedException {
+    checkCluster(request);
+    return FieldPath.of("claim").construct(() -> LockWire.fromProto(request.getClaimList()));
+  }
+
+  private void checkCluster(LockClaimsRequest request) throws RefusedException {
+    if (!request.getClusterId().equals(node.cluster().hex())) {
+      throw Refusal.of(RefusalCode.WRONG_CLUSTER, "this node belongs to another cluster")
+          .asException();
+    }
+  }
+
+  private static <T> CompletableFuture<Outcome<T>> done(CompletableFuture<Optional<T>> answer) {
+    return answer.thenApply(value -> Outcome.done(value.orElseThrow()));
+  }
+}

@@ -1,0 +1,274 @@
+package dev.isochrone.zone.sql.lock;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.sql.store.LockName;
+import dev.isochrone.sql.syntax.LockMode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Sends the claims of one gateway to their keepers, and renews them. One thread at a time may
+ * change a claim. Thread-safe; never blocks.
+ */
+public final class Claims {
+  private static final int CLAIMS_PER_CALL_MAX = 2_000;
+  private static final Duration SILENCE_MIN = Duration.ofSeconds(1);
+  private static final Duration SILENCE_MEMORY = Duration.ofSeconds(3);
+
+  /** Over a longer time, a holder's majority could shift between the votes. */
+  private static final Duration ROUND_MAX = LockKeeper.EXPIRY.minus(OwnClaim.LEASE);
+
+  private final LockEnvironment cluster;
+  private final LockKeeper local;
+  private final AtomicLong lastVersion = new AtomicLong();
+  private final Set<OwnClaim> strong = ConcurrentHashMap.newKeySet();
+  private final Queue<MissedRelease> missed = new ConcurrentLinkedQueue<>();
+
+  /** The nodes for which a request has just waited in vain. The next ones don't wait again. */
+  private final Map<NodeId, TimeLimit> silent = new ConcurrentHashMap<>();
+
+  private record MissedRelease(NodeId keeper, Claim claim, TimeLimit expiry) {}
+
+  /** The answers to one request. */
+  public record Round(Vote vote, Set<NodeId> accepting, TimeLimit lease) {}
+
+  public Claims(LockEnvironment cluster, LockKeeper local) {
+    this.cluster = cluster;
+    this.local = local;
+  }
+
+  /** An empty claim. */
+  public OwnClaim create(TransactionId owner, LockName name) {
+    return new OwnClaim(cluster, local, this::nextTime, owner, name);
+  }
+
+  /** The present, and after all earlier results. */
+  public HlcTimestamp nextTime() {
+    return new HlcTimestamp(
+        lastVersion.accumulateAndGet(
+            cluster.now().packed(), (last, now) -> Math.max(last + 1, now)));
+  }
+
+  /** Puts a request to its keepers. It stays until {@link #take} or {@link #keepOnly}. */
+  public CompletableFuture<Round> ask(OwnClaim own, Claim.Request request, Duration patience) {
+    own.change(own.get().held(), Optional.of(request));
+    Claim claim = own.get();
+    TimeLimit lease = in(OwnClaim.LEASE);
+    if (!request.mode().isStrong()) {
+      return local
+          .ask(claim, patience)
+          .thenApply(
+              vote ->
+                  new Round(
+                      new Vote(vote.orElseThrow().blockers(), /* isValid= */ true),
+                      Set.of(),
+                      lease));
+    }
+    strong.add(own);
+    TimeLimit end = in(ROUND_MAX);
+    return gather(
+            own.keepers(),
+            keeper -> askKeeper(keeper, claim, patience),
+            votes -> isDecided(own, votes))
+        .thenApply(
+            votes ->
+                new Round(
+                    count(own, votes, end),
+                    voters(votes, vote -> claim.name().isTable() || vote.isFree()),
+                    lease));
+  }
+
+  private CompletableFuture<Optional<Vote>> askKeeper(
+      NodeId keeper, Claim claim, Duration patience) {
+    TimeLimit slow = in(SILENCE_MIN);
+    return peer(keeper)
+        .ask(claim, patience)
+        .thenApply(
+            vote -> {
+              if (vote.isEmpty() && slow.isExpired()) {
+                silent.put(keeper, in(SILENCE_MEMORY));
+              } else {
+                silent.remove(keeper);
+              }
+              return vote;
+            });
+  }
+
+  private boolean isDecided(OwnClaim own, Map<NodeId, Vote> votes) {
+    if (own.get().name().isTable()) {
+      return own.isQuorum(votes.keySet())
+          && silent.keySet().containsAll(Sets.difference(own.keepers(), votes.keySet()));
+    }
+    return own.isQuorum(voters(votes, Vote::isFree))
+        || own.isQuorum(voters(votes, vote -> !vote.blockers().isEmpty()));
+  }
+
+  /** Only its gateway knows a weak lock, so any one keeper can block a request for a table. */
+  private static Vote count(OwnClaim own, Map<NodeId, Vote> votes, TimeLimit end) {
+    boolean isValid = !end.isExpired() && own.isQuorum(voters(votes, Vote::isFree));
+    return new Vote(
+        isValid && !own.get().name().isTable()
+            ? List.of()
+            : votes.values().stream().flatMap(vote -> vote.blockers().stream()).distinct().toList(),
+        isValid);
+  }
+
+  private static Set<NodeId> voters(Map<NodeId, Vote> votes, Predicate<Vote> isCounted) {
+    return Maps.filterValues(votes, isCounted::test).keySet();
+  }
+
+  /** Takes the mode of a bid that was free. Completes when the skipped nodes are fenced. */
+  public CompletableFuture<?> take(OwnClaim own, LockMode mode, Round bid) {
+    if (mode.isStrong()) {
+      own.onAccepted(bid.accepting(), bid.lease());
+    }
+    own.change(own.heldWith(mode), Optional.empty());
+    CompletableFuture<?> published = publish(own.get().isStrong() ? List.of(own) : List.of());
+    return own.get().skipped().isEmpty() ? CompletableFuture.completedFuture(true) : published;
+  }
+
+  /** Withdraws requests, and releases all other modes. Completes when a bid would not meet them. */
+  public CompletableFuture<?> keepOnly(Map<OwnClaim, Set<LockMode>> kept) {
+    List<OwnClaim> published = new ArrayList<>();
+    kept.forEach(
+        (own, modes) -> {
+          if (own.get().isStrong()) {
+            published.add(own);
+          }
+          own.change(modes, Optional.empty());
+        });
+    for (OwnClaim own : published) {
+      if (!own.get().isStrong()) {
+        strong.remove(own);
+      }
+    }
+    return publish(published);
+  }
+
+  /** Call it once a second. */
+  public void renew() {
+    silent.values().removeIf(TimeLimit::isExpired);
+    strong.forEach(OwnClaim::skipSilent);
+    var unused = publish(strong.stream().filter(own -> !own.isLost()).toList());
+    ListMultimap<NodeId, MissedRelease> byKeeper = ArrayListMultimap.create();
+    for (MissedRelease next = missed.poll(); next != null; next = missed.poll()) {
+      if (!next.expiry().isExpired()) {
+        byKeeper.put(next.keeper(), next);
+      }
+    }
+    for (NodeId keeper : byKeeper.keySet()) {
+      Lists.partition(byKeeper.get(keeper), CLAIMS_PER_CALL_MAX)
+          .forEach(some -> repeat(keeper, some));
+    }
+  }
+
+  private void repeat(NodeId keeper, List<MissedRelease> releases) {
+    var unused =
+        peer(keeper)
+            .publish(Lists.transform(releases, MissedRelease::claim))
+            .thenAccept(answer -> missed.addAll(answer.isEmpty() ? releases : List.of()));
+  }
+
+  private CompletableFuture<?> publish(List<OwnClaim> all) {
+    if (all.isEmpty()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return CompletableFuture.allOf(
+        all.stream()
+            .collect(Collectors.partitioningBy(own -> own.get().name().isTable()))
+            .values()
+            .stream()
+            .flatMap(ofOneKind -> Lists.partition(ofOneKind, CLAIMS_PER_CALL_MAX).stream())
+            .map(this::publishAlike)
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Publishes claims with the same keepers. It does not wait for skipped ones again. */
+  private CompletableFuture<?> publishAlike(List<OwnClaim> some) {
+    OwnClaim first = some.get(0);
+    Set<NodeId> awaited =
+        Sets.union(Sets.difference(first.keepers(), first.get().skipped()), first.informed());
+    return gather(
+        first.keepers(),
+        keeper -> publishTo(keeper, some),
+        answers ->
+            first.get().name().isTable()
+                ? answers.keySet().containsAll(awaited)
+                : first.isQuorum(answers.keySet()));
+  }
+
+  private CompletableFuture<Optional<Boolean>> publishTo(NodeId keeper, List<OwnClaim> some) {
+    TimeLimit lease = in(OwnClaim.LEASE);
+    List<Claim> sent = some.stream().map(own -> own.get().forOthers()).toList();
+    return peer(keeper)
+        .publish(sent)
+        .thenApply(
+            isHome -> {
+              for (int i = 0; i < sent.size(); i++) {
+                Claim claim = sent.get(i);
+                if (isHome.isEmpty() && claim.isEmpty()) {
+                  missed.add(new MissedRelease(keeper, claim, in(LockKeeper.EXPIRY)));
+                } else if (isHome.isPresent()
+                    && claim.holdsStrong()
+                    && (isHome.get() || claim.name().isTable())) {
+                  some.get(i).onRenewed(keeper, lease);
+                }
+              }
+              return isHome;
+            });
+  }
+
+  /** Completes when the answers are enough, or no more will come. */
+  private static <T> CompletableFuture<Map<NodeId, T>> gather(
+      Set<NodeId> nodes,
+      Function<NodeId, CompletableFuture<Optional<T>>> call,
+      Predicate<Map<NodeId, T>> isEnough) {
+    Map<NodeId, T> answers = new ConcurrentHashMap<>();
+    CompletableFuture<Map<NodeId, T>> result = new CompletableFuture<>();
+    List<CompletableFuture<?>> calls = new ArrayList<>();
+    for (NodeId node : nodes) {
+      calls.add(
+          call.apply(node)
+              .thenAccept(
+                  answer -> {
+                    answer.ifPresent(value -> answers.put(node, value));
+                    if (!result.isDone() && isEnough.test(answers)) {
+                      result.complete(new HashMap<>(answers));
+                    }
+                  }));
+    }
+    var unused =
+        CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+            .whenComplete((any, failure) -> result.complete(answers));
+    return result;
+  }
+
+  private LockPeer peer(NodeId node) {
+    return node.equals(cluster.self()) ? local : cluster.peer(node);
+  }
+
+  private TimeLimit in(Duration time) {
+    return TimeLimit.in(time, cluster.ticker());
+  }
+}

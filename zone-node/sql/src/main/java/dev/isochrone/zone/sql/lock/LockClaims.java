@@ -1,0 +1,120 @@
+package dev.isochrone.zone.sql.lock;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.sql.syntax.LockMode;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** The claims on one lock at one keeper, and who waits for whom. Not thread-safe. */
+final class LockClaims {
+  private static final Comparator<Claim> QUEUE_ORDER =
+      Comparator.comparing((Claim claim) -> requestOf(claim).since()).thenComparing(Claim::owner);
+
+  /** They are apart so that an ordinary statement need not look at all the others. */
+  private final Map<TransactionId, Claim> weak = new HashMap<>();
+
+  private final Map<TransactionId, Claim> strong = new LinkedHashMap<>();
+  private final Map<TransactionId, Question> questions = new HashMap<>();
+
+  private record Question(Claim claim, CompletableFuture<Boolean> decided) {}
+
+  void put(Claim claim) {
+    if (claim.isStrong()) {
+      weak.remove(claim.owner());
+      strong.put(claim.owner(), claim);
+    } else {
+      remove(claim.owner());
+      if (!claim.isEmpty()) {
+        weak.put(claim.owner(), claim);
+      }
+    }
+  }
+
+  void remove(TransactionId owner) {
+    weak.remove(owner);
+    strong.remove(owner);
+  }
+
+  boolean isEmpty() {
+    return weak.isEmpty() && strong.isEmpty();
+  }
+
+  Collection<Claim> strong() {
+    return strong.values();
+  }
+
+  /**
+   * The future is done if the request is decided. Otherwise {@link #takeDecided} returns it later.
+   */
+  CompletableFuture<Boolean> await(Claim claim) {
+    if (isDecided(claim)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    Question question = new Question(claim, new CompletableFuture<>());
+    questions.put(claim.owner(), question);
+    return question.decided();
+  }
+
+  /** The caller completes these futures outside its monitor. */
+  List<CompletableFuture<Boolean>> takeDecided() {
+    if (questions.isEmpty()) {
+      return List.of();
+    }
+    List<Question> decided =
+        questions.values().stream()
+            .filter(each -> each.decided().isDone() || isDecided(each.claim()))
+            .toList();
+    decided.forEach(each -> questions.remove(each.claim().owner()));
+    return Lists.transform(decided, Question::decided);
+  }
+
+  /** Of two bids, the later one fails at once. The earlier one waits to see if it really does. */
+  private boolean isDecided(Claim claim) {
+    return obstacles(claim).findAny().isEmpty()
+        || (requestOf(claim).isBid()
+            && obstacles(claim).anyMatch(other -> holds(other, claim) || isAhead(other, claim)));
+  }
+
+  /** See {@link Vote#blockers}. */
+  List<TransactionId> blockers(Claim claim) {
+    List<TransactionId> holders =
+        obstacles(claim).filter(other -> holds(other, claim)).map(Claim::owner).toList();
+    return holders.isEmpty()
+        ? obstacles(claim).min(QUEUE_ORDER).map(Claim::owner).stream().toList()
+        : holders;
+  }
+
+  private Stream<Claim> obstacles(Claim claim) {
+    LockMode mode = requestOf(claim).mode();
+    return Stream.concat(
+            strong.values().stream(), mode.isStrong() ? weak.values().stream() : Stream.empty())
+        .filter(other -> !other.owner().equals(claim.owner()))
+        .filter(other -> holds(other, claim) || competes(other, claim));
+  }
+
+  private static boolean holds(Claim other, Claim claim) {
+    return other.excludes(requestOf(claim).mode());
+  }
+
+  private static boolean competes(Claim other, Claim claim) {
+    return other.request().isPresent()
+        && requestOf(other).mode().conflictsWith(requestOf(claim).mode())
+        && (requestOf(other).isBid() || isAhead(other, claim));
+  }
+
+  /** A holder passes the requests that wait for it. */
+  private static boolean isAhead(Claim other, Claim claim) {
+    return QUEUE_ORDER.compare(other, claim) < 0 && !claim.excludes(requestOf(other).mode());
+  }
+
+  private static Claim.Request requestOf(Claim claim) {
+    return claim.request().orElseThrow();
+  }
+}

@@ -1,0 +1,30 @@
+package dev.isochrone.zone.sql.lock;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import java.util.Map;
+import java.util.Set;
+
+/** The cluster as the locks of one node see it. Thread-safe; never blocks. */
+public interface LockEnvironment {
+  NodeId self();
+
+  Ticker ticker();
+
+  HlcTimestamp now();
+
+  /** All nodes, also those of regions that were failed over. */
+  Set<NodeId> nodes();
+
+  /** The nodes of each region that is not failed over. */
+  Map<Region, Set<NodeId>> regions();
+
+  Region advisoryHome();
+
+  /** Whether this node is in that region, and may serve it. */
+  boolean servesAdvisoryHome();
+
+  LockPeer peer(NodeId other);
+}

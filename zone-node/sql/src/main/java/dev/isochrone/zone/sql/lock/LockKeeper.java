@@ -1,0 +1,232 @@
+package dev.isochrone.zone.sql.lock;
+
+import com.google.common.collect.Maps;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.sql.store.LockName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Keeps the claims that reach one node, and votes on their requests. Thread-safe; never blocks. */
+public final class LockKeeper implements LockPeer {
+  /** How long the claim of another node lasts without a renewal. */
+  public static final Duration EXPIRY = Duration.ofSeconds(12);
+
+  private static final Duration FENCE_AGE_MAX = Duration.ofDays(1);
+
+  private record Id(TransactionId owner, LockName name) {}
+
+  /** It outlasts a release, so that a late message can't bring the claim back. */
+  private record Received(HlcTimestamp version, TimeLimit expiry) {}
+
+  private record Skipped(NodeId node, LockName table) {}
+
+  private final LockEnvironment cluster;
+
+  @GuardedBy("this") private final Map<LockName, LockClaims> locks = new HashMap<>();
+
+  @GuardedBy("this") private final Map<Id, Received> received = new HashMap<>();
+
+  /** The last claim that has skipped a node. */
+  private final Map<Skipped, Received> fences = new ConcurrentHashMap<>();
+
+  /** The nodes whose claims this one may have forgotten when it restarted. */
+  private final Set<NodeId> uncollected = ConcurrentHashMap.newKeySet();
+
+  private final TimeLimit forgottenExpiry;
+  private final CompletableFuture<Boolean> started = new CompletableFuture<>();
+
+  @GuardedBy("this") private Region home;
+
+  @GuardedBy("this") private TimeLimit formerHomeExpiry;
+
+  public LockKeeper(LockEnvironment cluster) {
+    this.cluster = cluster;
+    this.forgottenExpiry = TimeLimit.in(EXPIRY, cluster.ticker());
+    this.home = cluster.advisoryHome();
+    this.formerHomeExpiry = TimeLimit.in(Duration.ZERO, cluster.ticker());
+    uncollected.addAll(cluster.nodes());
+    uncollected.remove(cluster.self());
+  }
+
+  /** Completes when each other node has had the chance to name its locks. */
+  public CompletableFuture<Boolean> started() {
+    return started;
+  }
+
+  @Override
+  public CompletableFuture<Optional<Vote>> ask(Claim claim, Duration patience) {
+    if (!isOwn(claim)) {
+      put(claim);
+    }
+    return await(claim)
+        .completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS)
+        .thenApply(any -> Optional.of(vote(claim)));
+  }
+
+  private synchronized CompletableFuture<Boolean> await(Claim claim) {
+    return find(claim.name()).await(claim);
+  }
+
+  private synchronized Vote vote(Claim claim) {
+    followHome();
+    boolean isValid =
+        uncollected.isEmpty()
+            && (claim.name().isTable()
+                || (cluster.servesAdvisoryHome() && formerHomeExpiry.isExpired()));
+    return new Vote(find(claim.name()).blockers(claim), isValid);
+  }
+
+  private synchronized LockClaims find(LockName name) {
+    return Objects.requireNonNullElseGet(locks.get(name), LockClaims::new);
+  }
+
+  @Override
+  public CompletableFuture<Optional<Boolean>> publish(List<Claim> claims) {
+    claims.stream().filter(claim -> !isOwn(claim)).forEach(this::put);
+    return CompletableFuture.completedFuture(Optional.of(cluster.servesAdvisoryHome()));
+  }
+
+  @Override
+  public synchronized CompletableFuture<Optional<List<Claim>>> collect() {
+    return CompletableFuture.completedFuture(
+        Optional.of(
+            locks.values().stream()
+                .flatMap(lock -> lock.strong().stream())
+                .filter(this::isOwn)
+                .toList()));
+  }
+
+  /** Stores a weak claim of this node, unless its lock has a strong one. */
+  synchronized boolean putIfUncontended(Claim claim) {
+    LockClaims lock = locks.computeIfAbsent(claim.name(), any -> new LockClaims());
+    if (!lock.strong().isEmpty()) {
+      return false;
+    }
+    lock.put(claim);
+    return true;
+  }
+
+  private void put(Claim claim) {
+    wake(store(claim));
+  }
+
+  static void wake(List<CompletableFuture<Boolean>> decided) {
+    decided.forEach(question -> question.complete(true));
+  }
+
+  /**
+   * Stores a claim. Those of this node must come in the order of their versions. The caller passes
+   * the result to {@link #wake} once it holds no monitor.
+   */
+  synchronized List<CompletableFuture<Boolean>> store(Claim claim) {
+    for (NodeId node : claim.skipped()) {
+      fences.merge(
+          new Skipped(node, claim.name()), receive(claim, FENCE_AGE_MAX), LockKeeper::later);
+    }
+    boolean isOutdated =
+        !isOwn(claim)
+            && received
+                .merge(
+                    new Id(claim.owner(), claim.name()), receive(claim, EXPIRY), LockKeeper::later)
+                .version()
+                .isAfter(claim.version());
+    return isOutdated ? List.of() : change(claim.name(), lock -> lock.put(claim));
+  }
+
+  private Received receive(Claim claim, Duration lifetime) {
+    return new Received(claim.version(), TimeLimit.in(lifetime, cluster.ticker()));
+  }
+
+  private static Received later(Received old, Received next) {
+    return new Received(old.version().max(next.version()), next.expiry());
+  }
+
+  private synchronized List<CompletableFuture<Boolean>> change(
+      LockName name, Consumer<LockClaims> change) {
+    LockClaims lock = locks.computeIfAbsent(name, any -> new LockClaims());
+    change.accept(lock);
+    if (lock.isEmpty()) {
+      locks.remove(name);
+    }
+    return lock.takeDecided();
+  }
+
+  private boolean isOwn(Claim claim) {
+    return claim.owner().node().equals(cluster.self());
+  }
+
+  /** Whether a transaction has run beside a lock on this table that has skipped its gateway. */
+  public boolean isFenced(TransactionId writer, int tableId) {
+    if (fences.isEmpty()) {
+      return false;
+    }
+    Skipped skipped = new Skipped(writer.node(), LockName.ofTable(tableId));
+    Received fence = fences.get(skipped);
+    return fence != null && (fence.version().isAfter(writer.began()) || isStillLocked(skipped));
+  }
+
+  private synchronized boolean isStillLocked(Skipped skipped) {
+    return find(skipped.table()).strong().stream()
+        .anyMatch(claim -> claim.excludesWriters() && claim.skipped().contains(skipped.node()));
+  }
+
+  /** Call it several times a second. */
+  public void tick() {
+    followHome();
+    wake(expire());
+    fences.values().removeIf(fence -> fence.expiry().isExpired());
+    if (forgottenExpiry.isExpired()) {
+      uncollected.clear();
+    }
+    var unused =
+        CompletableFuture.allOf(
+                uncollected.stream().map(this::collectFrom).toArray(CompletableFuture<?>[]::new))
+            .thenRun(() -> started.complete(true));
+  }
+
+  private CompletableFuture<?> collectFrom(NodeId other) {
+    return cluster
+        .peer(other)
+        .collect()
+        .thenAccept(
+            answer ->
+                answer.ifPresent(
+                    claims -> {
+                      claims.forEach(this::put);
+                      uncollected.remove(other);
+                    }));
+  }
+
+  private synchronized void followHome() {
+    Region present = cluster.advisoryHome();
+    if (!present.equals(home)) {
+      home = present;
+      formerHomeExpiry = TimeLimit.in(EXPIRY, cluster.ticker());
+    }
+  }
+
+  private synchronized List<CompletableFuture<Boolean>> expire() {
+    List<CompletableFuture<Boolean>> decided = new ArrayList<>();
+    for (Id id :
+        List.copyOf(Maps.filterValues(received, each -> each.expiry().isExpired()).keySet())) {
+      received.remove(id);
+      decided.addAll(change(id.name(), lock -> lock.remove(id.owner())));
+    }
+    return decided;
+  }
+}

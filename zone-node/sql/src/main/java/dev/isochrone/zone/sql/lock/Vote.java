@@ -1,0 +1,16 @@
+package dev.isochrone.zone.sql.lock;
+
+import dev.isochrone.model.row.TransactionId;
+import java.util.List;
+
+/**
+ * The answer of one keeper to a request, or that of all.
+ *
+ * @param blockers the holders in the request's way; if there are none, the first request in its way
+ * @param isValid false if there may be further blockers
+ */
+public record Vote(List<TransactionId> blockers, boolean isValid) {
+  public boolean isFree() {
+    return isValid && blockers.isEmpty();
+  }
+}

@@ -1,0 +1,29 @@
+/**
+ * Table and advisory locks, which live in the memory of nodes.
+ *
+ * <p>A <b>claim</b> says which modes of a lock an owner holds, and which one it wants. Only the
+ * owner's gateway changes the claim, and sends each version to the lock's <b>keepers</b>:
+ *
+ * <pre>
+ *   lock                  keepers                 granted if no conflict is known to
+ *   table, weak mode      the gateway             the gateway
+ *   table, strong mode    all nodes               any node that answers, and a majority of each home
+ *   advisory              the nodes of its home   a majority of them
+ * </pre>
+ *
+ * <p>A request begins as a <b>bid</b>. A keeper stores the bid before it looks for conflicts, and
+ * two bids share a keeper, so at most one succeeds. A failed bid waits in the queue, where it holds
+ * up only later requests, and bids again when its way is free.
+ *
+ * <p>Gateways renew their claims. An owner gives a lock up after 8 s without a majority, and
+ * keepers forget it after 12 s. A commit checks its locks after it has prepared its rows. If the
+ * gateway pauses before the check, the check fails. If it pauses afterwards, the next holder's
+ * reads wait for the prepared rows, and the primary aborts them.
+ *
+ * <p>A strong claim names the nodes that it has <b>skipped</b> for their silence. Every leader is a
+ * keeper too, and refuses their writes to the table.
+ */
+@NullMarked
+package dev.isochrone.zone.sql.lock;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,307 @@
+package dev.isochrone.zone.sql.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.sql.store.LockName;
+import dev.isochrone.sql.syntax.LockMode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The protocol between three nodes in Europe, which is the home, and one in Asia. */
+class ClaimsTest {
+  private static final Region EU = new Region("eu");
+  private static final Region ASIA = new Region("asia");
+  private static final LockName KEY = new LockName(LockName.Kind.ADVISORY, 1);
+  private static final LockName TABLE = LockName.ofTable(7);
+
+  private final Map<Region, Set<NodeId>> regions =
+      Map.of(
+          EU,
+          Set.of(new NodeId("a"), new NodeId("b"), new NodeId("c")),
+          ASIA,
+          Set.of(new NodeId("d")));
+  private final Map<NodeId, Node> nodes = new TreeMap<>();
+  private final Set<Node> cutOff = new HashSet<>();
+  private Region home = EU;
+  private long millis = 1_000;
+  private int callCount;
+  private Consumer<Runnable> network = Runnable::run;
+  private final Node a = new Node("a");
+  private final Node b = new Node("b");
+  private final Node c = new Node("c");
+  private final Node d = new Node("d");
+
+  @BeforeEach
+  void collect() {
+    pass(1);
+  }
+
+  @Test
+  void weakLock_sendsNothing_andBlocksAStrongOneElsewhere() {
+    OwnClaim reader = d.claim(TABLE);
+    callCount = 0;
+    assertThat(reader.takeIfUncontended(LockMode.ACCESS_SHARE)).isTrue();
+    assertThat(callCount).isZero();
+    assertThat(a.tryLock(TABLE, LockMode.ACCESS_EXCLUSIVE)).isEmpty();
+
+    callCount = 0;
+    d.release(reader);
+    assertThat(callCount).isZero();
+    assertThat(a.tryLock(TABLE, LockMode.ACCESS_EXCLUSIVE)).isPresent();
+  }
+
+  @Test
+  void holder_isCutOff_losesItsLockBeforeAnotherGetsIt() {
+    OwnClaim first = a.tryKey().orElseThrow();
+    pass(30);
+    assertThat(first.isLost()).isFalse();
+    cutOff.add(a);
+    pass(9);
+    assertThat(first.isLost()).isTrue();
+    assertThat(b.tryKey()).isEmpty();
+    pass(4);
+    assertThat(b.tryKey()).isPresent();
+    cutOff.clear();
+    pass(2);
+    assertThat(first.isLost()).isTrue();
+  }
+
+  @Test
+  void keepers_restart_voteOnlyOnceTheyKnowTheHolders() {
+    OwnClaim held = d.tryKey().orElseThrow();
+    a.restart();
+    b.restart();
+    assertThat(a.tryKey()).isEmpty();
+    a.keeper.tick();
+    b.keeper.tick();
+    assertThat(a.tryKey()).isEmpty();
+    d.release(held);
+    assertThat(a.tryKey()).isPresent();
+  }
+
+  @Test
+  void gateway_restarts_learnsTheLocksOfTables() {
+    assertThat(a.tryLock(TABLE, LockMode.SHARE)).isPresent();
+    d.restart();
+    assertThat(d.keeper.started()).isNotDone();
+    d.keeper.tick();
+    assertThat(d.tryLock(TABLE, LockMode.ROW_EXCLUSIVE)).isEmpty();
+  }
+
+  @Test
+  void home_changes_grantsNothingUntilTheOldLeasesHaveEnded() {
+    OwnClaim first = a.tryKey().orElseThrow();
+    cutOff.add(d);
+    home = ASIA;
+    assertThat(d.tryKey()).isEmpty();
+    pass(13);
+    assertThat(first.isLost()).isTrue();
+    assertThat(d.tryKey()).isPresent();
+  }
+
+  @Test
+  void tableLock_skipsSilentGateways_andFencesTheirWriters() {
+    TransactionId early = c.newId();
+    cutOff.add(c);
+    OwnClaim held = a.tryLock(TABLE, LockMode.SHARE).orElseThrow();
+    assertThat(c.tryLock(TABLE, LockMode.EXCLUSIVE)).isEmpty();
+    assertThat(b.keeper.isFenced(c.newId(), 7)).isTrue();
+    assertThat(b.keeper.isFenced(early, 8)).isFalse();
+    assertThat(b.keeper.isFenced(d.newId(), 7)).isFalse();
+    cutOff.add(d);
+    pass(9);
+    assertThat(b.keeper.isFenced(d.newId(), 7)).isTrue();
+
+    a.release(held);
+    assertThat(b.keeper.isFenced(early, 7)).isTrue();
+    assertThat(b.keeper.isFenced(c.newId(), 7)).isFalse();
+  }
+
+  @Test
+  void release_missesAKeeper_isRepeated() {
+    OwnClaim held = a.tryLock(TABLE, LockMode.SHARE).orElseThrow();
+    cutOff.add(d);
+    a.release(held);
+    cutOff.clear();
+    pass(1);
+    assertThat(d.tryLock(TABLE, LockMode.ROW_EXCLUSIVE)).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void bids_raceInAnyOrderOfMessages_exactlyOneWins(boolean isTable) {
+    List<Runnable> underWay = new ArrayList<>();
+    network = underWay::add;
+    for (int seed = 0; seed < 300; seed++) {
+      Random random = new Random(seed);
+      LockName name = new LockName(isTable ? LockName.Kind.TABLE : LockName.Kind.ADVISORY, seed);
+      List<CompletableFuture<Optional<OwnClaim>>> bids = new ArrayList<>();
+      nodes
+          .values()
+          .forEach(node -> underWay.add(() -> bids.add(node.bid(name, LockMode.EXCLUSIVE))));
+      while (!underWay.isEmpty()) {
+        underWay.remove(random.nextInt(underWay.size())).run();
+      }
+      assertThat(bids)
+          .as("seed %s", seed)
+          .allMatch(CompletableFuture::isDone)
+          .filteredOn(bid -> bid.join().isPresent())
+          .hasSize(1);
+    }
+  }
+
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      millis += 1_000;
+      for (Node node : nodes.values()) {
+        node.keeper.tick();
+        node.claims.renew();
+      }
+    }
+  }
+
+  private final class Node implements LockEnvironment {
+    private final NodeId id;
+    LockKeeper keeper;
+    Claims claims;
+
+    Node(String name) {
+      id = new NodeId(name);
+      nodes.put(id, this);
+      restart();
+    }
+
+    private void restart() {
+      keeper = new LockKeeper(this);
+      claims = new Claims(this, keeper);
+    }
+
+    TransactionId newId() {
+      return new TransactionId(now(), new Origin(1), id);
+    }
+
+    OwnClaim claim(LockName name) {
+      OwnClaim own = claims.create(newId(), name);
+      own.setTableHomes(Set.of(EU));
+      return own;
+    }
+
+    Optional<OwnClaim> tryKey() {
+      return tryLock(KEY, LockMode.EXCLUSIVE);
+    }
+
+    Optional<OwnClaim> tryLock(LockName name, LockMode mode) {
+      return bid(name, mode).join();
+    }
+
+    CompletableFuture<Optional<OwnClaim>> bid(LockName name, LockMode mode) {
+      OwnClaim own = claim(name);
+      return claims
+          .ask(own, new Claim.Request(mode, now(), /* isBid= */ true), Duration.ofMinutes(1))
+          .thenApply(
+              round -> {
+                if (!round.vote().isFree()) {
+                  release(own);
+                  return Optional.empty();
+                }
+                var unused = claims.take(own, mode, round);
+                return Optional.of(own);
+              });
+    }
+
+    void release(OwnClaim own) {
+      var unused = claims.keepOnly(Map.of(own, Set.of()));
+    }
+
+    @Override
+    public NodeId self() {
+      return id;
+    }
+
+    @Override
+    public Ticker ticker() {
+      return () -> millis * 1_000_000;
+    }
+
+    @Override
+    public HlcTimestamp now() {
+      return HlcTimestamp.of(++millis, 0);
+    }
+
+    @Override
+    public Set<NodeId> nodes() {
+      return ImmutableSortedSet.copyOf(Iterables.concat(regions.values()));
+    }
+
+    @Override
+    public Map<Region, Set<NodeId>> regions() {
+      return Maps.transformValues(regions, TreeSet::new);
+    }
+
+    @Override
+    public Region advisoryHome() {
+      return home;
+    }
+
+    @Override
+    public boolean servesAdvisoryHome() {
+      return regions.getOrDefault(home, Set.of()).contains(id);
+    }
+
+    @Override
+    public LockPeer peer(NodeId other) {
+      Node to = Objects.requireNonNull(nodes.get(other));
+      return new LockPeer() {
+        @Override
+        public CompletableFuture<Optional<Vote>> ask(Claim claim, Duration patience) {
+          return call(to, () -> to.keeper.ask(claim, patience));
+        }
+
+        @Override
+        public CompletableFuture<Optional<Boolean>> publish(List<Claim> all) {
+          return call(to, () -> to.keeper.publish(all));
+        }
+
+        @Override
+        public CompletableFuture<Optional<List<Claim>>> collect() {
+          return call(to, to.keeper::collect);
+        }
+      };
+    }
+
+    private <T> CompletableFuture<Optional<T>> call(
+        Node to, Supplier<CompletableFuture<Optional<T>>> serve) {
+      callCount++;
+      return cutOff.contains(this) || cutOff.contains(to)
+          ? CompletableFuture.completedFuture(Optional.empty())
+          : CompletableFuture.completedFuture(true)
+              .thenComposeAsync(any -> serve.get(), network::accept)
+              .thenApplyAsync(answer -> answer, network::accept);
+    }
+  }
+}
