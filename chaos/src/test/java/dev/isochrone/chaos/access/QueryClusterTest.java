@@ -261,7 +261,10 @@ class QueryClusterTest {
 
   private CompletableFuture<String> block(Sql waiter) {
     CompletableFuture<String> state = waiter.start(LOCK);
-    await().atMost(DEADLINE).until(() -> !eu.rows(BLOCKERS).isEmpty());
+    await()
+        .atMost(DEADLINE)
+        .untilAsserted(
+            () -> assertThat(eu.rows(BLOCKERS)).isNotEmpty().isEqualTo(us.rows(BLOCKERS)));
     return state;
   }
 
@@ -324,7 +327,7 @@ class QueryClusterTest {
                   assertThat(cluster.administer("audit export"))
                       .containsPattern("ann.*Sql/Terminate.*NOT_PERMITTED")
                       .containsPattern("ann.*Sql/Cancel.*done")
-                      .containsPattern("root.*Sql/Terminate.*of root at us-east-a.*done"));
+                      .containsPattern("root.*Sql/Terminate.*done.*of root at us-east-a"));
     }
   }
 
