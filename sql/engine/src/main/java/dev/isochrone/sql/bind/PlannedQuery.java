@@ -66,6 +66,6 @@ public record PlannedQuery(
             return cursor.next() ? run.evaluate(node.outputs()) : endOfData();
           }
         };
-    return new Result(rows, "SELECT", OptionalLong.empty());
+    return new Result(rows, "SELECT", OptionalLong.empty(), () -> scans.homes(run));
   }
 }

@@ -114,6 +114,9 @@ public record Lock(
       List<@Nullable Object[]> found,
       List<ValueSlot> slots,
       Execution run) {
+    if (needsSnapshot) {
+      boolean unused = run.context().transaction().pinSnapshot(Set::of);
+    }
     Iterator<Optional<@Nullable Object[]>> newest =
         locker(run).lockFound(found, mode, onLocked).iterator();
     Iterator<@Nullable Object[]> before = found.iterator();

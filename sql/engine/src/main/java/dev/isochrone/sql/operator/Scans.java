@@ -1,6 +1,7 @@
 package dev.isochrone.sql.operator;
 
 import com.google.common.collect.Sets;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.plan.Execution;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** All scans of a plan, also those of its subqueries and {@code WITH} queries. */
 public record Scans(List<TableScan> all) {
@@ -34,6 +36,14 @@ public record Scans(List<TableScan> all) {
       node.inputs().forEach(input -> add(input, seen, all));
     }
     Scalars.subqueries(node.scalars()).forEach(subquery -> add(subquery.plan(), seen, all));
+  }
+
+  /** The homes of all transactional rows that they may read. */
+  public Set<Region> homes(Execution run) {
+    return all.stream()
+        .filter(scan -> scan.table().spec().attributes().isTransactional())
+        .flatMap(scan -> scan.homes(run).stream())
+        .collect(Collectors.toSet());
   }
 
   /**

@@ -1,9 +1,9 @@
 package dev.isochrone.sql.session;
 
-import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.Region;
 import dev.isochrone.sql.error.SqlException;
-import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.StoreTransaction;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ final class Attempts {
           return attempt.get();
         } catch (SqlException e) {
           refusals += e.refusal().isPresent() ? 1 : 0;
-          if (!isConflict(e)
+          if (!e.isConflict()
               || repeats == REPEATS_MAX
               || refusals > REFUSALS_MAX
               || !context.locks().undoSince(lockMark)
@@ -59,10 +59,9 @@ final class Attempts {
     }
   }
 
-  /** The store has repeated other refusals already, until its deadline. */
-  private static boolean isConflict(SqlException error) {
-    return error.state() == SqlState.SERIALIZATION_FAILURE
-        && error.refusal().map(refusal -> refusal.kind() == RefusalKind.READ_AGAIN).orElse(true);
+  /** See {@link StoreTransaction#pinSnapshot}. */
+  boolean pinSnapshot(Supplier<Set<Region>> homes) {
+    return store == null || store.pinSnapshot(homes);
   }
 
   private boolean undo() {

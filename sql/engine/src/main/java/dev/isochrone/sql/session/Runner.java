@@ -71,8 +71,12 @@ record Runner(
     Memory memory = context.memory();
     return transactions.attempt(
         () ->
-            ReadAhead.of(
-                prepared.command().run(context, parameters), rowsMax, command.isWrite(), memory),
+            EarlyRows.of(
+                prepared.command().run(context, parameters),
+                rowsMax,
+                command.isWrite(),
+                transactions::pinSnapshot,
+                memory),
         () -> {
           memory.release();
           statements.refresh(prepared);

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.session;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.TransactionLimits;
@@ -145,6 +146,11 @@ final class TransactionBlocks {
     return isReadCommitted() ? attempts.run(statement, beforeRepeat) : statement.get();
   }
 
+  /** Whether the rest of the running query can do without a repeat, if it reads in these homes. */
+  boolean pinSnapshot(Supplier<Set<Region>> homes) {
+    return attempts.pinSnapshot(homes);
+  }
+
   void onDefinition(String tag) {
     definitions.put(tag, mark);
   }
@@ -167,6 +173,9 @@ final class TransactionBlocks {
       settings.freeze(STORE_SETTINGS);
       for (Savepoint savepoint : savepoints) {
         open.savepoint(savepoint.id());
+      }
+      if (!isAlone && !isReadCommitted() && isReadOnly()) {
+        open.pinAll(settings.reach().isLocal());
       }
     }
     if (needsSnapshot) {

@@ -3,6 +3,7 @@ package dev.isochrone.sql.store;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.DocumentCodec;
@@ -17,6 +18,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -179,6 +181,19 @@ public interface StoreTransaction {
 
   /** Lets the statement's snapshot suit all these rows. Call it before its first read. */
   void announce(Map<TableSpec, List<ScanRange>> reads);
+
+  /**
+   * Keeps the snapshot of a statement that could still run again from moving later, in the regions
+   * that it has read. It asks no others.
+   *
+   * @return whether the rest of the statement can read in these homes without a conflict
+   */
+  default boolean pinSnapshot(Supplier<Set<Region>> homes) {
+    return true;
+  }
+
+  /** Takes a snapshot that suits all tables, or only their rows in this region. Call it first. */
+  default void pinAll(boolean isLocal) {}
 
   /** Whether the partitions have the table's rows as this transaction sees them. */
   boolean canCompute(TableSpec table);

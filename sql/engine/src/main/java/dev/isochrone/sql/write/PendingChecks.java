@@ -8,7 +8,6 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
 import dev.isochrone.sql.error.SqlException;
-import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Memory;
@@ -147,9 +146,7 @@ final class PendingChecks {
       try {
         runDue();
       } catch (SqlException e) {
-        if (e.state() != SqlState.SERIALIZATION_FAILURE
-            || !transaction.isOpen()
-            || attempt == ATTEMPTS_MAX) {
+        if (!e.isConflict() || !transaction.isOpen() || attempt == ATTEMPTS_MAX) {
           throw e;
         }
       }

@@ -363,6 +363,16 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   @Override
+  public boolean pinSnapshot(Supplier<Set<Region>> homes) {
+    return inner.pinSnapshot(homes);
+  }
+
+  @Override
+  public void pinAll(boolean isLocal) {
+    inner.pinAll(isLocal);
+  }
+
+  @Override
   public boolean canCompute(TableSpec table) {
     return reach.get().pushesDown()
         && (load == null || !load.has(table))

@@ -2,6 +2,7 @@ package dev.isochrone.sql.error;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalKind;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
@@ -46,6 +47,12 @@ public final class SqlException extends RuntimeException {
   /** Whether the values of rows have caused it, and not the transaction or the cluster. */
   public boolean isOfData() {
     return state.code().startsWith("2");
+  }
+
+  /** Whether it is a 40001 that a new snapshot may avoid, unlike that of a missing leader. */
+  public boolean isConflict() {
+    return state == SqlState.SERIALIZATION_FAILURE
+        && refusal.map(cause -> cause.kind() == RefusalKind.READ_AGAIN).orElse(true);
   }
 
   public Map<Field, String> fields() {

@@ -256,12 +256,25 @@ final class NodeLocks {
     locking.forgetSearches();
     for (Search search : searches) {
       var unused = lockParts(search.parents(), RowLockMode.KEY_WRITE, /* skipsLocked= */ false);
-      children = Optional.of(locking.searchChildren(search.parents(), search.children()));
-      if (search.hasOrphans().test(Guard.CHILDREN)) {
+      if (findsOrphans(search)) {
         return true;
       }
     }
     return false;
+  }
+
+  /** After a conflict, the next snapshot is pinned in more regions. */
+  private boolean findsOrphans(Search search) {
+    for (int attempt = 1; ; attempt++) {
+      children = Optional.of(locking.searchChildren(search.parents(), search.children()));
+      try {
+        return search.hasOrphans().test(Guard.CHILDREN);
+      } catch (SqlException e) {
+        if (!e.isConflict() || attempt == REPAIRS_MAX) {
+          throw e;
+        }
+      }
+    }
   }
 
   /**

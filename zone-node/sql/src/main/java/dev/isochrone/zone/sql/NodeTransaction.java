@@ -9,6 +9,7 @@ import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
@@ -36,9 +37,11 @@ import dev.isochrone.sql.store.Traffic;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.sql.fragment.FragmentPages;
 import dev.isochrone.zone.sql.fragment.Gather;
+import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.coordinator.WriteMark;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,8 +105,8 @@ final class NodeTransaction implements StoreTransaction {
   private Optional<WriteMark> hidden = Optional.empty();
 
   /**
-   * Whether {@link #begun} has more than reads of READ COMMITTED. Until then, it may end by its age
-   * unnoticed.
+   * Whether {@link #begun} has more than reads of READ COMMITTED. Until then, another may take its
+   * place.
    */
   private boolean isHeld;
 
@@ -169,6 +172,7 @@ final class NodeTransaction implements StoreTransaction {
               /* failsAlone= */ true);
       use(transactions.begin(wanted, waiter));
       isHeld = !options.isReadCommitted();
+      requireNonNull(begun).transaction().liftAgeLimit();
       requireNonNull(begun).transaction().measure(traffic.map(TrafficCounter::new));
     }
     return requireNonNull(begun);
@@ -209,6 +213,7 @@ final class NodeTransaction implements StoreTransaction {
     isAttempt = false;
     if (begun != null) {
       begun.locks().endAttempts();
+      begun.transaction().forgetConflicts();
     }
   }
 
@@ -365,7 +370,8 @@ final class NodeTransaction implements StoreTransaction {
           .toList();
     }
     List<Transaction.Row> rows =
-        NodeLocks.inParts(keys, some -> await(transaction.get(view, some, waiter.deadline())))
+        NodeLocks.inParts(
+                keys, some -> awaitRead(deadline -> transaction.get(view, some, deadline)))
             .stream()
             .flatMap(List::stream)
             .toList();
@@ -428,7 +434,9 @@ final class NodeTransaction implements StoreTransaction {
         (resume, rowsMax) -> {
           context.requireCurrent(table);
           Transaction.Page page =
-              valueOf(transaction.scan(view, table, range, resume, rowsMax, waiter.deadline()));
+              SqlErrors.valueOf(
+                  awaitRead(
+                      deadline -> transaction.scan(view, table, range, resume, rowsMax, deadline)));
           return new PagedRows.Page(
               Lists.transform(page.rows(), row -> new Row(row.key(), row.document().orElseThrow())),
               page.resume());
@@ -487,6 +495,28 @@ final class NodeTransaction implements StoreTransaction {
   }
 
   @Override
+  public boolean pinSnapshot(Supplier<Set<Region>> homes) {
+    if (!isAttempt || begun == null) {
+      return true;
+    }
+    pin(Set.of());
+    return context.origins(homes.get()).stream().allMatch(begun().view()::isPinned);
+  }
+
+  @Override
+  public void pinAll(boolean isLocal) {
+    if (isStrong()) {
+      pin(isLocal ? Set.of(context.gateway().localRegion()) : context.transactionalHomes());
+    }
+  }
+
+  private void pin(Set<Region> regions) {
+    Step.Ok unused =
+        valueOf(
+            begun().transaction().pin(begun().view(), context.origins(regions), waiter.deadline()));
+  }
+
+  @Override
   public boolean canCompute(TableSpec table) {
     return isStrong()
         && table.attributes().isTransactional()
@@ -504,7 +534,7 @@ final class NodeTransaction implements StoreTransaction {
       Gather gather =
           new Gather(
               begun().transaction().beginFragment(view(wanted.table(), Guard.NONE)), computation);
-      return new FragmentPages(gather, () -> valueOf(gather.next(waiter.deadline())));
+      return new FragmentPages(gather, () -> SqlErrors.valueOf(awaitRead(gather::next)));
     } catch (RefusedException e) {
       throw SqlErrors.of(e.refusal());
     }
@@ -651,6 +681,19 @@ final class NodeTransaction implements StoreTransaction {
 
   private <T> T valueOf(CompletableFuture<Outcome<T>> statement) {
     return SqlErrors.valueOf(await(statement));
+  }
+
+  /** Outwaits the copying of history after a split, unless a new snapshot would do. */
+  private <T> Outcome<T> awaitRead(Waiter.Attempt<T> read) {
+    while (true) {
+      Outcome<T> outcome = await(read.start(waiter.deadline()));
+      if (!(outcome instanceof Outcome.Refused<T> refused)
+          || !Refusals.is(RowHistory.COPYING, refused.refusal())) {
+        return outcome;
+      } else if (isAttempt) {
+        return Outcome.refused(Refusals.SNAPSHOT_TOO_OLD);
+      }
+    }
   }
 
   private <T> Outcome<T> await(CompletableFuture<Outcome<T>> statement) {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql;
 
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedRequest;
@@ -14,9 +15,12 @@ import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.transaction.coordinator.Coordinator;
@@ -29,6 +33,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The parts of a node that its stores share.
@@ -86,6 +91,23 @@ public record StoreContext(
     return key.isPresent()
         ? new TreeSet<>(Set.of(key.get().home().region()))
         : ScannedHomes.ofRange(directory, table, range).toOptional().orElseGet(TreeSet::new);
+  }
+
+  /** The regions that are the home of any transactional rows. */
+  Set<Region> transactionalHomes() {
+    Directory directory = directory();
+    return directory.tables().values().stream()
+        .filter(table -> table.attributes().isTransactional() && table.dropped().isEmpty())
+        .flatMap(table -> TableHomes.of(directory, table).stream())
+        .map(Home::region)
+        .collect(Collectors.toSet());
+  }
+
+  Set<Origin> origins(Set<Region> regions) {
+    return regions.stream()
+        .flatMap(region -> directory().region(region).stream())
+        .map(RegionEntry::origin)
+        .collect(Collectors.toSet());
   }
 
   boolean hasCopy(TableSpec table) {

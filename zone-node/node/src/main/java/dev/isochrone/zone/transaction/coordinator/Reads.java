@@ -3,6 +3,7 @@ package dev.isochrone.zone.transaction.coordinator;
 import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.key.Slot;
@@ -20,6 +21,7 @@ import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.Confirmed;
 import dev.isochrone.zone.transaction.protocol.HomesVersion;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
@@ -29,6 +31,7 @@ import dev.isochrone.zone.transaction.protocol.RowDigests;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +42,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The reads of one transaction: it makes them, and remembers what they found. Not thread-safe.
@@ -48,6 +52,9 @@ import java.util.function.Consumer;
  * version above the snapshot, the snapshot moves forward, unless earlier reads have changed by
  * then. That trusts no clock. Locked rows are not checked again before the commit, which fails if a
  * lock was lost.
+ *
+ * <p>A snapshot is <b>pinned</b> in a region once it covers the times of all slots there. No plain
+ * read in that region moves it then, unless history is missing or rows have come from another home.
  */
 final class Reads {
 
@@ -72,7 +79,12 @@ final class Reads {
 
   private final SortedSet<StoredKey> unlocked = new TreeSet<>();
   private final List<ScannedRange> ranges = new ArrayList<>();
-  private final Map<OriginPartition, HlcTimestamp> firstTimes = new HashMap<>();
+  private final Map<Origin, FirstTimes> firstTimes = new TreeMap<>();
+
+  /** The regions in which it has tried to pin the snapshot. */
+  private final Set<Origin> surveyed = new HashSet<>();
+
+  private final Set<Origin> contended;
   private final RemovedParents parents = new RemovedParents();
   private Consumer<Origin> onRegion = any -> {};
   private HlcTimestamp snapshot;
@@ -80,8 +92,13 @@ final class Reads {
   private long count;
   private long bytes;
 
-  /** The snapshot is at least {@code notBefore}. */
-  Reads(Calls calls, RoundTrips trips, HlcTimestamp notBefore) {
+  /**
+   * The snapshot is at least {@code notBefore}.
+   *
+   * @param contended regions in which the first read pins it. If it fails to move, it adds its own
+   */
+  Reads(Calls calls, RoundTrips trips, HlcTimestamp notBefore, Set<Origin> contended) {
+    this.contended = contended;
     this.calls = calls;
     this.trips = trips;
     this.snapshot = notBefore;
@@ -213,20 +230,64 @@ final class Reads {
    * each log, so that no answer is above the snapshot.
    */
   Step<HlcTimestamp> survey(Set<OriginPartition> partitions, TimeLimit deadline) {
-    Routes routes = calls.routes();
-    Map<OriginPartition, RoundTrips.Request> byLog = new TreeMap<>();
-    for (OriginPartition partition : partitions) {
-      if (partitions.size() > 1 && !firstTimes.containsKey(partition)) {
-        Call nothing = new Call.Get(List.of(), moment(partition, HlcTimestamp.MIN));
-        byLog.putIfAbsent(routes.log(partition), new RoundTrips.Request(partition, nothing));
-      }
+    if (!isFixed() && !surveyed.containsAll(contended)) {
+      return pin(contended, deadline).then(any -> survey(partitions, deadline));
+    } else if (partitions.size() < 2) {
+      return Step.done(timeFor(partitions));
     }
-    return read(List.copyOf(byLog.values()), deadline).map(any -> timeFor(partitions));
+    Stream<OriginPartition> unknown =
+        partitions.stream().filter(partition -> firstTime(partition).isEmpty());
+    return read(RegionSurvey.toLogs(unknown, calls.routes()), deadline)
+        .map(any -> timeFor(partitions));
+  }
+
+  /** The regions that it has asked. */
+  Set<Origin> regions() {
+    return firstTimes.keySet();
+  }
+
+  boolean isPinned(Origin region) {
+    return firstTimes.containsKey(region) && timesOf(region).areUpTo(snapshot);
+  }
+
+  /** Pins the snapshot in those of these regions that answer soon. That may move it once more. */
+  Step<?> pin(Set<Origin> regions, TimeLimit deadline) {
+    List<Origin> asked =
+        regions.stream()
+            .filter(region -> !surveyed.contains(region) && timesOf(region).ofRegion().isEmpty())
+            .toList();
+    surveyed.addAll(regions);
+    if (!calls.isOn(FormatFeature.LOCK_MODES)) {
+      return Step.OK;
+    }
+    return new RegionSurvey(calls, trips)
+        .ask(asked)
+        .then(
+            replies -> {
+              for (int i = 0; i < asked.size(); i++) {
+                for (Reply.Rows reply : replies.get(i)) {
+                  noteFirstTime(asked.get(i), reply.confirmed(), reply.at());
+                }
+              }
+              return moveTo(
+                  regions.stream()
+                      .flatMap(region -> timesOf(region).ofRegion().stream())
+                      .reduce(snapshot, HlcTimestamp::max),
+                  deadline);
+            });
+  }
+
+  private FirstTimes timesOf(Origin region) {
+    return firstTimes.computeIfAbsent(region, any -> new FirstTimes());
+  }
+
+  private Optional<HlcTimestamp> firstTime(OriginPartition partition) {
+    return timesOf(partition.origin()).of(partition.partition());
   }
 
   private HlcTimestamp timeFor(Set<OriginPartition> partitions) {
     return partitions.stream()
-        .map(partition -> firstTimes.getOrDefault(partition, snapshot))
+        .map(partition -> firstTime(partition).orElse(snapshot))
         .reduce(snapshot, HlcTimestamp::max);
   }
 
@@ -243,7 +304,7 @@ final class Reads {
   }
 
   Call.Moment moment(OriginPartition partition, HlcTimestamp at) {
-    return new Call.Moment(at, /* isFirst= */ !firstTimes.containsKey(partition));
+    return timesOf(partition.origin()).moment(partition.partition(), at);
   }
 
   private Step<List<Reply.Rows>> read(List<RoundTrips.Request> requests, TimeLimit deadline) {
@@ -258,10 +319,9 @@ final class Reads {
     return all;
   }
 
-  private void noteFirstTime(Origin region, List<Integer> confirmed, HlcTimestamp at) {
+  private void noteFirstTime(Origin region, Confirmed confirmed, HlcTimestamp at) {
     onRegion.accept(region);
-    confirmed.forEach(
-        partition -> firstTimes.putIfAbsent(new OriginPartition(region, partition), at));
+    timesOf(region).add(confirmed, at);
   }
 
   /** Raises a snapshot that is not fixed yet above the writes of partitions that it will read. */
@@ -335,9 +395,8 @@ final class Reads {
         }
       }
     }
-    return cover(
-            replies.stream().map(Reply.Rows::since).reduce(latest, HlcTimestamp::max), deadline)
-        .map(any -> found);
+    latest = replies.stream().map(Reply.Rows::since).reduce(latest, HlcTimestamp::max);
+    return (isLocked ? moveTo(latest, deadline) : cover(latest, deadline)).map(any -> found);
   }
 
   private boolean isGone(StoredKey key, Map<StoredKey, StoredRow> found) {
@@ -348,9 +407,7 @@ final class Reads {
   private Step<Scanned> remember(
       Origin region, Slot first, Call.Range range, Reply.Rows page, TimeLimit deadline) {
     adopt(page.at());
-    StoredKeyRange all = range.keys();
-    StoredKeyRange covered =
-        page.cutAfter().map(last -> all.below(all.after(last).from())).orElse(all);
+    StoredKeyRange covered = page.covered(range.keys());
     if (hasRoomFor(Math.max(1, page.rows().size()))) {
       addRange(region, first, new Call.Range(covered, range.homes()), RowDigests.of(page.rows()));
     }
@@ -358,21 +415,42 @@ final class Reads {
         .map(any -> new Scanned(page.rows(), covered, page.cutAfter()));
   }
 
-  /**
-   * Moves the snapshot to a time from which on a reply holds, too. Otherwise the transaction ends.
-   */
+  /** Moves the snapshot to a time from which on a plain read holds, too. */
   private Step<?> cover(HlcTimestamp since, TimeLimit deadline) {
     latest = latest.max(since);
-    boolean isCovered = !latest.isAfter(snapshot) || !isFixed();
-    snapshot = snapshot.max(latest);
+    return latest.isAfter(snapshot) && regions().stream().allMatch(this::isPinned)
+        ? moveTo(latest, deadline).mapRefusal(any -> Refusals.SNAPSHOT_TOO_OLD)
+        : moveTo(latest, deadline);
+  }
+
+  /** Refused with a conflict unless all earlier reads hold at that time. */
+  private Step<?> moveTo(HlcTimestamp time, TimeLimit deadline) {
+    boolean isCovered = !time.isAfter(snapshot) || !isFixed();
+    snapshot = snapshot.max(time);
     if (isCovered) {
       return Step.OK;
-    } else if (count > TransactionLimits.ROWS_MAX) {
-      return Step.refused(UNCHECKED);
     }
-    return calls
-        .repeat(Refusals::isTransient, deadline, () -> trips.sendAll(rechecks(), deadline))
-        .mapRefusal(refusal -> Refusals.conflict(refusal.message()));
+    Step<?> checked =
+        count > TransactionLimits.ROWS_MAX
+            ? Step.refused(UNCHECKED)
+            : calls.repeat(
+                Refusals::isTransient,
+                deadline,
+                () -> followSplits(deadline).then(any -> trips.sendAll(rechecks(), deadline)));
+    return checked.mapRefusal(
+        refusal -> {
+          contended.addAll(regions());
+          return Refusals.conflict(refusal.message());
+        });
+  }
+
+  /** Divides its ranges, so that each lies in one partition again. */
+  Step<?> followSplits(TimeLimit deadline) {
+    return new SplitRanges(calls, trips, deadline).divide(ranges);
+  }
+
+  boolean hasCutRanges() {
+    return ranges.stream().anyMatch(range -> range.isCut(calls.routes()));
   }
 
   private List<RoundTrips.Request> rechecks() throws RefusedException {

@@ -6,9 +6,11 @@ import static dev.isochrone.model.request.TransactionLimits.ROWS_MAX;
 import static dev.isochrone.model.request.TransactionLimits.ROWS_PER_STATEMENT_MAX;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.SharedMemory;
 import dev.isochrone.model.Version;
@@ -38,7 +40,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -50,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   state       entered by  left by
- *   open        begin       commit; a rollback, a conflict, a deadlock, five minutes
+ *   open        begin       commit; a rollback, a conflict, a deadlock, its age limit
  *   committing  commit      its outcome
  *   ended
  * </pre>
@@ -139,6 +143,11 @@ public final class Transaction {
       return new View(statements.asOf(mark));
     }
 
+    /** Whether no further read in this region will move it. */
+    public boolean isPinned(Origin region) {
+      return statements.reads().isPinned(region);
+    }
+
     /** The time of its reads so far; empty before the first. */
     public Optional<HlcTimestamp> snapshot() {
       return Optional.of(statements.reads().snapshot())
@@ -167,6 +176,11 @@ public final class Transaction {
   private final SharedMemory.Share memory;
   private final Statements statements;
   private final TimeLimit ageLimit;
+  private final long begunNanos;
+
+  /** The regions in which a snapshot has failed to move. Later ones are pinned there. */
+  private final Set<Origin> contended = new TreeSet<>();
+
   private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
 
   /** That of the last scan, or of the last get that was given one. */
@@ -174,6 +188,7 @@ public final class Transaction {
 
   private int fragmentCount;
   private volatile TimeLimit expiry;
+  private volatile boolean canExpire = true;
   private volatile Refusal ended = Refusals.ENDED;
 
   /** How a rollback counts: as the failure of the last statement, if that had one. */
@@ -191,7 +206,7 @@ public final class Transaction {
     this.failsAlone = options.failsAlone();
     this.trips = new RoundTrips(node.calls());
     this.locks = new HeldLocks(id, node.calls(), trips, node.newLeaders());
-    this.reads = new Reads(node.calls(), trips, node.latestSeen());
+    this.reads = new Reads(node.calls(), trips, node.latestSeen(), contended);
     this.writes = node.newWriteBuffer();
     this.savepoints = new Savepoints(writes);
     this.memory = node.memory().newShare();
@@ -208,6 +223,7 @@ public final class Transaction {
     this.lastView = newView();
     this.ageLimit = node.calls().in(AGE_MAX);
     this.expiry = ageLimit;
+    this.begunNanos = ageLimit.ticker().nanos();
   }
 
   public TransactionId id() {
@@ -297,7 +313,7 @@ public final class Transaction {
   public View newView() {
     return new View(
         isReadCommitted
-            ? statements.with(new Reads(node.calls(), trips, node.latestSeen()))
+            ? statements.with(new Reads(node.calls(), trips, node.latestSeen(), contended))
             : statements);
   }
 
@@ -355,6 +371,22 @@ public final class Transaction {
                     refusal -> Refusals.isTransient(refusal) && !Refusals.isForOtherDomain(refusal),
                     deadline,
                     () -> view.statements.prepare(ranges, deadline)));
+  }
+
+  /** Pins a view in these regions and in those that it has read, as far as they answer. */
+  public CompletableFuture<Outcome<Step.Ok>> pin(
+      View view, Set<Origin> regions, TimeLimit deadline) {
+    Reads pinned = view.statements.reads();
+    return statement(
+        () ->
+            pinned
+                .pin(new TreeSet<>(Sets.union(regions, pinned.regions())), deadline)
+                .then(any -> Step.OK));
+  }
+
+  /** After a conflict, new views ask all regions of the failed one, until this call. */
+  public void forgetConflicts() {
+    contended.clear();
   }
 
   /** Begins the calls of a fragment over rows that the transaction has not written. */
@@ -530,10 +562,11 @@ public final class Transaction {
   private boolean mayPass(Refusal refusal) {
     if (Refusals.is(Refusals.CHANGED, refusal)) {
       return !reads.needed().isEmpty() && !reads.isFixed();
+    } else if (Refusals.is(Refusals.RANGE_MOVED, refusal)) {
+      return reads.hasCutRanges();
     }
     return refusal.code() == RefusalCode.TRANSACTION_CONFLICT
-        && Stream.of(
-                Refusals.RANGE_MOVED, Refusals.SKIPPED, Refusals.TABLE_GONE, SchemaVersions.CHANGED)
+        && Stream.of(Refusals.SKIPPED, Refusals.TABLE_GONE, SchemaVersions.CHANGED)
             .noneMatch(lasting -> Refusals.is(lasting, refusal));
   }
 
@@ -543,9 +576,19 @@ public final class Transaction {
       return Step.done(new Committed(reads.snapshot(), List.of()));
     }
     requireLimits(0, 0);
-    return new Commit(
-            attempt, node.calls(), trips, locks, node.sessions(), waivesStandbys, deadline)
-        .run(reads, writes, node.memory(), concern);
+    return reads
+        .followSplits(deadline)
+        .then(
+            any ->
+                new Commit(
+                        attempt,
+                        node.calls(),
+                        trips,
+                        locks,
+                        node.sessions(),
+                        waivesStandbys,
+                        deadline)
+                    .run(reads, writes, node.memory(), concern));
   }
 
   /** The outcome is null after an exception. */
@@ -570,8 +613,13 @@ public final class Transaction {
     return unlocked.future();
   }
 
+  /** Lets it last for any time. */
+  public void liftAgeLimit() {
+    canExpire = false;
+  }
+
   void rollBackIfExpired() {
-    if (isOpen() && expiry.isExpired()) {
+    if (canExpire && isOpen() && expiry.isExpired()) {
       ended = TOO_OLD;
       end(State.OPEN, Ending.EXPIRED);
     }
@@ -591,7 +639,7 @@ public final class Transaction {
   }
 
   Duration age() {
-    return AGE_MAX.minus(ageLimit.remaining());
+    return Duration.ofNanos(ageLimit.ticker().nanos() - begunNanos);
   }
 
   private boolean isReadOnly() {

@@ -18,6 +18,7 @@ import dev.isochrone.zone.partition.rows.RowEvents;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Confirmed;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Step;
@@ -120,7 +121,8 @@ record LockCalls(
             rows -> {
               Reply locked =
                   new Reply.Locked(
-                      new Reply.Rows(at, rows.since(), List.of(), rows.rows(), Optional.empty()),
+                      new Reply.Rows(
+                          at, rows.since(), Confirmed.NONE, rows.rows(), Optional.empty()),
                       skipped,
                       keyChangedAt(leader, call.keys()));
               return call.needsLeader() || isUnvalidated(call, rows)
@@ -144,8 +146,9 @@ record LockCalls(
         .count();
   }
 
-  private static HlcTimestamp keyChangedAt(PartitionReplica leader, List<StoredKey> keys) {
-    HlcTimestamp latest = leader.lastArrival();
+  private HlcTimestamp keyChangedAt(PartitionReplica leader, List<StoredKey> keys) {
+    boolean hasMoves = keys.stream().map(StoredKey::tableId).anyMatch(homes.routes()::hasMoves);
+    HlcTimestamp latest = hasMoves ? leader.arrivals().latest() : leader.arrivals().ofSlots();
     for (StoredKey key : keys) {
       latest = latest.max(leader.transactions().events().keyChangedAt(key));
     }
@@ -158,7 +161,11 @@ record LockCalls(
     RowEvents events = leader.transactions().events();
     return rows.entrySet().stream()
         .filter(
-            row -> events.checkedAt(row.getKey()).max(leader.lastArrival()).isAfter(row.getValue()))
+            row ->
+                events
+                    .checkedAt(row.getKey())
+                    .max(leader.arrivals().latest())
+                    .isAfter(row.getValue()))
         .findAny()
         .map(any -> Refusals.CHECKED);
   }

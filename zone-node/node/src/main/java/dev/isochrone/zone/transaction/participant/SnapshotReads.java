@@ -1,6 +1,7 @@
 package dev.isochrone.zone.transaction.participant;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -11,18 +12,23 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.state.RowArrivals;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.scan.RowCursor;
+import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Call.Moment.Covers;
+import dev.isochrone.zone.transaction.protocol.Confirmed;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
@@ -56,10 +62,9 @@ public record SnapshotReads(
    * A time to read at.
    *
    * @param floor the least time for which history can answer
-   * @param confirmed the partitions that have no later acknowledged write
    */
-  public record View(HlcTimestamp at, HlcTimestamp floor, List<Integer> confirmed) {
-    static final View NEWEST = new View(HlcTimestamp.MAX, HlcTimestamp.MIN, List.of());
+  public record View(HlcTimestamp at, HlcTimestamp floor, Confirmed confirmed) {
+    static final View NEWEST = new View(HlcTimestamp.MAX, HlcTimestamp.MIN, Confirmed.NONE);
 
     Reply reply(List<KeyedRow> rows, Optional<StoredKey> cutAfter) {
       HlcTimestamp since =
@@ -95,7 +100,7 @@ public record SnapshotReads(
   Step<Reply> recheck(PartitionReplica leader, Call.Recheck recheck) {
     List<StoredKey> keys = recheck.rows().stream().map(Mutation::key).toList();
     List<Call.Range> ranges = recheck.ranges().stream().map(Call.RangeRead::range).toList();
-    return open(leader, new Call.Moment(recheck.at(), /* isFirst= */ false), keys, ranges)
+    return open(leader, new Call.Moment(recheck.at(), Covers.PARTITION), keys, ranges)
         .then(view -> onDiskThread(() -> compare(leader, recheck, view.at())));
   }
 
@@ -112,15 +117,18 @@ public record SnapshotReads(
         moment.isFirst()
             ? Step.unless(leader.confirmLeadership(Consistency.STRONG))
                 .map(any -> lastWriteOfLog(leader, moment.at()))
-            : Step.done(new View(moment.at(), HlcTimestamp.MIN, List.of()));
+            : Step.done(new View(moment.at(), HlcTimestamp.MIN, Confirmed.NONE));
     return first.then(
-        view -> close(leader, view.at()).then(any -> awaitReadable(leader, view, keys, ranges)));
+        view ->
+            close(leader, view.at())
+                .then(any -> awaitReadable(leader, view, moment.covers(), keys, ranges)));
   }
 
   /** One confirmation holds for all partitions that share the log. */
   private View lastWriteOfLog(PartitionReplica leader, HlcTimestamp atLeast) {
     HlcTimestamp at = atLeast.max(leader.lastChange());
     List<Integer> confirmed = new ArrayList<>();
+    List<SlotRange> slots = new ArrayList<>();
     for (PartitionEntry partition : homes.self().region().layout().partitions()) {
       Optional<PartitionReplica> member =
           replicas
@@ -129,11 +137,14 @@ public record SnapshotReads(
                   other ->
                       other.groupId().equals(leader.groupId()) && other.checkServing().isEmpty());
       if (member.isPresent()) {
-        at = at.max(member.get().lastChange()).max(member.get().lastArrival());
+        // The slots come first, so that the time covers their arrival.
+        member.get().metadata().identity().ifPresent(own -> slots.addAll(own.slots()));
+        at = at.max(member.get().lastChange()).max(member.get().arrivals().latest());
         confirmed.add(partition.id());
       }
     }
-    return new View(at, HlcTimestamp.MIN, confirmed);
+    boolean namesSlots = FormatFeature.LOCK_MODES.isOn(environment.formatLevel());
+    return new View(at, HlcTimestamp.MIN, new Confirmed(confirmed, namesSlots ? slots : List.of()));
   }
 
   /** A promise in the leader's memory would not bind the next leader. */
@@ -154,7 +165,11 @@ public record SnapshotReads(
    * Makes rows readable at a closed time, or at the later time from which the leader knows them.
    */
   private Step<View> awaitReadable(
-      PartitionReplica leader, View closed, List<StoredKey> keys, List<Call.Range> ranges)
+      PartitionReplica leader,
+      View closed,
+      Covers covers,
+      List<StoredKey> keys,
+      List<Call.Range> ranges)
       throws RefusedException {
     Set<Integer> tables = new HashSet<>();
     for (StoredKey key : keys) {
@@ -164,19 +179,45 @@ public record SnapshotReads(
       Routes unused = homes.admit(range, leader);
       tables.add(range.keys().tableId());
     }
-    HlcTimestamp floor =
-        tables.stream()
-            .map(leader.store().history()::floor)
-            .reduce(afterCuts(closed.at()), HlcTimestamp::max)
-            .min(leader.metadata().time().closed());
-    View view =
-        new View(closed.at().max(floor).max(leader.lastArrival()), floor, closed.confirmed());
+    HlcTimestamp at = closed.at();
+    HlcTimestamp floor = afterCuts(at);
+    for (int table : tables) {
+      at = afterArrival(leader.arrivals(), table, at, covers);
+      floor = floor.max(floor(leader, table, at));
+    }
+    floor = floor.min(leader.metadata().time().closed());
+    View view = new View(at.max(floor), floor, closed.confirmed());
     OpenTransactions open = leader.transactions();
     List<OpenTransactions.Prepared> writers = new ArrayList<>();
     keys.forEach(key -> writers.addAll(open.writing(key)));
     ranges.forEach(range -> writers.addAll(open.writing(range.keys())));
     writers.removeIf(writer -> writer.at().isAfter(view.at()));
     return Step.unless(leader.awaitDecided(writers)).map(any -> view);
+  }
+
+  /**
+   * Raises a time above the writes that others may have acknowledged for rows that are here now.
+   */
+  private HlcTimestamp afterArrival(RowArrivals arrivals, int table, HlcTimestamp at, Covers covers)
+      throws RefusedException {
+    if (!arrivals.latest().isAfter(at)) {
+      return at;
+    }
+    Routes routes = homes.routes();
+    if (routes.hasMoves(table)) {
+      return at.max(arrivals.ofMoves(routes.lastMove(routes.table(table))));
+    }
+    return at.max(covers == Covers.REGION ? arrivals.ofDepartures() : arrivals.ofSlots());
+  }
+
+  /** A snapshot from before a split waits for the history of the rows, so that it need not move. */
+  private static HlcTimestamp floor(PartitionReplica leader, int table, HlcTimestamp at)
+      throws RefusedException {
+    RowHistory history = leader.store().history();
+    if (leader.arrivals().ofSlots().isAfter(at) && history.isCopying(table)) {
+      throw RowHistory.COPYING.asException();
+    }
+    return history.floor(table);
   }
 
   /**
@@ -259,8 +300,7 @@ public record SnapshotReads(
   /** A new transaction has a later snapshot, so missing history is only a conflict. */
   private static RefusedException forTransaction(RefusedException e) {
     return e.refusal().code() == RefusalCode.HISTORY_GONE
-        ? Refusals.conflict("the history of a row does not reach back to the snapshot")
-            .asException()
+        ? Refusals.SNAPSHOT_TOO_OLD.asException()
         : e;
   }
 

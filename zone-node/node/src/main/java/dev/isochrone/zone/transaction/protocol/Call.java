@@ -29,13 +29,22 @@ public sealed interface Call {
         || this instanceof Conclude;
   }
 
-  /**
-   * The moment to read at. The leader may read at a later one, and says so.
-   *
-   * @param isFirst whether the leader must confirm that it leads, and raise the moment to its log's
-   *     last write
-   */
-  record Moment(HlcTimestamp at, boolean isFirst) {}
+  /** The moment to read at. The leader may read at a later one, and says so. */
+  record Moment(HlcTimestamp at, Covers covers) {
+    /** Whose writes from before the transaction the moment is known to cover. */
+    public enum Covers {
+      /** The leader must confirm that it leads, and raise the moment to its log's last write. */
+      NOTHING,
+      /** The leader raises the moment if it may have got slots since. */
+      PARTITION,
+      /** Splits, merges and new replicas don't raise it. It needs {@code LOCK_MODES}. */
+      REGION
+    }
+
+    public boolean isFirst() {
+      return covers == Covers.NOTHING;
+    }
+  }
 
   /**
    * The rows of a range that have their home in the leader's region.

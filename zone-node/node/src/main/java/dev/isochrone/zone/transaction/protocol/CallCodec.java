@@ -18,6 +18,7 @@ import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.transaction.protocol.Call.Moment.Covers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,9 @@ import java.util.Optional;
 
 /** Encodes calls and replies between nodes: docs/formats.md, section 25. */
 public final class CallCodec {
+  private static final List<Covers> COVERS =
+      List.of(Covers.PARTITION, Covers.NOTHING, Covers.REGION);
+
   private CallCodec() {}
 
   public static Bytes encode(Call call) {
@@ -171,7 +175,7 @@ public final class CallCodec {
     return new Reply.Rows(
         in.hlc(),
         in.hlc(),
-        in.list(2, ByteReader::u16),
+        Confirmed.read(in),
         in.list(1, row -> new KeyedRow(key(row), new StoredRow(version(row), row.bytes()))),
         last(in, CallCodec::key));
   }
@@ -225,8 +229,8 @@ public final class CallCodec {
   }
 
   private static void write(ByteWriter out, Reply.Rows rows) {
-    out.hlc(rows.at()).hlc(rows.since()).varint(rows.confirmed().size());
-    rows.confirmed().forEach(out::u16);
+    out.hlc(rows.at()).hlc(rows.since());
+    rows.confirmed().write(out);
     out.varint(rows.rows().size());
     for (KeyedRow row : rows.rows()) {
       write(out.bytes(row.key().bytes()), row.row().version()).bytes(row.row().record());
@@ -234,8 +238,8 @@ public final class CallCodec {
     rows.cutAfter().ifPresent(key -> out.bytes(key.bytes()));
   }
 
-  private static void write(ByteWriter out, Call.Moment moment) {
-    out.hlc(moment.at()).u8(moment.isFirst() ? 1 : 0);
+  static void write(ByteWriter out, Call.Moment moment) {
+    out.hlc(moment.at()).u8(COVERS.indexOf(moment.covers()));
   }
 
   private static ByteWriter write(ByteWriter out, Call.Range range) {
@@ -246,8 +250,13 @@ public final class CallCodec {
     return out.u32(version.homeEpoch()).stamp(version.stamp());
   }
 
-  private static Call.Moment moment(ByteReader in) throws FormatException {
-    return new Call.Moment(in.hlc(), in.u8() != 0);
+  static Call.Moment moment(ByteReader in) throws FormatException {
+    HlcTimestamp at = in.hlc();
+    int covers = in.u8();
+    if (covers >= COVERS.size()) {
+      throw FormatException.malformed("a moment has the kind " + covers);
+    }
+    return new Call.Moment(at, COVERS.get(covers));
   }
 
   private static Call.Range range(ByteReader in) throws FormatException {

@@ -33,10 +33,8 @@ final class ComputeCodec {
     out.varint(job.rowsMax());
     list(out, call.fragment().stream().toList(), out::bytes);
     pieces(out, call.pieces());
-    out.hlc(call.moment().at())
-        .u8(call.moment().isFirst() ? 1 : 0)
-        .u8(call.needsDigests() ? 1 : 0)
-        .u8(SCOPES.indexOf(call.scope()));
+    CallCodec.write(out, call.moment());
+    out.u8(call.needsDigests() ? 1 : 0).u8(SCOPES.indexOf(call.scope()));
   }
 
   static Call readCall(ByteReader in) throws FormatException {
@@ -44,7 +42,7 @@ final class ComputeCodec {
         new Call.Job(readId(in), HomesVersion.read(in), in.list(4, ByteReader::u32), in.varint()),
         in.list(1, ByteReader::bytes).stream().findAny(),
         in.list(1, ComputeCodec::piece),
-        new Call.Moment(in.hlc(), in.u8() != 0),
+        CallCodec.moment(in),
         in.u8() != 0,
         scope(in.u8()));
   }
@@ -57,7 +55,7 @@ final class ComputeCodec {
   }
 
   static void write(ByteWriter out, Reply.Computed reply) {
-    list(out.hlc(reply.at()).hlc(reply.since()), reply.confirmed(), out::u16);
+    reply.confirmed().write(out.hlc(reply.at()).hlc(reply.since()));
     list(
         out.varint(reply.rowsRead()),
         reply.covered(),
@@ -73,7 +71,7 @@ final class ComputeCodec {
     return new Reply.Computed(
         in.hlc(),
         in.hlc(),
-        in.list(2, ByteReader::u16),
+        Confirmed.read(in),
         in.varint(),
         in.list(
             1,

@@ -70,7 +70,7 @@ final class LockCodec {
         1, each -> new Reply.Holding(TransactionId.read(each), CallCodec.key(each), mode(each)));
   }
 
-  private static SlotRange slots(ByteReader in) throws FormatException {
+  static SlotRange slots(ByteReader in) throws FormatException {
     try {
       return new SlotRange(in.u16(), in.u16());
     } catch (IllegalArgumentException e) {

@@ -18,6 +18,9 @@ public final class Refusals {
   public static final Refusal SKIPPED =
       conflict(
           "another session has locked a table of the transaction while this node did not answer");
+  public static final Refusal SNAPSHOT_TOO_OLD =
+      conflict(
+          "the snapshot is too old: the history of a table does not reach back to it, or its rows were moved or loaded since");
   public static final Refusal TOO_MUCH =
       Refusal.of(RefusalCode.TOO_LARGE, "the rows have more than 2 MiB; get fewer at once");
   public static final Refusal ENDED =

@@ -18,16 +18,20 @@ public sealed interface Reply {
    * The versions that rows had at a time, with deletions.
    *
    * @param since the rows were the same from this time on
-   * @param confirmed the partitions whose acknowledged writes are all up to that time
    * @param cutAfter the last key that was read, if the answer had no room for all
    */
   record Rows(
       HlcTimestamp at,
       HlcTimestamp since,
-      List<Integer> confirmed,
+      Confirmed confirmed,
       List<KeyedRow> rows,
       Optional<StoredKey> cutAfter)
-      implements Reply {}
+      implements Reply {
+    /** The part of a scan's range that this page covers. */
+    public StoredKeyRange covered(StoredKeyRange all) {
+      return cutAfter.map(last -> all.below(all.after(last).from())).orElse(all);
+    }
+  }
 
   /**
    * The outputs of a fragment for a part of its pieces. The times are as in {@link Rows}.
@@ -38,7 +42,7 @@ public sealed interface Reply {
   record Computed(
       HlcTimestamp at,
       HlcTimestamp since,
-      List<Integer> confirmed,
+      Confirmed confirmed,
       long rowsRead,
       List<Covered> covered,
       List<Piece> rest,

@@ -27,6 +27,7 @@ import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.scan.Scan;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -174,6 +175,33 @@ public record Routes(Directory directory) {
             || versions().failovers().values().stream().anyMatch(failedAt -> failedAt > version)
             || (table.isRelocated() && table.versions().rule() > version)
             || (moved != null && moved.values().stream().anyMatch(home -> home.epoch() > version)));
+  }
+
+  /** Whether rows of a table have ever moved to another home, or may be moving. */
+  public boolean hasMoves(int tableId) {
+    return directory.overrides().byTable().containsKey(tableId)
+        || isUnsettled()
+        || directory.table(tableId).filter(TableSpec::isRelocated).isPresent();
+  }
+
+  /** No rows of the table have moved at a later home version. It visits each of its moves. */
+  public int lastMove(TableSpec table) {
+    if (isUnsettled()) {
+      return Integer.MAX_VALUE;
+    }
+    return directory
+        .overrides()
+        .byTable()
+        .getOrDefault(table.id(), Collections.emptySortedMap())
+        .values()
+        .stream()
+        .mapToInt(HomeOverrides.MovedHome::epoch)
+        .reduce(table.isRelocated() ? table.versions().rule() : 0, Math::max);
+  }
+
+  private boolean isUnsettled() {
+    return !versions().failovers().isEmpty()
+        || directory.departures().stream().anyMatch(Departure::isPending);
   }
 
   /** The first partition that has the same log. */

@@ -45,6 +45,7 @@ import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitPlan;
+import dev.isochrone.zone.partition.state.RowArrivals;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.partition.transaction.TransactionHandler;
@@ -448,9 +449,9 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     return stateMachine.transactions();
   }
 
-  /** See {@link PartitionState#lastArrival}. */
-  public HlcTimestamp lastArrival() {
-    return stateMachine.lastArrival();
+  /** See {@link PartitionState#arrivals}. */
+  public RowArrivals arrivals() {
+    return stateMachine.arrivals();
   }
 
   /** Waits until these prepares are decided; refuses with {@code LOCKED} after about a second. */

@@ -15,6 +15,7 @@ import dev.isochrone.zone.partition.loss.TimeGaps;
 import dev.isochrone.zone.partition.state.LogEntry;
 import dev.isochrone.zone.partition.state.LogEntryCodec;
 import dev.isochrone.zone.partition.state.PartitionState;
+import dev.isochrone.zone.partition.state.RowArrivals;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -91,8 +92,8 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   }
 
   /** Thread-safe. */
-  HlcTimestamp lastArrival() {
-    return state.lastArrival();
+  RowArrivals arrivals() {
+    return state.arrivals();
   }
 
   /** Thread-safe. */

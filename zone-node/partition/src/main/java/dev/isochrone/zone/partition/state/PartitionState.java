@@ -1,7 +1,6 @@
 package dev.isochrone.zone.partition.state;
 
 import dev.isochrone.consensus.LogPosition;
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.CommandCodec;
 import dev.isochrone.zone.partition.homes.OwnershipCommand;
@@ -14,7 +13,6 @@ import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.store.PartitionStore;
-import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.List;
 
@@ -46,20 +44,20 @@ public final class PartitionState {
   private final PartitionStore store;
   private volatile CommandDispatcher dispatcher;
   private volatile PartitionMetadata metadata;
-  private volatile HlcTimestamp lastArrival;
+  private final RowArrivals arrivals = new RowArrivals();
 
   /** Continues from the content of an open store. */
   public PartitionState(PartitionStore store) {
     this.store = store;
     this.dispatcher = new CommandDispatcher(store, store.openedMetadata());
     this.metadata = dispatcher.before();
-    this.lastArrival = metadata.time().closed();
+    arrivals.onStart(metadata.time().closed());
   }
 
   /** Continues from a state that was installed into the store. */
   public void restart(PartitionMetadata installed) {
     dispatcher = new CommandDispatcher(store, installed);
-    lastArrival = installed.time().closed();
+    arrivals.onStart(installed.time().closed());
     metadata = dispatcher.before();
   }
 
@@ -68,12 +66,9 @@ public final class PartitionState {
     return metadata;
   }
 
-  /**
-   * A closed timestamp that covers the rows that other homes or partitions have handed over. Read
-   * it after {@link #metadata}. Thread-safe.
-   */
-  public HlcTimestamp lastArrival() {
-    return lastArrival;
+  /** Read them after {@link #metadata}. Thread-safe. */
+  public RowArrivals arrivals() {
+    return arrivals;
   }
 
   /** The prepares and verdicts. Thread-safe. */
@@ -92,26 +87,10 @@ public final class PartitionState {
       throw new IllegalStateException(position + " applied after " + metadata.applied());
     }
     List<ApplyResult> results = dispatcher.apply(position, entry);
-    if (mayHaveGotRows(metadata.parts(), dispatcher.before().parts())) {
-      lastArrival = dispatcher.before().time().closed();
-    }
+    arrivals.onEntry(
+        metadata.parts(), dispatcher.before().parts(), dispatcher.before().time().closed());
     // After the store: readers that see an announced change must find it there.
     metadata = dispatcher.before();
     return results;
-  }
-
-  private static boolean mayHaveGotRows(
-      PartitionMetadata.Parts before, PartitionMetadata.Parts after) {
-    return handOvers(before) != handOvers(after)
-        || !before.split().since().equals(after.split().since())
-        || !before.departures().equals(after.departures());
-  }
-
-  private static long handOvers(PartitionMetadata.Parts parts) {
-    long sum = parts.freeze().homeVersion();
-    for (Cursor cursor : parts.cursors().values()) {
-      sum += cursor.receivedFreeze();
-    }
-    return sum;
   }
 }

@@ -11,6 +11,7 @@ import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.sql.fragment.Outputs;
 import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Call.Moment.Covers;
 import dev.isochrone.zone.transaction.protocol.Calls;
 import dev.isochrone.zone.transaction.protocol.Piece;
 import dev.isochrone.zone.transaction.protocol.Reply;
@@ -147,7 +148,7 @@ final class RegionMerge {
             page.covered(),
             List.of(),
             List.of()));
-    moment = moment.isFirst() ? new Call.Moment(page.at(), /* isFirst= */ false) : moment;
+    moment = moment.isFirst() ? new Call.Moment(page.at(), Covers.PARTITION) : moment;
   }
 
   private boolean isDone() {

@@ -2,39 +2,46 @@ package dev.isochrone.sql.session;
 
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
+import dev.isochrone.model.Region;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.plan.RowSpool;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the first rows of a query early. It can run again only while its client has no row. */
-final class ReadAhead {
+final class EarlyRows {
   private static final long BYTES_MAX = Memory.BLOCK_BYTES / 2;
 
-  private ReadAhead() {}
+  private EarlyRows() {}
 
   /**
    * Returns the same result. An error in a row waits until the client arrives at that row.
    *
    * @param rowsMax how many rows the client has asked for
-   * @param isWhole whether it computes all of those, and spills them if necessary
+   * @param isLocking whether it locks rows. Then it computes all that were asked for, and no more
+   * @param pin see {@link Attempts#pinSnapshot}. Other queries run on, and spill, until it succeeds
    */
-  static Result of(Result result, long rowsMax, boolean isWhole, Memory memory) {
+  static Result of(
+      Result result,
+      long rowsMax,
+      boolean isLocking,
+      Predicate<Supplier<Set<Region>>> pin,
+      Memory memory) {
     if (result.count().isPresent()) {
       return result; // A write has run to its end.
     }
     Iterator<@Nullable Object[]> rest = result.rows();
     RowSpool first = new RowSpool(memory);
     try {
-      for (long rows = 0, bytes = 0;
-          rows < rowsMax && (isWhole || bytes < BYTES_MAX) && rest.hasNext();
-          rows++) {
-        @Nullable Object[] row = rest.next();
-        bytes += Memory.sizeOf(Arrays.asList(row));
-        first.add(row);
+      boolean hasEnded = take(rest, rowsMax, isLocking ? Long.MAX_VALUE : BYTES_MAX, first);
+      while (!hasEnded && !pin.test(result.homes()) && !isLocking) {
+        hasEnded = take(rest, Long.MAX_VALUE, BYTES_MAX, first);
       }
     } catch (SqlException e) {
       if (!e.isOfData()) {
@@ -43,6 +50,20 @@ final class ReadAhead {
       rest = failing(e);
     }
     return new Result(Iterators.concat(first.iterator(), rest), result.verb(), result.count());
+  }
+
+  /** Returns whether the rows have ended. */
+  private static boolean take(
+      Iterator<@Nullable Object[]> rows, long rowsMax, long bytesMax, RowSpool into) {
+    for (long count = 0, bytes = 0; count < rowsMax && bytes < bytesMax; count++) {
+      if (!rows.hasNext()) {
+        return true;
+      }
+      @Nullable Object[] row = rows.next();
+      bytes += Memory.sizeOf(Arrays.asList(row));
+      into.add(row);
+    }
+    return false;
   }
 
   private static Iterator<@Nullable Object[]> failing(SqlException error) {

@@ -1,0 +1,286 @@
+package dev.isochrone.chaos.application;
+
+import static dev.isochrone.chaos.application.Cluster.EU;
+import static dev.isochrone.chaos.application.Cluster.US;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.TransactionLimits;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.wire.cluster.PartitionSplit;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Statements that run again, and snapshots that last. Europe has two logs. */
+@Tag("ci")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SqlSnapshotsTest {
+  private static final String EXPORT = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY";
+
+  private Cluster cluster;
+  private IsochroneClient client;
+  private Sql one;
+  private Sql other;
+
+  @BeforeAll
+  void start(@TempDir Path dir) throws Exception {
+    cluster = new Cluster(dir, Set.of(EU, US));
+    client = cluster.connect(EU);
+    split(1);
+    try (Sql sql = cluster.connectSql(EU)) {
+      sql.run(
+          "CREATE TABLE t (id int PRIMARY KEY, n int)",
+          "CREATE TABLE spread (region text, id int, n int, PRIMARY KEY (region, id)) WITH (home_column = 'region')",
+          "INSERT INTO spread VALUES ('us-east', 1, 0)");
+    }
+  }
+
+  @AfterAll
+  void stop() {
+    client.close();
+    cluster.close();
+  }
+
+  @BeforeEach
+  void connect() throws SQLException {
+    one = cluster.connectSql(EU);
+    other = cluster.connectSql(EU);
+    one.run("DELETE FROM t; INSERT INTO t SELECT generate_series(1, 40), 0");
+  }
+
+  @AfterEach
+  void disconnect() throws SQLException {
+    one.close();
+    other.close();
+  }
+
+  @Test
+  void update_keyChangesDuringItsWait_runsAgainAndKeepsEarlierWrites() throws Exception {
+    one.run("BEGIN", "INSERT INTO t VALUES (41, 100)");
+    other.run("BEGIN", "UPDATE t SET id = 99 WHERE id = 7");
+
+    assertThat(acrossCommit("UPDATE t SET n = n + 1 RETURNING id")).hasSize(41).contains("99");
+
+    assertThat(other.state("SET lock_timeout = '5s'; INSERT INTO t VALUES (7, 0)"))
+        .isEqualTo("00000");
+    one.run("COMMIT");
+    assertThat(other.rows("SELECT sum(n) FROM t")).containsExactly("141");
+  }
+
+  @Test
+  void lockingQuery_runsAgainAfterManyBytes_freesTheRowsThatItNoLongerWants() throws Exception {
+    one.run("BEGIN");
+    other.run("BEGIN", "UPDATE t SET id = 0 WHERE id = 30", "INSERT INTO t VALUES (-1, 0)");
+
+    List<String> rows =
+        acrossCommit("SELECT id, repeat(' ', 9000) FROM t ORDER BY id LIMIT 30 FOR UPDATE");
+
+    assertThat(rows).map(String::strip).hasSize(30).startsWith("-1", "0", "1").endsWith("28");
+    assertThat(other.rows("SELECT id FROM t WHERE id < 30 FOR UPDATE SKIP LOCKED"))
+        .containsExactly("29");
+  }
+
+  @Test
+  void update_manySessionsChangeTheKeyOfOneRow_noneFailsOrIsLost() throws Exception {
+    List<FutureTask<String>> sessions = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      sessions.add(
+          inBackground(
+              () -> {
+                try (Sql sql = cluster.connectSql(EU)) {
+                  return sql.state(
+                      "BEGIN; UPDATE t SET id = id + 1 WHERE id >= 40; COMMIT;".repeat(5));
+                }
+              }));
+    }
+
+    for (FutureTask<String> session : sessions) {
+      assertThat(session.get()).isEqualTo("00000");
+    }
+    assertThat(one.rows("SELECT max(id) FROM t")).containsExactly("60");
+  }
+
+  @Test
+  void update_afterAWait_hasItsSubqueryFromBefore() throws Exception {
+    String ids =
+        IntStream.rangeClosed(2, 40).mapToObj(Integer::toString).collect(Collectors.joining(","));
+    one.run("BEGIN");
+    other.run("BEGIN", "UPDATE t SET n = 1");
+
+    assertThat(
+            acrossCommit(
+                "UPDATE t SET n = n + (SELECT sum(n) FROM t WHERE id IN ("
+                    + ids
+                    + ")) WHERE id = 1 RETURNING n"))
+        .containsExactly("1");
+  }
+
+  @Test
+  void cursor_reachesAnotherLogAfterAWrite_keepsItsSnapshot() throws SQLException {
+    String gets =
+        IntStream.rangeClosed(1, 40)
+            .mapToObj(id -> "SELECT n FROM t WHERE id = " + id)
+            .collect(Collectors.joining(" UNION ALL "));
+    one.run("BEGIN", "DECLARE c CURSOR FOR " + gets);
+
+    other.run("UPDATE t SET n = 1");
+
+    assertThat(one.rows("FETCH ALL c")).hasSize(40).containsOnly("0");
+    assertThat(
+            one.rows(
+                "SELECT sum(round_trips) FROM pg_stat_statements WHERE query ~* '^declare c '"))
+        .containsExactly("0");
+  }
+
+  @Test
+  void readers_reachAnotherRegionAfterAWrite_keepTheirSnapshots() throws SQLException {
+    String remote = "SELECT n FROM spread WHERE region = 'us-east' AND id = 1";
+    try (Sql export = cluster.connectSql(EU)) {
+      export.run(EXPORT, "TABLE t");
+      one.run("BEGIN", "DECLARE far CURSOR FOR SELECT n FROM t WHERE id = 1 UNION ALL " + remote);
+
+      other.run("UPDATE t SET n = 1", "UPDATE spread SET n = 1");
+
+      assertThat(export.rows(remote)).containsExactly("0");
+      assertThat(one.rows("FETCH ALL far")).containsExactly("0", "0");
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void readers_throughDdlSplitAndMerge_keepTheirSnapshots() throws Exception {
+    try (Sql export = cluster.connectSql(US);
+        Sql cursor = cluster.connectSql(US)) {
+      export.run(EXPORT, "SELECT n FROM t WHERE id = 1");
+      cursor.run(
+          "BEGIN",
+          "DECLARE rest CURSOR FOR SELECT n FROM t WHERE id = 1 UNION ALL SELECT n FROM t");
+      other.run("UPDATE t SET n = 1", "ALTER TABLE spread ADD a int");
+      assertThat(export.rows("SELECT count(*), sum(n) FROM t")).containsExactly("40 0");
+
+      int child = client.partitions().layout(EU).entries().size();
+      split(0);
+      assertThat(export.rows("SELECT count(*), sum(n) FROM t")).containsExactly("40 0");
+      other.run("UPDATE t SET n = 2");
+      cluster.run(EU, "partition merge eu-west " + child, any -> {}).requireDone();
+      assertThat(export.rows("SELECT count(*), sum(n) FROM t")).containsExactly("40 0");
+      assertThat(cursor.rows("FETCH ALL rest")).hasSize(41).containsOnly("0");
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void export_afterMoreRowsThanItRemembers_outlastsWritesAndARestartOfTheHome() throws Exception {
+    one.run(
+        "CREATE TABLE big (id int PRIMARY KEY, n int) WITH (home = 'us-east')",
+        "INSERT INTO big SELECT generate_series(1, 5000), 0",
+        EXPORT);
+    for (int rows = 0; rows <= TransactionLimits.ROWS_MAX; rows += 5_000) {
+      one.run("SELECT sum(n) FROM big");
+    }
+
+    other.run("UPDATE t SET n = 1", "UPDATE big SET n = 1 WHERE id < 9");
+    cluster.kill(US);
+    cluster.restart(US);
+
+    assertThat(one.rows("SELECT sum(n) FROM t")).containsExactly("0");
+    assertThat(one.rows("SELECT sum(n) FROM big")).containsExactly("0");
+  }
+
+  @Tag("full")
+  @Test
+  void export_ofAMovedTable_outlastsDdlButNotTheNextMove() throws SQLException {
+    one.run(
+        "CREATE TABLE moved (region text PRIMARY KEY, n int) WITH (home_column = 'region')",
+        "INSERT INTO moved VALUES ('eu-west', 0)");
+    cluster.run(EU, "home move moved eu-west --to us-east", any -> {}).requireDone();
+    one.run("TABLE moved", EXPORT, "TABLE moved");
+
+    other.run("UPDATE moved SET n = 1", "ALTER TABLE spread ADD b int");
+    assertThat(one.rows("SELECT n FROM moved")).containsExactly("0");
+
+    cluster.run(EU, "home move moved eu-west --to eu-west", any -> {}).requireDone();
+    assertThat(one.state("TABLE moved")).isEqualTo("40001");
+  }
+
+  @Tag("full")
+  @Test
+  void commit_splitHasCutItsScans_failsOnlyIfTheirRowsHaveChanged() throws Exception {
+    one.run("CREATE TABLE emptied AS SELECT generate_series(1, 200)", "BEGIN", "TRUNCATE emptied");
+    try (Sql stale = cluster.connectSql(EU)) {
+      stale.run(
+          "BEGIN ISOLATION LEVEL SERIALIZABLE",
+          "INSERT INTO spread (region, id, n) SELECT 'eu-west', 2, sum(n) FROM t");
+      other.run("UPDATE t SET n = 1 WHERE id = " + idIn(2));
+
+      split(2);
+
+      assertThat(one.state("COMMIT")).isEqualTo("00000");
+      assertThat(stale.state("COMMIT")).isEqualTo("40001");
+    }
+    assertThat(other.rows("TABLE emptied")).isEmpty();
+  }
+
+  private long idIn(int partition) throws RefusedException {
+    Directory directory = client.refreshDirectory();
+    TableSpec table = directory.table(TableName.parse("t")).orElseThrow();
+    Layout layout = client.partitions().layout(EU);
+    return LongStream.rangeClosed(1, 40)
+        .filter(
+            id ->
+                layout
+                        .owner(
+                            Placement.place(directory, table, Key.of(id))
+                                .toOptional()
+                                .orElseThrow()
+                                .slot())
+                        .id()
+                    == partition)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Runs a query until it waits for the other session, which then commits. */
+  private List<String> acrossCommit(String query) throws Exception {
+    String blockers = "SELECT pg_blocking_pids(" + one.rows("SELECT pg_backend_pid()").get(0) + ")";
+    FutureTask<List<String>> rows = inBackground(() -> one.rows(query));
+    Cluster.patiently().until(() -> rows.isDone() || !other.rows(blockers).contains("{}"));
+    assertThat(rows).isNotDone();
+    other.run("COMMIT");
+    return rows.get();
+  }
+
+  private static <T> FutureTask<T> inBackground(Callable<T> work) {
+    FutureTask<T> task = new FutureTask<>(work);
+    new Thread(task).start();
+    return task;
+  }
+
+  private void split(int partition) throws RefusedException {
+    PartitionSplit split = client.partitions().split(EU, partition);
+    Cluster.patiently().until(() -> client.partitions().hasEnded(EU, split));
+  }
+}

@@ -1,0 +1,70 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Call.Moment.Covers;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Asks all logs of regions for their times. */
+record RegionSurvey(Calls calls, RoundTrips trips) {
+  /** Enough for an election. The caller may never need the log that is silent. */
+  private static final Duration TIME_MAX = Duration.ofSeconds(3);
+
+  private static final Call NO_ROWS =
+      new Call.Get(List.of(), new Call.Moment(HlcTimestamp.MIN, Covers.NOTHING));
+
+  /** The replies for all slots of each region, in this order; none if some are missing. */
+  Step<List<List<Reply.Rows>>> ask(List<Origin> regions) {
+    TimeLimit deadline = calls.in(TIME_MAX);
+    return Step.all(
+        regions.stream()
+            .map(
+                region ->
+                    calls
+                        .repeat(Refusals::isTransient, deadline, () -> ask(region, deadline))
+                        .orElse(refusal -> Step.done(List.of()))));
+  }
+
+  private Step<List<Reply.Rows>> ask(Origin region, TimeLimit deadline) {
+    Routes routes = calls.routes();
+    Stream<OriginPartition> partitions =
+        routes.directory().origin(region).stream()
+            .flatMap(entry -> entry.layout().partitions().stream())
+            .map(partition -> new OriginPartition(region, partition.id()));
+    return trips
+        .sendAll(toLogs(partitions, routes), deadline)
+        .map(replies -> Lists.transform(replies, Reply.Rows.class::cast))
+        .then(
+            replies ->
+                haveAllSlots(replies)
+                    ? Step.done(replies)
+                    : Step.refused(Refusals.OTHER_DIRECTORY));
+  }
+
+  private static boolean haveAllSlots(List<Reply.Rows> replies) {
+    return FirstTimes.areAll(
+        replies.stream().flatMap(reply -> reply.confirmed().slots().stream()).toList());
+  }
+
+  /** A request for the time to one of these partitions in each log. */
+  static List<RoundTrips.Request> toLogs(Stream<OriginPartition> partitions, Routes routes) {
+    Map<OriginPartition, RoundTrips.Request> byLog = new TreeMap<>();
+    partitions.forEach(
+        partition ->
+            byLog.putIfAbsent(routes.log(partition), new RoundTrips.Request(partition, NO_ROWS)));
+    return List.copyOf(byLog.values());
+  }
+}

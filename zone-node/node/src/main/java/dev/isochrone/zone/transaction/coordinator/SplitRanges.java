@@ -1,0 +1,92 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.zone.scan.ScanSegment;
+import dev.isochrone.zone.store.record.Digest;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Call.Moment.Covers;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.RowDigests;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Divides the scanned ranges that a split has cut, so that each part has one leader to validate it.
+ * It reads the parts again. If no row has changed, their digests add up to that of the whole.
+ */
+record SplitRanges(Calls calls, RoundTrips trips, TimeLimit deadline) {
+  /** Replaces the cut ranges in this list. */
+  Step<?> divide(List<ScannedRange> ranges) {
+    Routes routes = calls.routes();
+    Step<?> previous = Step.OK;
+    for (int i = 0, count = ranges.size(); i < count; i++) {
+      if (ranges.get(i).isCut(routes)) {
+        int index = i;
+        previous = previous.then(any -> replace(ranges, index));
+      }
+    }
+    return previous;
+  }
+
+  private Step<Step.Ok> replace(List<ScannedRange> ranges, int index) {
+    ScannedRange whole = ranges.get(index);
+    List<ScannedRange> parts = new ArrayList<>();
+    return read(whole, parts)
+        .then(
+            any -> {
+              Digest sum =
+                  parts.stream()
+                      .map(part -> part.read().digest())
+                      .reduce(Digest.ZERO, Digest::plus);
+              if (!sum.equals(whole.read().digest())) {
+                return Step.refused(Refusals.CHANGED);
+              }
+              ranges.set(index, parts.get(0));
+              ranges.addAll(parts.subList(1, parts.size()));
+              return Step.OK;
+            });
+  }
+
+  private Step<Step.Ok> read(ScannedRange range, List<ScannedRange> parts) {
+    return calls
+        .repeat(Refusals::isTransient, deadline, () -> readPage(range, parts))
+        .then(rest -> rest.isPresent() ? read(rest.get(), parts) : Step.OK);
+  }
+
+  /** Adds the first page of a range to the parts, and returns the rest of the range. */
+  private Step<Optional<ScannedRange>> readPage(ScannedRange range, List<ScannedRange> parts)
+      throws RefusedException {
+    Routes routes = calls.routes();
+    ScanSegment segment = range.firstSegment(routes).orElseThrow(Refusals.RANGE_MOVED::asException);
+    Call scan =
+        new Call.Scan(
+            new Call.Range(segment.keys(), routes.homes()),
+            Integer.MAX_VALUE,
+            new Call.Moment(HlcTimestamp.MIN, Covers.NOTHING));
+    return trips
+        .send(
+            new OriginPartition(range.region(), segment.partition()), scan, calls.attempt(deadline))
+        .map(
+            reply -> {
+              Reply.Rows page = (Reply.Rows) reply;
+              StoredKeyRange covered = page.covered(segment.keys());
+              StoredKeyRange rest = range.read().range().keys().atOrAbove(covered.to());
+              parts.add(range.part(range.first(), covered, RowDigests.of(page.rows())));
+              return page.cutAfter()
+                  .flatMap(StoredKey::slot)
+                  .or(segment::next)
+                  .filter(any -> !rest.isEmpty())
+                  .map(next -> range.part(next, rest, Digest.ZERO));
+            });
+  }
+}

@@ -1,0 +1,46 @@
+package dev.isochrone.zone.transaction.protocol;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.placement.SlotRange;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The partitions of a log whose acknowledged writes are all up to the time of a reply.
+ *
+ * @param slots those that they served, whatever the layout said; none without {@code LOCK_MODES}
+ */
+public record Confirmed(List<Integer> partitions, List<SlotRange> slots) {
+  public static final Confirmed NONE = new Confirmed(List.of(), List.of());
+
+  /** No partition has this id. The bounds of the slots follow it. */
+  private static final int SLOTS = 0xFFFF;
+
+  void write(ByteWriter out) {
+    out.varint(partitions.size() + (slots.isEmpty() ? 0 : 1 + 2L * slots.size()));
+    partitions.forEach(out::u16);
+    if (!slots.isEmpty()) {
+      out.u16(SLOTS);
+      slots.forEach(range -> out.u16(range.first()).u16(range.last()));
+    }
+  }
+
+  static Confirmed read(ByteReader in) throws FormatException {
+    List<Integer> partitions = new ArrayList<>();
+    List<SlotRange> slots = new ArrayList<>();
+    int left = in.count(2);
+    while (left-- > 0) {
+      int id = in.u16();
+      if (id == SLOTS) {
+        break;
+      }
+      partitions.add(id);
+    }
+    for (; left > 0; left -= 2) {
+      slots.add(LockCodec.slots(in));
+    }
+    return new Confirmed(partitions, slots);
+  }
+}

@@ -1,0 +1,97 @@
+package dev.isochrone.zone.partition.state;
+
+import com.google.common.collect.Sets;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * When a replica has last got rows that others had served. Each time is a closed timestamp that
+ * covers those rows. Thread-safe.
+ */
+public final class RowArrivals {
+  private static final int FREEZES_MAX = 1_024;
+
+  /** When a freeze of this or another partition has last replaced a home version. Times ascend. */
+  @GuardedBy("this") private final NavigableMap<Integer, HlcTimestamp> freezes = new TreeMap<>();
+
+  private volatile HlcTimestamp ofDepartures = HlcTimestamp.MIN;
+  private volatile HlcTimestamp ofSlots = HlcTimestamp.MIN;
+  private volatile HlcTimestamp latest = HlcTimestamp.MIN;
+
+  /** Covers the rows of regions that have left since the replica's start. */
+  public HlcTimestamp ofDepartures() {
+    return ofDepartures;
+  }
+
+  /** Also covers splits, merges, and all rows that the replica had at its start. */
+  public HlcTimestamp ofSlots() {
+    return ofSlots;
+  }
+
+  /** Also covers the moves of homes up to this home version. */
+  public synchronized HlcTimestamp ofMoves(int homeVersion) {
+    Map.Entry<Integer, HlcTimestamp> last = freezes.lowerEntry(homeVersion);
+    return last == null ? ofSlots : ofSlots.max(last.getValue());
+  }
+
+  /** Covers all rows. It rises with every freeze, also with those of DDL, which move no rows. */
+  public HlcTimestamp latest() {
+    return latest;
+  }
+
+  void onStart(HlcTimestamp closed) {
+    ofSlots = closed;
+    latest = closed;
+  }
+
+  void onEntry(PartitionMetadata.Parts before, PartitionMetadata.Parts after, HlcTimestamp closed) {
+    if (!before.split().since().equals(after.split().since())) {
+      onStart(closed); // A child also inherits the departures, which bring it no further rows.
+    } else if (!before.departures().equals(after.departures())) {
+      ofDepartures = closed;
+      onStart(closed);
+    }
+    if (sumOfFreezes(before) != sumOfFreezes(after)) {
+      onFreeze(leastReplaced(before, after), closed);
+    }
+  }
+
+  private synchronized void onFreeze(int replaced, HlcTimestamp closed) {
+    freezes.tailMap(replaced).clear();
+    freezes.put(replaced, closed);
+    if (freezes.size() > FREEZES_MAX) { // The two oldest become one, with the later time.
+      int oldest = freezes.pollFirstEntry().getKey();
+      freezes.put(oldest, freezes.pollFirstEntry().getValue());
+    }
+    latest = closed;
+  }
+
+  private static long sumOfFreezes(PartitionMetadata.Parts parts) {
+    long sum = parts.freeze().homeVersion();
+    for (Cursor cursor : parts.cursors().values()) {
+      sum += cursor.receivedFreeze();
+    }
+    return sum;
+  }
+
+  private static int leastReplaced(PartitionMetadata.Parts before, PartitionMetadata.Parts after) {
+    int least = before.freeze().homeVersion();
+    for (OriginPartition sender : Sets.union(before.cursors().keySet(), after.cursors().keySet())) {
+      if (freezeOf(sender, before) != freezeOf(sender, after)) {
+        least = Math.min(least, freezeOf(sender, before));
+      }
+    }
+    return least;
+  }
+
+  private static int freezeOf(OriginPartition sender, PartitionMetadata.Parts parts) {
+    Cursor cursor = parts.cursors().get(sender);
+    return cursor == null ? 0 : cursor.receivedFreeze();
+  }
+}
