@@ -73,6 +73,7 @@ class NamedLocksTest {
   }
 
   @Test
+  @Tag("full")
   void lock_eachPairOfModes_conflictsAsInPostgres() throws SQLException {
     List<String> free = new ArrayList<>();
     for (LockMode held : LockMode.values()) {
@@ -181,6 +182,18 @@ class NamedLocksTest {
     assertThat(repeated.get()).isEqualTo(DONE);
     assertThat(b.rows("SELECT pg_advisory_unlock(1), pg_advisory_unlock(1), count(*) FROM t"))
         .containsExactly("t f 0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SELECT pg_advisory_xact_lock(1)", "LOCK t IN EXCLUSIVE MODE"})
+  @Tag("full")
+  void holders_takeTurns_andEachSeesTheLastOnesRow(String lock) throws SQLException {
+    String turns =
+        ("BEGIN; " + lock + "; INSERT INTO t SELECT max(id) + 1 FROM t; COMMIT;").repeat(10);
+    assertThat(List.of(a.start(turns), b.start(turns), c.start(turns)))
+        .extracting(CompletableFuture::join)
+        .containsOnly(DONE);
+    assertThat(a.rows("SELECT max(id) FROM t")).containsExactly("31");
   }
 
   @Test

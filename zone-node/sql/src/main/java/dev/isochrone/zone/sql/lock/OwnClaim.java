@@ -113,7 +113,7 @@ public final class OwnClaim {
   synchronized void onAccepted(Set<NodeId> keepers, TimeLimit lease) {
     if (!isLost()) {
       leases.clear();
-      keepers.forEach(keeper -> leases.put(keeper, lease));
+      leases.putAll(Maps.toMap(keepers, keeper -> lease));
     }
   }
 
