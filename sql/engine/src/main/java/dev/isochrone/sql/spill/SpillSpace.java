@@ -5,7 +5,10 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/** The directory for the files of a node's statements, and their quota. Thread-safe. */
+/**
+ * The directory for the files of a node's statements and transactions, and their quota.
+ * Thread-safe.
+ */
 public final class SpillSpace {
   /** The files leave three quarters of the free space to tables and logs. */
   private static final int SHARE = 4;
@@ -37,8 +40,7 @@ public final class SpillSpace {
     if (used > (freeBytes.getAsLong() + used - bytes) / SHARE) {
       release(bytes);
       throw SqlState.CONFIGURATION_LIMIT_EXCEEDED
-          .error(
-              "the temporary files of this node's statements exceed a quarter of its free disk space")
+          .error("the temporary files of this node exceed a quarter of its free disk space")
           .withHint(
               "Read fewer rows or columns, use another node, or give this one a larger disk.");
     }

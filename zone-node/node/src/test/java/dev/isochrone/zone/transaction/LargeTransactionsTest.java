@@ -78,6 +78,7 @@ class LargeTransactionsTest extends BankFixture {
     banks.network = call -> TwoBanks.Fate.HOLD;
     var stuck = commit(first);
 
+    assertThat(second.commitRows()).as("the measure of its deadline in SQL").isGreaterThan(1_700);
     var waiting = commit(second);
     done(commit(transfer(banks.eu, ann, bob)));
     banks.pass(Duration.ofMillis(500));

@@ -220,7 +220,7 @@ final class NodeLocks {
   Outcome<Transaction.Committed> commit(WriteConcern concern) {
     Waiter toEnd = waiter.uncancellable();
     for (int attempt = 0; ; attempt++) {
-      long rows = transaction.rowCount();
+      long rows = transaction.commitRows();
       Outcome<Transaction.Committed> outcome =
           toEnd.repeat(
               toEnd.deadline(rows),

@@ -662,7 +662,7 @@ final class NodeTransaction implements StoreTransaction {
                             .transaction()
                             .commit(
                                 options.concern(),
-                                toEnd.deadline(begun.transaction().rowCount()))));
+                                toEnd.deadline(begun.transaction().commitRows()))));
         committed.versions().forEach(version -> seen.updateAndGet(token -> token.with(version)));
       }
     } finally {

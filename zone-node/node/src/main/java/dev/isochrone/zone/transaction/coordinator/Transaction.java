@@ -461,6 +461,11 @@ public final class Transaction {
     return Math.max(writes.keys().size(), isReadOnly() ? 0 : reads.count());
   }
 
+  /** The work of its commit, in rows. Each KiB of its writes counts as a further row. */
+  public long commitRows() {
+    return rowCount() + (writes.bytes() >> 10);
+  }
+
   public Region callerRegion() {
     return statements.caller();
   }
