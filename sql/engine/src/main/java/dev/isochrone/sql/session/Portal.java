@@ -129,7 +129,10 @@ public final class Portal {
         "the cursor has failed, and cannot be run");
   }
 
-  /** Reads the rest of a started plan into a spool, and ends the plan. */
+  /**
+   * Reads the rest of a started plan into a spool, and ends the plan. An error in a row waits until
+   * the client arrives at that row.
+   */
   void drain() {
     if (!isStarted() || isDetached) {
       return;
@@ -144,7 +147,7 @@ public final class Portal {
       abandon(e);
       if (!e.isOfData()) {
         throw e;
-      } // An error in a row waits until the client arrives at that row.
+      }
     } finally {
       close();
       memory = kept;

@@ -286,7 +286,6 @@ record Runner(
     long bytes = prepared.text().length() + Memory.sizeOf(Arrays.asList(parameters));
     // The first row fixes the snapshot.
     cursor.start(context.renewMemory(), () -> Output.of(run(prepared, parameters, 1)));
-
     portals.add(
         declare.name(), new Portals.Open(cursor, transactions.mark(), declare.isWithHold(), bytes));
     return Output.of("DECLARE CURSOR");

@@ -381,8 +381,8 @@ final class TransactionBlocks {
           .withHint("RELEASE those that are no longer needed.");
     }
     if (!isReadOnly()) {
-      portals
-          .drain(); // A rollback must not free the locks of rows that a cursor has yet to return.
+      // A rollback must not free the locks of rows that a cursor has yet to return.
+      portals.drain();
     }
     Savepoint savepoint =
         new Savepoint(name, ++mark, context.locks().savepoint(), settings.snapshot());

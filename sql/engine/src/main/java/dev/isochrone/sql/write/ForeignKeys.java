@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * child locks the key of its parent, so the removal of that parent waits, and then finds the child.
  */
 final class ForeignKeys {
-
   private final Context context;
   private final Schema schema;
   private final Defaults defaults;
@@ -85,6 +84,7 @@ final class ForeignKeys {
         children.add(change.after());
       }
     }
+    // Many children wait in the log too, which bounds the memory of COPY.
     if (isDeferred(check)
         || (children.size() >= PendingChecks.BATCH_ROWS_MAX && writer.pending().isPresent())) {
       writer.postpone(check, children);

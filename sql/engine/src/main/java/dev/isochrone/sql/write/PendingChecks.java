@@ -108,7 +108,8 @@ final class PendingChecks {
   void add(Library library, Context context, Check check, List<@Nullable Object[]> rows) {
     if (rows.isEmpty()) {
       return;
-    } else if (log == null) {
+    }
+    if (log == null) {
       Memory memory = context.memory().sibling();
       log = new Log(library, context, memory, new RowSpool(memory));
     }
@@ -119,7 +120,7 @@ final class PendingChecks {
                 .putAll(state.open())
                 .put(check, state.size())
                 .buildOrThrow();
-    Long tag = open.get(check);
+    Long tag = requireNonNull(open.get(check));
     for (@Nullable Object[] row : rows) {
       log.rows()
           .add(new Object[] {tag, RowCodec.keyOf(row), RowCodec.values(row, check.columns())});
