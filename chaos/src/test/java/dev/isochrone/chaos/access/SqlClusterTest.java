@@ -380,6 +380,8 @@ class SqlClusterTest {
               "SELECT * FROM visits WHERE page = 'none'",
               "INSERT INTO visits (region, page) VALUES ('us-east', 'x')",
               "SELECT * FROM secrets",
+              "WITH i AS (INSERT INTO visits (region, page) VALUES ('us-east', 'x')) SELECT",
+              "WITH d AS (DELETE FROM secrets) SELECT",
               "DROP TABLE visits",
               "SELECT 1; LOCK visits IN SHARE MODE",
               "SELECT 1; LOCK secrets IN ACCESS SHARE MODE",
@@ -473,6 +475,7 @@ class SqlClusterTest {
     assertThat(done).isGreaterThan(10);
     assertThat(eu.state("INSERT INTO counters VALUES (1, 0)")).isEqualTo("23505");
     assertThat(eu.state("INSERT INTO counters VALUES (2, 0), (3, 0)")).isEqualTo("0A000");
+    assertThat(eu.state("WITH d AS (DELETE FROM counters WHERE id = 1) SELECT")).isEqualTo("0A000");
     assertThat(eu.state("BEGIN; DELETE FROM counters WHERE id = 1")).isEqualTo("0A000");
     eu.run("ROLLBACK");
   }

@@ -137,7 +137,7 @@ class SqlRestoreTest {
   @Test
   void restore_resumedBesideItsRenamedOriginal_takesNothingFromIt() throws Exception {
     sql.run(
-        "CREATE TABLE users (id serial PRIMARY KEY, email text UNIQUE)",
+        "CREATE TABLE users (id serial PRIMARY KEY, email text UNIQUE, n int UNIQUE INITIALLY DEFERRED REFERENCES users INITIALLY DEFERRED)",
         "CREATE TABLE orders (buyer int PRIMARY KEY REFERENCES users ON DELETE CASCADE)",
         "INSERT INTO users (email) VALUES ('ada')",
         "INSERT INTO orders VALUES (1)");
@@ -158,6 +158,9 @@ class SqlRestoreTest {
     restore("--table users --at " + moment);
     sql.run("DROP TABLE damaged, earlier CASCADE", "INSERT INTO users (email) VALUES ('bob')");
     assertThat(sql.state("INSERT INTO users (email) VALUES ('ada')")).isEqualTo("23505");
+    assertThat(sql.state("BEGIN; UPDATE users SET n = 0; UPDATE users SET n = id; COMMIT"))
+        .isEqualTo("00000");
+    assertThat(sql.state("UPDATE users SET n = 1")).isEqualTo("23505");
   }
 
   private void restoreUntilFirstFile(TableName table, HlcTimestamp moment) throws Exception {
