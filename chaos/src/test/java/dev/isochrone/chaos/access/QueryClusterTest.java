@@ -304,6 +304,7 @@ class QueryClusterTest {
       }
       eu.run("SET isochrone.regions = 'local'");
       assertThat(eu.rows(BLOCKERS)).containsExactly("us-east-a unknown active");
+      eu.run("RESET ALL");
       try (Sql ann = cluster.connectSql(US, "ann", PASSWORD)) {
         assertThat(ann.rows("SELECT pid FROM pg_locks UNION SELECT pid FROM pg_stat_activity"))
             .contains("" + pid(waiter))

@@ -37,7 +37,7 @@ final class Connection {
   /**
    * How long a terminated client has to read the reason. One that reads nothing blocks the thread.
    */
-  private static final Duration FAREWELL_MAX = Duration.ofSeconds(1);
+  private static final Duration FAREWELL_MAX = Duration.ofSeconds(2);
 
   /**
    * What the connections of a server share.
@@ -106,7 +106,6 @@ final class Connection {
     } catch (FatalException e) {
       return Optional.of(e.error());
     } catch (SSLHandshakeException e) {
-
       if (server.rejectedCallers().shouldLog(caller)) {
         LOG.warn(
             "the SQL port rejected a connection from {}: {}",

@@ -57,7 +57,6 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
   /** Opens a session without a connection to the port. */
   public Session openSession(
       Caller caller, String user, Map<String, String> settings, Client client) {
-
     return new Session(
         logins.admit(caller, user).store(), engine, nextPid(), user, settings, client);
   }
@@ -74,7 +73,6 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
       ListenConfig config =
           ListenConfig.at(address.get()).withTls(node.tls(), ListenConfig.Callers.CLIENTS);
       int sessionsMax = Math.min(SqlServer.SESSIONS_MAX, Connections.sqlMax());
-
       server = Optional.of(SqlServer.listen(config, sessionsMax, engine, logins, this));
       server.get().bind(registry);
     }
@@ -105,19 +103,10 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
   public void onCancelled(int pid, String address) {
     String user = engine.activity().find(pid).map(SessionActivity::user).orElse("");
     String detail = "pid %s by its key".formatted(pid);
-    var unused =
-        logins
-            .access()
-            .audit()
-            .tryAppend(
-                new AuditEvent(
-                    user,
-                    address,
-                    "Sql/Cancel",
-                    Optional.empty(),
-                    List.of(),
-                    detail,
-                    AuditEvent.DONE));
+    var event =
+        new AuditEvent(
+            user, address, "Sql/Cancel", Optional.empty(), List.of(), detail, AuditEvent.DONE);
+    boolean unused = logins.access().audit().tryAppend(event);
   }
 
   @Override
