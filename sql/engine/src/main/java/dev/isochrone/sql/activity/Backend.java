@@ -20,12 +20,15 @@ public record Backend(
     Instant start,
     SessionActivity.Now now,
     LockState locks) {
+  /** The type of a holder whose node was left out. The time in its id may be no real time. */
+  public static final String UNKNOWN = "unknown";
+
   /** A transaction without a known session. Every node gives it the same pid. */
   public static Backend of(TransactionId id, String type, LockState locks) {
     Instant start = Instant.ofEpochMilli(id.began().millis());
+    Optional<Instant> begin = Optional.of(start).filter(any -> !type.equals(UNKNOWN));
     var now =
-        new SessionActivity.Now(
-            "", "active", start, Optional.of(start), Optional.empty(), "transaction " + id);
+        new SessionActivity.Now("", "active", start, begin, Optional.empty(), "transaction " + id);
     return new Backend(id.node().name(), -numberOf(id), type, "", start, now, locks);
   }
 

@@ -54,9 +54,9 @@ final class ActivityRows {
           || backend.locks().locks().stream().anyMatch(lock -> lock.kind().isAdvisory())) {
         rows.add()
             .set("pid", backend.pid())
-            .set("usename", Optional.of(backend.user()).filter(any -> backend.isSession()))
+            .set("usename", ifSession(backend, backend.user()))
             .set("application_name", now.application())
-            .set("backend_start", backend.start())
+            .set("backend_start", ifSession(backend, backend.start()))
             .set("xact_start", now.transactionStart())
             .set("query_start", now.statementStart())
             .set("state", now.state())
@@ -67,10 +67,14 @@ final class ActivityRows {
             .set(
                 "wait_event",
                 awaited.map(lock -> lock.kind().waitEvent()).or(() -> ifIdle(now, "ClientRead")))
-            .set("state_change", now.since())
+            .set("state_change", ifSession(backend, now.since()))
             .set("node", backend.node());
       }
     }
+  }
+
+  private static <T> Optional<T> ifSession(Backend backend, T value) {
+    return backend.isSession() ? Optional.of(value) : Optional.empty();
   }
 
   private static Optional<String> ifIdle(SessionActivity.Now now, String word) {

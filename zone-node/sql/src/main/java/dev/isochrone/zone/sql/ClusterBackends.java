@@ -55,7 +55,10 @@ record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) imp
             .flatMap(backend -> backend.locks().blockers().stream())
             .filter(id -> !(answers.get(id.node()) instanceof Outcome.Done<?>))
             .distinct()
-            .map(id -> Backend.of(id, "unknown", new LockState(List.of(id), List.of(), List.of())));
+            .map(
+                id ->
+                    Backend.of(
+                        id, Backend.UNKNOWN, new LockState(List.of(id), List.of(), List.of())));
     return new Listing(
         Stream.concat(known.backends().stream(), unknown).toList(), known.failures());
   }
