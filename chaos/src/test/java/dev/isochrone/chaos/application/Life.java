@@ -14,6 +14,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.sql.conformance.Answer;
 import dev.isochrone.sql.conformance.Choices;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class Life {
   final Choices choose;
   final Model model;
   final Operator operator;
-  private final long seed;
+  final long seed;
   private final List<Step> repertoire;
   private final List<String> trace = new ArrayList<>();
   private final List<Step> taken = new ArrayList<>();
@@ -217,6 +218,29 @@ final class Life {
       return false;
     }
     assertThat(state).as("the SQLSTATE").isIn(List.of(allowedStates));
+    return true;
+  }
+
+  /** Runs statements in a transaction on both servers, which must give the same answers. */
+  void block(List<String> statements) {
+    List<String> block = new ArrayList<>(statements);
+    block.add(0, "BEGIN");
+    block.add("COMMIT");
+    List<Answer> expected =
+        block.stream().map(each -> Answer.of(model.sql.connection(), each)).toList();
+    Cluster.patiently().until(() -> attemptBlock(block, expected));
+  }
+
+  private boolean attemptBlock(List<String> block, List<Answer> expected) throws SQLException {
+    for (int i = 0; i < block.size(); i++) {
+      Answer answer = Answer.of(sql().connection(), block.get(i));
+      note(block.get(i) + "; " + answer.message());
+      if (answer.lines().contains("ERROR 40001")) {
+        sql().run("ROLLBACK");
+        return false;
+      }
+      assertThat(answer.lines()).as("the answer").isEqualTo(expected.get(i).lines());
+    }
     return true;
   }
 

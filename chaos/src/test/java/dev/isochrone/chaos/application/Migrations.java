@@ -160,11 +160,12 @@ final class Migrations {
     }
     life.both(
         child.add(
-            "FOREIGN KEY (%s) REFERENCES %s ON DELETE %s"
+            "FOREIGN KEY (%s) REFERENCES %s ON DELETE %s%s"
                 .formatted(
                     column.name(),
                     parent.name(),
-                    life.choose.of("NO ACTION", "CASCADE", "SET NULL"))));
+                    life.choose.of("NO ACTION", "CASCADE", "SET NULL"),
+                    life.choose.of("", " DEFERRABLE", " INITIALLY DEFERRED"))));
   }
 
   static void dropRule(Life life) throws SQLException, RefusedException {

@@ -19,6 +19,12 @@ enum Step {
   ERASE(3, Writes::erase),
   UNLINK_AND_ERASE(3, Writes::unlinkAndErase),
 
+  RECOVER(3, Blocks::recover),
+  WRITE_IN_WITH(2, Blocks::writeInWith),
+  DEFER(3, Blocks::defer),
+  LOCK_KEY(2, Blocks::lockKey),
+  LOCK_ROW(2, Blocks::lockRow),
+
   GET(2, Reads::get),
   SCAN(2, Reads::scan),
   LOOK_UP(3, Reads::lookUp),

@@ -24,8 +24,7 @@ final class Writes {
   }
 
   static void insert(Life life, Relation table, int id) {
-    Map<String, Optional<Object>> fields = someFields(life, table);
-    life.both(upsert(table, id, fields, fields.keySet()));
+    life.both(insertOf(life, table, id));
   }
 
   /** Our sequences have gaps, so the model takes the number that we have drawn. It must be new. */
@@ -42,21 +41,33 @@ final class Writes {
   }
 
   static void update(Life life) {
-    Relation table = life.table();
-    Relation.Column column = life.pick(table.fields());
-    life.both(
-        "UPDATE %s SET %s = %s WHERE id = %s"
-            .formatted(
-                table.name(),
-                column.name(),
-                Row.literal(column.type().valueOrNull(life.choose)),
-                life.choose.below(ColumnType.IDS)));
+    life.both(updateOf(life, life.table(), life.choose.below(ColumnType.IDS)));
   }
 
   static void delete(Life life) {
-    life.both(
-        "DELETE FROM %s WHERE id = %s"
-            .formatted(life.table().name(), life.choose.below(ColumnType.IDS)));
+    life.both(deleteOf(life.table(), life.choose.below(ColumnType.IDS)));
+  }
+
+  /** An insert, an update or a deletion. */
+  static String any(Life life, Relation table) {
+    int id = life.choose.below(ColumnType.IDS);
+    return life.choose.of(
+        insertOf(life, table, id), updateOf(life, table, id), deleteOf(table, id));
+  }
+
+  static String insertOf(Life life, Relation table, int id) {
+    Map<String, Optional<Object>> fields = someFields(life, table);
+    return upsert(table, id, fields, fields.keySet());
+  }
+
+  private static String updateOf(Life life, Relation table, int id) {
+    Relation.Column column = life.pick(table.fields());
+    String value = Row.literal(column.type().valueOrNull(life.choose));
+    return "UPDATE %s SET %s = %s WHERE id = %s".formatted(table.name(), column.name(), value, id);
+  }
+
+  static String deleteOf(Relation table, int id) {
+    return "DELETE FROM %s WHERE id = %s".formatted(table.name(), id);
   }
 
   static void truncate(Life life) throws RefusedException {

@@ -30,14 +30,14 @@ import org.postgresql.core.Tuple;
  *
  * @param message the text of an error, which is not compared
  */
-record Answer(List<String> lines, String message) {
+public record Answer(List<String> lines, String message) {
   private static final int FLAGS =
       QueryExecutor.QUERY_ONESHOT
           | QueryExecutor.QUERY_SUPPRESS_BEGIN
           | QueryExecutor.QUERY_EXECUTE_AS_SIMPLE;
 
   /** Runs the statement below JDBC, which would hide its tag and rewrite its text. */
-  static Answer of(Connection connection, String sql) {
+  public static Answer of(Connection connection, String sql) {
     Collector collector = new Collector(isOrdered(sql));
     try {
       QueryExecutor executor = connection.unwrap(BaseConnection.class).getQueryExecutor();
