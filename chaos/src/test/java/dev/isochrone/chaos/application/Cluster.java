@@ -22,6 +22,7 @@ import dev.isochrone.model.Zone;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.wire.cluster.PartitionSplit;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -39,9 +40,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.awaitility.core.ConditionFactory;
 
-/**
- * Regions in this process, each with a controller and one node of three partitions. Thread-safe.
- */
+/** Regions in this process, each with a controller and one node. Thread-safe. */
 final class Cluster implements AutoCloseable {
   static final Region EU = new Region("eu-west");
   static final Region US = new Region("us-east");
@@ -89,6 +88,10 @@ final class Cluster implements AutoCloseable {
   }
 
   Cluster(Path dir, Set<Region> regions) throws IOException, InterruptedException {
+    this(dir, regions, 3);
+  }
+
+  Cluster(Path dir, Set<Region> regions, int partitions) throws IOException, InterruptedException {
     SortedMap<Region, List<Zone>> zones =
         new TreeMap<>(Maps.toMap(regions, any -> List.of(new Zone("a"))));
     var config =
@@ -98,7 +101,7 @@ final class Cluster implements AutoCloseable {
             FreePorts.baseFor(InProcessCluster.serverCount(zones)),
             zones,
             List.of(),
-            new RegionSettings(Maps.toMap(regions, any -> 3), List.of(), Map.of()),
+            new RegionSettings(Maps.toMap(regions, any -> partitions), List.of(), Map.of()),
             /* tls= */ false);
     servers =
         InProcessCluster.withControllers(config, clocks, (id, failure) -> failures.add(failure));
@@ -113,6 +116,11 @@ final class Cluster implements AutoCloseable {
         .pollInterval(Duration.ofMillis(200))
         .pollInSameThread()
         .dontCatchUncaughtExceptions();
+  }
+
+  /** For conditions that hold within milliseconds. */
+  static ConditionFactory eagerly() {
+    return patiently().pollInterval((count, last) -> Duration.ofMillis(Math.min(count, 20)));
   }
 
   /** A moment after all acknowledged writes, and before all later ones. */
@@ -133,6 +141,14 @@ final class Cluster implements AutoCloseable {
   IsochroneClient connect(Region region) throws RefusedException {
     return IsochroneClient.connect(
         ClientConfig.forEndpoints(node(region).client().address()).withTimeout(DEADLINE));
+  }
+
+  /** Splits a partition, which gives the region a further log. */
+  void split(Region region) throws RefusedException {
+    try (IsochroneClient client = connect(region)) {
+      PartitionSplit split = client.partitions().split(region, 1);
+      patiently().until(() -> client.partitions().hasEnded(region, split));
+    }
   }
 
   /** Runs a command of {@code isochrone}, and repeats it while it is refused for now. */

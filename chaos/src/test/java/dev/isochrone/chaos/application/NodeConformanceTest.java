@@ -13,7 +13,6 @@ import dev.isochrone.sql.conformance.GeneratedStatements;
 import dev.isochrone.sql.conformance.Pair;
 import dev.isochrone.sql.testing.Postgres;
 import dev.isochrone.testing.ForSeeds;
-import dev.isochrone.wire.cluster.PartitionSplit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -45,10 +44,7 @@ class NodeConformanceTest {
   @BeforeAll
   void start(@TempDir Path dir) throws Exception {
     cluster = new Cluster(dir, Set.of(Cluster.EU));
-    try (IsochroneClient client = cluster.connect(Cluster.EU)) {
-      PartitionSplit split = client.partitions().split(Cluster.EU, 1);
-      Cluster.patiently().until(() -> client.partitions().hasEnded(Cluster.EU, split));
-    }
+    cluster.split(Cluster.EU);
   }
 
   @AfterAll

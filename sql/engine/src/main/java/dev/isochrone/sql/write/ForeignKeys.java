@@ -80,7 +80,8 @@ final class ForeignKeys {
         hasUnchecked || !context.transaction().canUnlock(reference.child().spec());
     for (RowEdit change : changes) {
       if (change.after() != null
-          && (change.affects(check.columns()) || (checksMoved && change.affectsKey()))) {
+          && (change.affects(check.columns()) || (checksMoved && change.affectsKey()))
+          && !clears(change, check.columns())) {
         children.add(change.after());
       }
     }
@@ -94,6 +95,14 @@ final class ForeignKeys {
 
   private boolean isDeferred(PendingChecks.Check check) {
     return writer.pending().filter(all -> all.modes().isDeferred(check)).isPresent();
+  }
+
+  /**
+   * Whether an update sets all these columns to null. It then needs no lock on the parents' table.
+   */
+  private static boolean clears(RowEdit change, List<Integer> columns) {
+    return change.before() != null
+        && columns.stream().allMatch(at -> requireNonNull(change.after())[at] == null);
   }
 
   void finish() {
