@@ -239,6 +239,25 @@ class NamedLocksTest {
     }
   }
 
+  @Test
+  @Tag("full")
+  void update_ofAKeyRunsAgain_waitsWithoutTheRowsOfItsFirstAttempt() throws Exception {
+    a.run(
+        "CREATE TABLE p (id int PRIMARY KEY, u int UNIQUE, n int)",
+        "INSERT INTO p VALUES (1, 1), (2, 2)");
+    a.run("BEGIN; SELECT FROM p WHERE id = 1 FOR KEY SHARE");
+    b.run("BEGIN; UPDATE p SET id = 3 WHERE id = 2");
+    String holder = a.rows("SELECT pg_backend_pid()").get(0);
+    String blockers =
+        "SELECT unnest(pg_blocking_pids(%s))".formatted(c.rows("SELECT pg_backend_pid()").get(0));
+    CompletableFuture<String> update = blocked(c, "BEGIN; UPDATE p SET u = -u; COMMIT");
+    b.run("COMMIT");
+    Cluster.patiently().until(() -> b.rows(blockers).contains(holder));
+
+    assertThat(a.state("UPDATE p SET n = 1 WHERE id = 1; COMMIT")).isEqualTo(DONE);
+    assertThat(update.get()).isEqualTo(DONE);
+  }
+
   /** Starts statements, and returns once they wait for a lock. */
   private CompletableFuture<String> blocked(Sql sql, String statements) throws SQLException {
     String blockers =

@@ -9,6 +9,7 @@ import dev.isochrone.backup.restore.RestoreOrder.Waiver;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Transit;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.backup.BackupTables;
 import dev.isochrone.model.backup.RestoreMark;
@@ -153,6 +154,7 @@ public final class Restore {
     for (Selection.Part part : selection.parts()) {
       checkName(part);
     }
+    checkFormatLevel();
     List<Selection.Part> parts = fit(selection.schema(), cluster.directory(), note -> {});
     List<Destination> destinations = new ArrayList<>();
     for (Selection.Part part : parts) {
@@ -178,6 +180,33 @@ public final class Restore {
       throws BackupException {
     return new Targets(saved, selection.wanted(), directory, marks.all())
         .fit(selection.parts(), onNote);
+  }
+
+  /** Controllers store definitions unread, so they can't refuse those that are too new. */
+  private void checkFormatLevel() throws BackupException {
+    int needed =
+        selection.parts().stream()
+            .flatMap(part -> selection.schema().object(part.table().spec().name()).stream())
+            .mapToInt(object -> object.definition().formatLevel())
+            .max()
+            .orElse(0);
+    if (needed <= FormatFeature.DEFINITIONS.level()) {
+      return;
+    }
+    int level =
+        client.monitoring().briefStatus(List.of()).values().stream()
+            .flatMap(status -> status.toOptional().stream())
+            .mapToInt(status -> status.around().formatLevel())
+            .max()
+            .orElseThrow(
+                () ->
+                    new BackupException(
+                        "no node has told its format level; check that 'isochrone status' works for this user"));
+    if (level < needed) {
+      throw new BackupException(
+          "the SQL definitions of the backup need format level %s, and the cluster has level %s; upgrade all servers, then run 'isochrone upgrade finalize'"
+              .formatted(needed, level));
+    }
   }
 
   /** An index, sequence or type that is not named gives way to a live namesake. */

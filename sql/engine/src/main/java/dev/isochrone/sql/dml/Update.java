@@ -32,13 +32,25 @@ record Update(Node source, TableScan target, Optional<List<Scalar>> values)
 
   @Override
   public void apply(Execution run, RowWriter writer, ChangedRows changed) {
-    Iterator<@Nullable Object[]> found = find(run, changed).iterator();
-    EditBatcher edits = writer.edit(target.table(), run.memory());
+    // Without disk space, each version of the rows may take as much memory as a statement.
+    Memory ofOld = run.memory().sibling();
+    Memory ofNew = run.memory().sibling();
+    try {
+      RowSpool oldRows = new RowSpool(ofOld);
+      RowSpool newRows = new RowSpool(ofNew);
+      find(run, changed, oldRows, newRows);
+      write(writer.edit(target.table(), run.memory()), oldRows, newRows);
+    } finally {
+      ofOld.release();
+      ofNew.release();
+    }
+  }
 
-    while (found.hasNext()) {
-      @Nullable Object[] row = found.next();
+  private void write(EditBatcher edits, RowSpool oldRows, RowSpool newRows) {
+    Iterator<@Nullable Object[]> updated = newRows.iterator();
+    for (@Nullable Object[] row : oldRows) {
       if (values.isPresent()) {
-        edits.update(row, found.next());
+        edits.update(row, updated.next());
       } else {
         edits.delete(row);
       }
@@ -46,23 +58,21 @@ record Update(Node source, TableScan target, Optional<List<Scalar>> values)
     edits.finish();
   }
 
-  /** The locked rows. In an update, the new version follows each. */
-  private RowSpool find(Execution run, ChangedRows changed) {
+  /** Collects the locked rows, and in an update their new versions. */
+  private void find(Execution run, ChangedRows changed, RowSpool oldRows, RowSpool newRows) {
     Memory.Account keyMemory = run.memory().open(this);
     Set<Key> keys = new HashSet<>();
-    RowSpool found = new RowSpool(run.memory());
     for (Node.Cursor rows = source.open(run); rows.next(); ) {
       Object[] row = run.evaluate(target.outputs());
       Key key = RowCodec.keyOf(row);
       if (keys.add(key)) { // A join can find a row twice.
         keyMemory.add(Memory.sizeOf(key));
         Object[] next = values.map(run::evaluate).orElse(row);
-        found.add(row);
-        values.ifPresent(any -> found.add(next));
+        oldRows.add(row);
+        values.ifPresent(any -> newRows.add(next));
         changed.add(next);
       }
     }
     keyMemory.clear();
-    return found;
   }
 }

@@ -63,7 +63,9 @@ public final class Memory {
         });
   }
 
-  /** Another memory of the same node, for rows that outlive the statement. */
+  /**
+   * Another memory of the same node, for rows that outlive the statement or have their own limit.
+   */
   public Memory sibling() {
     return new Memory(blocks, workBytes, files);
   }
@@ -147,6 +149,13 @@ public final class Memory {
         file = files.get();
       }
       return file;
+    }
+
+    /** Flushes the file, if there is one. */
+    void flush() {
+      if (file != null) {
+        file.flush();
+      }
     }
 
     /** Runs an action once, when the part starts again or the statement ends. */

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterators;
 import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.spill.SpillFile;
 import dev.isochrone.sql.spill.ValueCodec;
 import java.util.ArrayList;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Any number of rows, in the order in which they were added. The last ones are in memory, and the
- * others in the file of that memory. Not thread-safe.
+ * others in the file of that memory. While the disk is full, they stay in memory up to its limit.
+ * Not thread-safe.
  */
 public final class RowSpool implements Iterable<@Nullable Object[]> {
   private static final int TAIL_BYTES_MAX = 256 << 10;
@@ -32,6 +34,11 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
   private final List<@Nullable Object[]> tail = new ArrayList<>();
   private long spilled;
 
+  /** Why the tail could not spill. It tries again when it has doubled. */
+  private @Nullable SqlException diskFailure;
+
+  private long retryBytes;
+
   /** The rows last until the memory is released. */
   public RowSpool(Memory memory) {
     this.memory = memory.open(this);
@@ -42,9 +49,20 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
   }
 
   public void add(@Nullable Object[] row) {
-    tail.add(memory.hold(row));
-    if (memory.bytes() > TAIL_BYTES_MAX || memory.isFull()) {
-      spill();
+    try {
+      tail.add(memory.hold(row));
+    } catch (SqlException e) {
+      throw diskFailure == null ? e : diskFailure;
+    }
+    if (memory.bytes() > retryBytes && (memory.bytes() > TAIL_BYTES_MAX || memory.isFull())) {
+      memory.flush(); // Losing the bytes of other parts must fail the statement.
+      try {
+        spill();
+        diskFailure = null;
+      } catch (SqlException e) {
+        diskFailure = e;
+      }
+      retryBytes = 2 * memory.bytes();
     }
   }
 
@@ -54,6 +72,7 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
     SpillFile file = memory.file();
     long from = file.size();
     file.append(out.toBytes());
+    file.flush();
     blocks.put(spilled, new Block(from, file.size(), tail.size()));
     spilled += tail.size();
     tail.clear();

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.schema;
 
 import com.google.common.collect.ImmutableSortedMap;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableName;
 import java.time.ZoneId;
 import java.util.List;
@@ -124,6 +125,19 @@ public record ObjectDefinition(
 
   public ObjectDefinition withDroppedColumns(List<DroppedColumn> other) {
     return new ObjectDefinition(id, storedName, name, comments, body, namedIds, severed, other);
+  }
+
+  /** The lowest format level at which a cluster may store it. */
+  public int formatLevel() {
+    if (body instanceof TableDefinition table
+        && table.parts().stream().anyMatch(part -> part.deferral().isDeferrable())) {
+      return FormatFeature.DEFERRABLE_CONSTRAINTS.level();
+    } else if (!droppedColumns.isEmpty()) {
+      return FormatFeature.UNDROPS_FROM_HISTORY.level();
+    }
+    return namedIds.isEmpty() && severed.isEmpty()
+        ? FormatFeature.DEFINITIONS.level()
+        : FormatFeature.REFERENCES_BY_ID.level();
   }
 
   /** The id of the table with which this object is dropped. */

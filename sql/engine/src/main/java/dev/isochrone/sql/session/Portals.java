@@ -79,4 +79,12 @@ final class Portals {
   void drain() {
     byName.values().forEach(open -> open.portal().drain());
   }
+
+  /** The same for those that lock rows. */
+  void drainLocking() {
+    byName.values().stream()
+        .map(Open::portal)
+        .filter(portal -> portal.prepared().mayLockRows())
+        .forEach(Portal::drain);
+  }
 }

@@ -71,6 +71,11 @@ public final class Prepared {
     return plan.locks();
   }
 
+  /** Without a command of its own, it may run any other. */
+  boolean mayLockRows() {
+    return plan.command().map(Command::isWrite).orElse(true);
+  }
+
   Command command() {
     return plan.command().orElseThrow();
   }

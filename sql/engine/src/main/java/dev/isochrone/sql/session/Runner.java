@@ -73,7 +73,8 @@ record Runner(
         () ->
             EarlyRows.of(
                 prepared.command().run(context, parameters),
-                rowsMax,
+                // A point read runs to its end, so that it needs no pin.
+                command.isOneRead() ? Long.MAX_VALUE : rowsMax,
                 command.isWrite(),
                 transactions::pinSnapshot,
                 memory),

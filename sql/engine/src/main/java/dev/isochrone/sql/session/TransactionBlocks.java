@@ -382,7 +382,7 @@ final class TransactionBlocks {
     }
     if (!isReadOnly()) {
       // A rollback must not free the locks of rows that a cursor has yet to return.
-      portals.drain();
+      portals.drainLocking();
     }
     Savepoint savepoint =
         new Savepoint(name, ++mark, context.locks().savepoint(), settings.snapshot());

@@ -98,7 +98,7 @@ public final class SpillFile implements AutoCloseable {
     }
     byte[] plain = buffer.toArray();
     buffer = new ByteWriter();
-    space.reserve(plain.length);
+    space.reserve(flushed, plain.length);
     flushed += plain.length;
     ByteBuffer encrypted = ByteBuffer.wrap(encryption.update(plain));
     try {

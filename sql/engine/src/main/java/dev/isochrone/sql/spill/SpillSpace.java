@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
  * Thread-safe.
  */
 public final class SpillSpace {
-  /** The files leave three quarters of the free space to tables and logs. */
-  private static final int SHARE = 4;
+  /** The files leave half of the free space to tables and logs. */
+  private static final int SHARE = 2;
 
   private final Path directory;
   private final LongSupplier freeBytes;
@@ -35,12 +35,13 @@ public final class SpillSpace {
     return directory;
   }
 
-  void reserve(long bytes) {
+  /** A file may grow while it leaves as much of the quota free as it has. */
+  void reserve(long fileBytes, long bytes) {
     long used = usedBytes.addAndGet(bytes);
-    if (used > (freeBytes.getAsLong() + used - bytes) / SHARE) {
+    if (used + fileBytes + bytes > (freeBytes.getAsLong() + used - bytes) / SHARE) {
       release(bytes);
       throw SqlState.CONFIGURATION_LIMIT_EXCEEDED
-          .error("the temporary files of this node exceed a quarter of its free disk space")
+          .error("the temporary files of this node exceed their share of its free disk space")
           .withHint(
               "Read fewer rows or columns, use another node, or give this one a larger disk.");
     }

@@ -47,7 +47,7 @@ public final class EditBatcher {
 
   private void add(RowEdit edit) {
     batch.add(edit);
-    batchBytes += sizeOf(edit);
+    batchBytes += Math.max(sizeOf(edit.before()), sizeOf(edit.after()));
     if (batchBytes > BATCH_BYTES_MAX) {
       writeBatch();
     }
@@ -58,7 +58,7 @@ public final class EditBatcher {
     List<RowEdit> free = new ArrayList<>();
     for (RowEdit edit : batch) {
       if (isConstrained.test(edit)) {
-        memory.add(sizeOf(edit));
+        memory.add(sizeOf(edit.after() == null ? edit.before() : edit.after()));
         last.add(edit);
       } else {
         free.add(edit);
@@ -79,11 +79,6 @@ public final class EditBatcher {
         .forEach(columns::addAll);
     schema.referencesFrom(table).forEach(reference -> columns.addAll(reference.childColumns()));
     return edit -> edit.after() == null ? isParent : (edit.affectsKey() || edit.affects(columns));
-  }
-
-  /** Counts a row once, by its larger version. */
-  private static long sizeOf(RowEdit edit) {
-    return Math.max(sizeOf(edit.before()), sizeOf(edit.after()));
   }
 
   private static long sizeOf(@Nullable Object @Nullable [] row) {

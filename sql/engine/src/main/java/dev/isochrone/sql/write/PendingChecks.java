@@ -95,7 +95,9 @@ final class PendingChecks {
   private final Deque<Savepoint> savepoints = new ArrayDeque<>();
   private State state = new State(0, ImmutableMap.of(), ConstraintModes.INITIAL);
   private @Nullable Log log;
-  private boolean mayBeOutdated;
+
+  /** The rows before this position of the log may have changed since. */
+  private long outdatedSize;
 
   ConstraintModes modes() {
     return state.modes();
@@ -130,12 +132,13 @@ final class PendingChecks {
 
   /** Notes that rows were updated or deleted. */
   void onRowsChanged() {
-    mayBeOutdated |= !state.open().isEmpty();
+    outdatedSize = state.size();
   }
 
   /** Whether a load could run the checks. It finds parents, but can't read rows again. */
   boolean suitsLoad() {
-    return !has(check -> mayBeOutdated || check.kind() != Kind.NEW_CHILD);
+    return !has(check -> check.kind() != Kind.NEW_CHILD)
+        && state.open().values().stream().allMatch(first -> first >= outdatedSize);
   }
 
   /** Runs the checks that become due, as a statement of their own that repeats after conflicts. */
@@ -202,6 +205,7 @@ final class PendingChecks {
 
   void restore(State earlier) {
     state = earlier;
+    outdatedSize = Math.min(outdatedSize, earlier.size());
     if (log != null) {
       log.rows().truncate(earlier.size());
     }

@@ -98,8 +98,27 @@ class DefinitionCodecTest {
       Bytes bytes = golden.bytes();
       assertThat(DefinitionCodec.encode(definition, type -> 6).toHex()).isEqualTo(bytes.toHex());
       assertThat(DefinitionCodec.decode(bytes, id -> MOOD)).isEqualTo(definition);
+      assertThat(definition.formatLevel()).isEqualTo(3);
     }
     golden.checkEnd("golden file");
+  }
+
+  @Test
+  void formatLevel_withIdsOrADeferrablePart_is4() {
+    Part part =
+        new Part.Indexed(
+            1,
+            "i",
+            List.of(1),
+            true,
+            Index.Kind.UNIQUE,
+            List.of(3),
+            9,
+            Deferral.INITIALLY_DEFERRED);
+    ObjectDefinition plain = ALL.get(0);
+    assertThat(plain.withNamedIds(new TreeMap<>(Map.of("TYPE t", 1L))).formatLevel()).isEqualTo(4);
+    assertThat(plain.with(new TableDefinition(List.of(ID), 1, 1, List.of(part), 1)).formatLevel())
+        .isEqualTo(4);
   }
 
   @Test

@@ -126,6 +126,20 @@ class PendingChecksTest {
         .containsExactly("70000");
   }
 
+  @Test
+  @Tag("full")
+  void insert_afterAnUpdateWasRolledBack_canStillBecomeALoad() {
+    session.run(
+        "CREATE TABLE t (id int PRIMARY KEY, up int REFERENCES t INITIALLY DEFERRED, n int UNIQUE)");
+    session.run(
+        "BEGIN; SAVEPOINT s; INSERT INTO t VALUES (1, 1); UPDATE t SET up = 2; ROLLBACK TO s; RELEASE s");
+
+    assertThat(
+            session.stateOf(
+                "INSERT INTO t SELECT g, 1, g FROM generate_series(1, 70000) g; COMMIT"))
+        .isEqualTo("00000");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {"ADD UNIQUE (p)", "ADD FOREIGN KEY (n) REFERENCES p", "ALTER CONSTRAINT c_p_fkey"})

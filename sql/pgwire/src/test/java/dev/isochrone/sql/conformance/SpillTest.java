@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.SharedMemory;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.session.Engine;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
@@ -142,6 +144,53 @@ class SpillTest {
     assertThat(openFiles()).hasSize(1);
     assertThat(session.stateOf("COMMIT")).isEqualTo(state);
     assertThat(openFiles()).isEmpty();
+  }
+
+  @Test
+  void deferredChecks_diskFillsUp_stillFindTheOrphan() {
+    session.run(
+        "SET work_mem = '64kB'; CREATE TABLE p (id int PRIMARY KEY); INSERT INTO p VALUES (1); CREATE TABLE c (p int REFERENCES p INITIALLY DEFERRED)");
+    String children = "INSERT INTO c SELECT 1 FROM generate_series(1, %s)";
+    session.run("BEGIN; INSERT INTO c VALUES (2); " + children.formatted(300) + "; SAVEPOINT s");
+    assertThat(space.usedBytes()).isPositive();
+    freeBytes = 0;
+    session.run(children.formatted(2000) + "; ROLLBACK TO s");
+
+    assertThat(session.stateOf("COMMIT")).isEqualTo("23503");
+  }
+
+  @Test
+  void writes_diskIsFull_keepTheirRowsInMemory() {
+    session.run(
+        "CREATE TABLE t AS SELECT g, repeat('x', 100000) AS s FROM generate_series(1, 9) g");
+    freeBytes = 0;
+
+    assertThat(session.run("UPDATE t SET g = -g; DELETE FROM t WHERE g < -1 RETURNING s"))
+        .hasSize(8);
+    assertThat(session.run("SELECT g FROM t")).containsExactly("-1");
+  }
+
+  @Test
+  @Tag("full")
+  void update_ofKeysThatShrinksLargeRows_countsOnlyTheNewRows() {
+    session.run("CREATE TABLE t (id int PRIMARY KEY, s text)");
+    session.run("INSERT INTO t SELECT g, repeat('x', 900000) FROM generate_series(1, 20) g");
+    session.run("INSERT INTO t SELECT g, repeat('x', 900000) FROM generate_series(21, 41) g");
+
+    assertThat(session.run("UPDATE t SET id = -id, s = '' RETURNING id")).hasSize(41);
+  }
+
+  @Test
+  void file_takesAllItCan_leavesRoomForASmallOne() {
+    SpillSpace small = new SpillSpace(directory, () -> 1 << 20);
+    Bytes block = Bytes.copyOf(new byte[64 << 10]);
+    try (SpillFile first = new SpillFile(small, () -> 1);
+        SpillFile second = new SpillFile(small, () -> 2)) {
+      assertThatThrownBy(() -> Collections.nCopies(16, block).forEach(first::append))
+          .hasMessageContaining("free disk space");
+      second.append(block);
+      assertThat(small.usedBytes()).isEqualTo(first.size() + block.length());
+    }
   }
 
   @ForSeeds(5)

@@ -34,6 +34,7 @@ class StoreUseTest {
 
   private final TestServer server =
       TestServer.start(Reflection.newProxy(Store.class, this::onStoreCall));
+  private final List<String> steps = new CopyOnWriteArrayList<>();
   private RawClient client;
 
   private Object onStoreCall(Object proxy, Method method, Object[] arguments) throws Throwable {
@@ -45,6 +46,7 @@ class StoreUseTest {
     return Reflection.newProxy(
         StoreTransaction.class,
         (self, step, values) -> {
+          steps.add(step.getName());
           if (step.getName().equals("commit") && !failures.isEmpty()) {
             throw failures.remove().error("as planned");
           }
@@ -77,6 +79,24 @@ class StoreUseTest {
   void statements_withoutTables_beginNoTransaction() throws IOException {
     assertThat(client.query("BEGIN; SAVEPOINT s; SELECT now(); COMMIT")).endsWith("C(COMMIT) Z(I)");
     assertThat(begun).isEmpty();
+  }
+
+  @Test
+  void pointRead_limitedToOneRow_pinsNoSnapshot() throws IOException {
+    client.query(
+        "BEGIN ISOLATION LEVEL READ COMMITTED; DECLARE one CURSOR FOR SELECT n FROM t WHERE k = 1");
+    assertThat(steps).doesNotContain("pinSnapshot");
+    client.query("DECLARE many CURSOR FOR TABLE t");
+    assertThat(steps).contains("pinSnapshot");
+  }
+
+  @Test
+  void savepoint_besideACursor_computesItsRowsOnlyIfItLocks() throws IOException {
+    client.query("CREATE SEQUENCE s; INSERT INTO t VALUES (2), (3)");
+    String form =
+        "BEGIN; DECLARE c CURSOR FOR SELECT nextval('s') FROM t %s; SAVEPOINT p; ROLLBACK; SELECT currval('s')";
+    assertThat(client.query(form.formatted(""))).contains("D(1)");
+    assertThat(client.query(form.formatted("FOR UPDATE"))).contains("D(4)");
   }
 
   @Test

@@ -90,13 +90,12 @@ class LargeTransactionsTest extends BankFixture {
   }
 
   @Test
-  void write_diskIsFull_failsAloneAndTheRestCommits() {
+  void write_diskIsFull_staysOnTheHeapAndCommits() {
     Transaction writer = transfer(spilled("eu-west/"), ann, bob);
     done(writer.write(name(amy), LARGE, banks.deadline()));
     banks.eu.files.isFull = true;
 
-    assertThat(codeOf(writer.write(name(ann), LARGE, banks.deadline())))
-        .isEqualTo(RefusalCode.DISK_FULL);
+    done(writer.write(name(amy), LARGE, banks.deadline()));
 
     done(commit(writer));
     assertThat(balances(ann, bob)).containsExactly(9L, 11L);

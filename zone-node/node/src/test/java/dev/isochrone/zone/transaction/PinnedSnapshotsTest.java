@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.time.Duration;
 import java.util.Set;
@@ -78,6 +79,17 @@ class PinnedSnapshotsTest extends BankFixture {
     done(commit(old));
 
     assertThat(balances(ann, bob)).containsExactly(9L, 11L);
+  }
+
+  @Test
+  void get_viewGivesUpOnTheRefusal_asksOnce() {
+    Transaction reader = banks.eu.begin();
+    reader.newView().giveUpOn(Refusals::isTransient);
+    banks.network = call -> TwoBanks.Fate.REFUSE;
+    banks.sent.clear();
+
+    assertThat(banks.await(get(reader, false, chen))).isInstanceOf(Outcome.Refused.class);
+    assertThat(banks.sent).filteredOn(Call.Get.class::isInstance).hasSize(1);
   }
 
   private Transaction pinned() {

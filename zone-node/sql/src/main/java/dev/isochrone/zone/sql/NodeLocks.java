@@ -74,7 +74,7 @@ final class NodeLocks {
   }
 
   void nextStatement() {
-    statementMark = locking.mark();
+    statementMark = undo == null ? locking.mark() : undo.lockMark();
     children = Optional.empty();
     skippedAt = HlcTimestamp.MAX;
   }

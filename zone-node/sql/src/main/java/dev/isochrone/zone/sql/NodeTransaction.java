@@ -113,6 +113,9 @@ final class NodeTransaction implements StoreTransaction {
   /** Whether the running statement may be undone, and run again. */
   private boolean isAttempt;
 
+  /** Whether the running statement has given up a snapshot because history was being copied. */
+  private boolean hasMetCopying;
+
   NodeTransaction(
       TableGrants grants,
       ConnectionTransactions transactions,
@@ -198,6 +201,7 @@ final class NodeTransaction implements StoreTransaction {
   @Override
   public void beginAttempts() {
     isAttempt = isFlexible;
+    hasMetCopying = false;
   }
 
   @Override
@@ -371,7 +375,7 @@ final class NodeTransaction implements StoreTransaction {
     }
     List<Transaction.Row> rows =
         NodeLocks.inParts(
-                keys, some -> awaitRead(deadline -> transaction.get(view, some, deadline)))
+                keys, some -> awaitRead(view, deadline -> transaction.get(view, some, deadline)))
             .stream()
             .flatMap(List::stream)
             .toList();
@@ -436,6 +440,7 @@ final class NodeTransaction implements StoreTransaction {
           Transaction.Page page =
               SqlErrors.valueOf(
                   awaitRead(
+                      view,
                       deadline -> transaction.scan(view, table, range, resume, rowsMax, deadline)));
           return new PagedRows.Page(
               Lists.transform(page.rows(), row -> new Row(row.key(), row.document().orElseThrow())),
@@ -531,10 +536,9 @@ final class NodeTransaction implements StoreTransaction {
         new Computation(
             wanted.table(), ranges, wanted.colocated(), wanted.fragment(), wanted.rowsMax());
     try {
-      Gather gather =
-          new Gather(
-              begun().transaction().beginFragment(view(wanted.table(), Guard.NONE)), computation);
-      return new FragmentPages(gather, () -> SqlErrors.valueOf(awaitRead(gather::next)));
+      Transaction.View view = view(wanted.table(), Guard.NONE);
+      Gather gather = new Gather(begun().transaction().beginFragment(view), computation);
+      return new FragmentPages(gather, () -> SqlErrors.valueOf(awaitRead(view, gather::next)));
     } catch (RefusedException e) {
       throw SqlErrors.of(e.refusal());
     }
@@ -683,14 +687,20 @@ final class NodeTransaction implements StoreTransaction {
     return SqlErrors.valueOf(await(statement));
   }
 
-  /** Outwaits the copying of history after a split, unless a new snapshot would do. */
-  private <T> Outcome<T> awaitRead(Waiter.Attempt<T> read) {
+  /**
+   * Outwaits the copying of history after a split, unless a new snapshot would do. A statement
+   * takes its first new snapshot at once, and later ones after a wait.
+   */
+  private <T> Outcome<T> awaitRead(Transaction.View view, Waiter.Attempt<T> read) {
+    boolean isImpatient = isAttempt && !hasMetCopying;
+    view.giveUpOn(refusal -> isImpatient && Refusals.is(RowHistory.COPYING, refusal));
     while (true) {
       Outcome<T> outcome = await(read.start(waiter.deadline()));
       if (!(outcome instanceof Outcome.Refused<T> refused)
           || !Refusals.is(RowHistory.COPYING, refused.refusal())) {
         return outcome;
       } else if (isAttempt) {
+        hasMetCopying = true;
         return Outcome.refused(Refusals.SNAPSHOT_TOO_OLD);
       }
     }

@@ -42,6 +42,11 @@ final class StatementUndo {
     SqlErrors.throwIfRefused(transaction.savepoint(SAVEPOINT));
   }
 
+  /** The locks of all attempts come after it. */
+  int lockMark() {
+    return lockMark;
+  }
+
   void onLocked(List<PlacedKey> keys, Outcome<LockedRows> outcome) {
     if (outcome instanceof Outcome.Refused<?> refused) {
       hasLostLock |= Refusals.is(Refusals.CHANGED, refused.refusal());

@@ -32,7 +32,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -44,7 +43,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Begins the transactions that this node coordinates, and keeps what they share. Thread-safe; never
@@ -66,7 +64,10 @@ public final class Coordinator {
   private final NewLeaders newLeaders;
   private final AtomicLongMap<Ending> endings = AtomicLongMap.create();
   private final AtomicLong latestSeen = new AtomicLong();
-  private volatile TemporaryFile.@Nullable Factory files;
+  private volatile TemporaryFile.Factory files =
+      () -> {
+        throw Refusal.of(RefusalCode.DISK_FULL, "this node has no temporary files").asException();
+      };
 
   /**
    * Starts no threads.
@@ -267,7 +268,7 @@ public final class Coordinator {
   }
 
   WriteBuffer newWriteBuffer() {
-    return new WriteBuffer(new PayloadFile(() -> Objects.requireNonNull(files).create(), spills));
+    return new WriteBuffer(new PayloadFile(files, spills));
   }
 
   void onEnd(TransactionId id, Ending ending) {

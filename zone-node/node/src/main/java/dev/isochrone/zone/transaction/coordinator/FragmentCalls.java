@@ -5,6 +5,7 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.row.OriginPartition;
@@ -64,6 +65,10 @@ public final class FragmentCalls {
   /** Runs work that uses the methods below as one statement of the transaction. */
   public <T> CompletableFuture<Outcome<T>> statement(Step.Start<T> work) {
     return transaction.readRanges(view, work);
+  }
+
+  public boolean isWorthRepeating(Refusal refusal) {
+    return reads.isWorthRepeating(refusal);
   }
 
   /** The time at which to read these partitions. */

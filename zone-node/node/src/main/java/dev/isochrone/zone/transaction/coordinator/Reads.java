@@ -42,6 +42,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -91,6 +92,7 @@ final class Reads {
   private HlcTimestamp latest = HlcTimestamp.MIN;
   private long count;
   private long bytes;
+  private Predicate<Refusal> isFinal = any -> false;
 
   /**
    * The snapshot is at least {@code notBefore}.
@@ -199,10 +201,18 @@ final class Reads {
     version.filter(any -> isNeeded).ifPresent(found -> expectPresent(key, found));
   }
 
+  void giveUpOn(Predicate<Refusal> test) {
+    isFinal = test;
+  }
+
+  boolean isWorthRepeating(Refusal refusal) {
+    return Refusals.isTransient(refusal) && !isFinal.test(refusal);
+  }
+
   /** Reads rows at the snapshot. */
   Step<Map<StoredKey, StoredRow>> get(SortedMap<StoredKey, PlacedKey> keys, TimeLimit deadline) {
     return calls
-        .repeat(Refusals::isTransient, deadline, () -> ask(calls.routes().batches(keys), deadline))
+        .repeat(this::isWorthRepeating, deadline, () -> ask(calls.routes().batches(keys), deadline))
         .then(replies -> remember(keys.keySet(), replies, /* isLocked= */ false, deadline));
   }
 

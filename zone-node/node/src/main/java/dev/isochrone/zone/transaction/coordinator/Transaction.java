@@ -45,6 +45,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -141,6 +142,11 @@ public final class Transaction {
     /** The same snapshot, without the transaction's writes after a mark that is still open. */
     public View asOf(WriteMark mark) {
       return new View(statements.asOf(mark));
+    }
+
+    /** Lets its reads return these refusals at once, even if they are transient. */
+    public void giveUpOn(Predicate<Refusal> test) {
+      statements.reads().giveUpOn(test);
     }
 
     /** Whether no further read in this region will move it. */
@@ -356,7 +362,9 @@ public final class Transaction {
 
   private CompletableFuture<Outcome<Page>> readPage(
       View view, TimeLimit deadline, Step.Start<Page> attempt) {
-    return readRanges(view, () -> node.calls().repeat(Refusals::isTransient, deadline, attempt));
+    return readRanges(
+        view,
+        () -> node.calls().repeat(view.statements.reads()::isWorthRepeating, deadline, attempt));
   }
 
   /**

@@ -8,7 +8,10 @@ import com.google.common.collect.TreeMultiset;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.routing.LocatedRow;
@@ -68,6 +71,7 @@ final class WriteBuffer {
   private long bytes;
   private long keyBytes;
   private long heapPayloadBytes;
+  private long nextSpillBytes = HEAP_PAYLOAD_BYTES_MAX;
 
   /** The directory that has placed all writes; null if there are none, or if several have. */
   private @Nullable Directory placedBy;
@@ -187,14 +191,14 @@ final class WriteBuffer {
 
   /** Frees the heap before a statement writes. After a refusal, all writes are as they were. */
   Step<Step.Ok> makeRoom() {
-    if (heapPayloadBytes < HEAP_PAYLOAD_BYTES_MAX && replacedCount() <= REPLACED_WRITES_MAX) {
+    if (heapPayloadBytes < nextSpillBytes && replacedCount() <= REPLACED_WRITES_MAX) {
       return Step.OK;
     }
     sweep();
     if (replacedCount() > REPLACED_WRITES_MAX) {
       return Step.refused(
           Refusals.tooLarge(REPLACED_WRITES_MAX + " replaced rows for its savepoints and cursors"));
-    } else if (heapPayloadBytes < HEAP_PAYLOAD_BYTES_MAX / 2) {
+    } else if (heapPayloadBytes < nextSpillBytes / 2) {
       return Step.OK;
     }
     return payloads
@@ -202,8 +206,20 @@ final class WriteBuffer {
         .map(
             done -> {
               heapPayloadBytes = 0;
+              nextSpillBytes = HEAP_PAYLOAD_BYTES_MAX;
               return done;
-            });
+            })
+        .orElse(this::keepOnHeap);
+  }
+
+  /** Without a file, the heap takes as many payloads as a commit can have. */
+  private Step<Step.Ok> keepOnHeap(Refusal refusal) {
+    long bytesMax = TransactionLimits.BYTES_MAX + inOrder.size() * HeapSizes.PAYLOAD;
+    if (refusal.code() != RefusalCode.DISK_FULL || heapPayloadBytes > bytesMax) {
+      return Step.refused(refusal);
+    }
+    nextSpillBytes = Math.min(2 * heapPayloadBytes, bytesMax + HEAP_PAYLOAD_BYTES_MAX);
+    return Step.OK;
   }
 
   private int replacedCount() {

@@ -91,7 +91,7 @@ class WriteBufferTest {
               random.nextInt(KEYS.size()),
               Optional.of(PAYLOADS.get(random.nextInt(PAYLOADS.size())))
                   .filter(any -> choice < 90));
-      assertThat(refusal.isEmpty() || files.isFull).isTrue();
+      assertThat(refusal).isEmpty();
     }
   }
 
@@ -121,6 +121,22 @@ class WriteBufferTest {
     assertThat(write(0, Optional.empty())).contains(RefusalCode.TOO_LARGE);
     last.close();
     assertThat(write(0, Optional.empty())).isEmpty();
+  }
+
+  @Test
+  void makeRoom_diskIsFull_isRefusedOnlyBeyondTheSizeOfACommit() {
+    Optional<Bytes> payload = Optional.of(Bytes.copyOf(new byte[1 << 20]));
+    files.isFull = true;
+    List<Optional<RefusalCode>> refusals = new ArrayList<>();
+    for (int i = 0; i < 36; i++) {
+      WriteMark unused = buffer.mark();
+      refusals.add(write(0, payload));
+    }
+
+    assertThat(refusals.subList(0, 32)).allMatch(Optional::isEmpty);
+    assertThat(refusals.get(35)).contains(RefusalCode.DISK_FULL);
+    files.isFull = false;
+    assertThat(write(0, payload)).isEmpty();
   }
 
   private Optional<RefusalCode> write(int row, Optional<Bytes> payload) {

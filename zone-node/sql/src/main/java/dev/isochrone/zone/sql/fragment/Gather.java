@@ -128,7 +128,7 @@ public final class Gather {
   private Step<List<Bytes>> exchange(TimeLimit deadline) {
     return calls
         .repeat(
-            Refusals::isTransient, deadline, () -> send(deadline).then(any -> receive(deadline)))
+            view::isWorthRepeating, deadline, () -> send(deadline).then(any -> receive(deadline)))
         .then(
             outputs ->
                 computation.rowsMax() < Long.MAX_VALUE
