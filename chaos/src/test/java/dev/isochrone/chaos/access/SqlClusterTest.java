@@ -361,9 +361,11 @@ class SqlClusterTest {
     eu.run(
         "CREATE TABLE visits (region text, id serial, page text, PRIMARY KEY (region, id), UNIQUE (page)) WITH (home_column = 'region')",
         "CREATE TABLE secrets (id int PRIMARY KEY)",
+        "CREATE TABLE notices (id int PRIMARY KEY)",
         "INSERT INTO visits (region, page) VALUES ('us-east', 'far')");
     cluster.administer(
         "user create ann --password-file " + passwordFile,
+        "grant reader on notices to ann",
         "grant writer on visits where home in eu-west to ann");
 
     try (Sql ann = connect(EU, "ann")) {
@@ -382,6 +384,8 @@ class SqlClusterTest {
               "SELECT * FROM secrets",
               "WITH i AS (INSERT INTO visits (region, page) VALUES ('us-east', 'x')) SELECT",
               "WITH d AS (DELETE FROM secrets) SELECT",
+              "DELETE FROM notices WHERE false",
+              "SELECT FROM notices WHERE false FOR UPDATE",
               "DROP TABLE visits",
               "SELECT 1; LOCK visits IN SHARE MODE",
               "SELECT 1; LOCK secrets IN ACCESS SHARE MODE",
@@ -389,7 +393,7 @@ class SqlClusterTest {
         assertThat(ann.state(statement)).as(statement).isEqualTo("42501");
       }
       assertThat(ann.rows("SELECT tablename FROM pg_tables WHERE schemaname = 'public'"))
-          .containsExactly("visits");
+          .containsExactlyInAnyOrder("visits", "notices");
     }
     await()
         .atMost(DEADLINE)

@@ -51,6 +51,7 @@ final class LockStatements {
         context,
         relation -> {
           if (context.store().canSee(relation.spec())) {
+            context.store().checkWriter(relation.spec().id());
             context.locks().lockTable(relation.spec(), LockMode.ROW_EXCLUSIVE);
           }
         });

@@ -87,6 +87,10 @@ public final class Prepared {
         && (plan.command().isPresent() || plan.columns().isEmpty());
   }
 
+  boolean isPlannedFor(Schema schema) {
+    return basis.schema().equals(schema);
+  }
+
   void replace(Plan next, Basis now) {
     if (!shape(next).equals(shape(plan))) {
       // Drivers prepare the statement again if they see this state and routine.

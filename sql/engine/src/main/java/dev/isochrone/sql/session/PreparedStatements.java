@@ -10,6 +10,7 @@ import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.Statement;
@@ -72,9 +73,14 @@ final class PreparedStatements {
     while (!taken.equals(prepared.locks())) {
       taken = prepared.locks();
       for (NamedLock lock : taken) {
+        if (lock.mode() != LockMode.ACCESS_SHARE) {
+          context.store().checkWriter((int) lock.name().key());
+        }
         boolean unused = context.locks().lockForTransaction(lock, /* waits= */ true);
       }
-      refresh(prepared);
+      if (!prepared.isPlannedFor(context.schema())) {
+        refresh(prepared);
+      }
     }
   }
 
@@ -130,7 +136,9 @@ final class PreparedStatements {
       if (prepared.statement().orElse(null) instanceof Control) {
         throw SqlException.notSupported("EXECUTE of a statement that is no query or write");
       }
-      refresh(prepared);
+      if (!prepared.isPlannedFor(context.schema())) {
+        refresh(prepared);
+      }
       return prepared.columns();
     }
     return Optional.empty();

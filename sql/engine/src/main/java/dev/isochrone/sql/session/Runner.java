@@ -125,6 +125,9 @@ record Runner(
       if (transactions.isAlone()) {
         throw TransactionBlocks.outsideBlock("LOCK TABLE");
       }
+      if (lock.mode().isStrong() && settings.areWritesForbidden()) {
+        transactions.checkWritable("LOCK TABLE");
+      }
       LockStatements.run(lock, context);
       return Output.of("LOCK TABLE");
     } else if (control instanceof Control.CopyIn copy) {

@@ -109,6 +109,10 @@ final class Settings {
     areWritesForbidden = true;
   }
 
+  boolean areWritesForbidden() {
+    return areWritesForbidden;
+  }
+
   Optional<String> find(String name) {
     String key = key(name);
     if (areWritesForbidden && key.equals(Setting.READ_ONLY)) {

@@ -53,6 +53,9 @@ public interface Store {
   /** Checks and audits a statement's own request for a lock. */
   default void admit(NamedLock lock) {}
 
+  /** Refuses a caller who may write no row of a table, before a statement locks it as a writer. */
+  default void checkWriter(int tableId) {}
+
   /** The region of this node. */
   Region region();
 

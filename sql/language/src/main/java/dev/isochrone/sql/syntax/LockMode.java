@@ -4,18 +4,18 @@ import com.google.common.base.CaseFormat;
 
 /** PostgreSQL's modes of table locks. Advisory locks use SHARE and EXCLUSIVE. */
 public enum LockMode {
-  ACCESS_SHARE(1, "-------X"),
-  ROW_SHARE(2, "------XX"),
-  ROW_EXCLUSIVE(3, "----XXXX"),
-  SHARE_UPDATE_EXCLUSIVE(4, "---XXXXX"),
-  SHARE(5, "--XX-XXX"),
-  SHARE_ROW_EXCLUSIVE(6, "--XXXXXX"),
-  EXCLUSIVE(7, "-XXXXXXX"),
-  ACCESS_EXCLUSIVE(8, "XXXXXXXX");
+  ACCESS_SHARE(1, "-------#"),
+  ROW_SHARE(2, "------##"),
+  ROW_EXCLUSIVE(3, "----####"),
+  SHARE_UPDATE_EXCLUSIVE(4, "---#####"),
+  SHARE(5, "--##-###"),
+  SHARE_ROW_EXCLUSIVE(6, "--######"),
+  EXCLUSIVE(7, "-#######"),
+  ACCESS_EXCLUSIVE(8, "########");
 
   private final int number;
 
-  /** Has an X for each mode that conflicts with this one. */
+  /** Has a # for each mode that conflicts with this one. */
   private final String conflicts;
 
   LockMode(int number, String conflicts) {
@@ -24,7 +24,7 @@ public enum LockMode {
   }
 
   public boolean conflictsWith(LockMode other) {
-    return conflicts.charAt(other.number - 1) == 'X';
+    return conflicts.charAt(other.number - 1) == '#';
   }
 
   /** Ordinary statements take the other modes, which don't conflict with each other. */

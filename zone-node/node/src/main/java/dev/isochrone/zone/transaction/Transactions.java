@@ -148,7 +148,10 @@ public final class Transactions {
     NamedLocks locks = namedLocks.orElse(null);
     return locks != null
         && rows.stream()
-            .anyMatch(row -> !row.isCheck() && locks.isFenced(writer, row.key().tableId()));
+            .filter(row -> !row.isCheck())
+            .map(row -> row.key().tableId())
+            .distinct()
+            .anyMatch(table -> locks.isFenced(writer, table));
   }
 
   /**

@@ -53,7 +53,7 @@ import java.util.function.UnaryOperator;
  * blocks.
  */
 public final class DefinedTables implements DefinedWrites, DefinedStatements, AutoCloseable {
-  private static final int THREADS_MAX = 64;
+  static final int THREADS_MAX = 64;
   private static final int WAITING_MAX = 4_096;
 
   private static final Refusal BUSY =

@@ -9,9 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 
 /** The owners of table and advisory locks at one node. Thread-safe; never blocks. */
 public final class GatewayLocks implements NamedLocks {
+  /** Half of a pool of {@link DefinedTables}, so that writes to other tables find a thread. */
+  private static final int POOLED_WAITERS_MAX = DefinedTables.THREADS_MAX / 2;
+
+  private final Semaphore pooledWaiters = new Semaphore(POOLED_WAITERS_MAX);
   private final LockKeeper keeper;
   private final Claims claims;
   private final Map<TransactionId, OwnerLocks> owners = new ConcurrentHashMap<>();
@@ -23,6 +28,10 @@ public final class GatewayLocks implements NamedLocks {
 
   public LockKeeper keeper() {
     return keeper;
+  }
+
+  Semaphore pooledWaiters() {
+    return pooledWaiters;
   }
 
   Claims claims() {
@@ -43,7 +52,7 @@ public final class GatewayLocks implements NamedLocks {
 
   @Override
   public boolean isFenced(TransactionId writer, int tableId) {
-    return keeper.isFenced(writer, tableId);
+    return !keeper.admit(writer, tableId);
   }
 
   @Override

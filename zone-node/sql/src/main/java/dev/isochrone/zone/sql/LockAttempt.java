@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql;
 
+import com.google.common.collect.Comparators;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Outcome;
@@ -32,7 +33,7 @@ final class LockAttempt {
   /** Outlasts the time in which the keepers of a new home don't vote. */
   private static final Duration NO_QUORUM_MAX = LockKeeper.EXPIRY.plusSeconds(3);
 
-  private static final Refusal NO_QUORUM =
+  static final Refusal NO_QUORUM =
       Refusal.of(
           RefusalCode.HOME_UNREACHABLE,
           "no majority of the nodes in the lock's home region answers");
@@ -40,34 +41,46 @@ final class LockAttempt {
   private final Claims claims;
   private final OwnClaim own;
   private final LockMode mode;
+  private final Duration timeout;
+  private final long startNanos;
   private Waiter waiter;
+  private boolean areHolders;
   private HlcTimestamp since;
   private List<TransactionId> blockers = List.of();
 
-  LockAttempt(Claims claims, OwnClaim own, LockMode mode, Waiter waiter) {
+  /** A timeout of zero means no limit. */
+  LockAttempt(Claims claims, OwnClaim own, LockMode mode, Waiter waiter, Duration timeout) {
     this.claims = claims;
     this.own = own;
     this.mode = mode;
     this.waiter = waiter;
     this.since = claims.nextTime();
+    this.timeout = timeout;
+    this.startNanos = waiter.ticker().nanos();
+    // A short timeout must not refuse a free lock for the distance of its keepers.
+    limitTo(Comparators.max(timeout, BID_PATIENCE));
   }
 
   /** Takes the lock if it is free. */
   boolean bid() {
-    Claims.Round round = ask(new Claim.Request(mode, since, /* isBid= */ true), BID_PATIENCE);
+    Claims.Round round;
+    do {
+      round = ask(new Claim.Request(mode, since, /* isBid= */ true), BID_PATIENCE);
+    } while (round.lease().isExpired());
     if (round.vote().isFree()) {
       var unused = waiter.await(claims.take(own, mode, round));
     }
     return round.vote().isFree();
   }
 
-  /** Waits in the queue until a bid succeeds. A timeout of zero means no limit. */
-  void await(Supplier<Waits> ofTransaction, Duration timeout) {
+  /** Waits in the queue until a bid succeeds. */
+  void await(Supplier<Waits> ofTransaction) {
     limitTo(timeout);
     while (!ask(new Claim.Request(mode, since, /* isBid= */ false), QUEUE_PATIENCE).vote().isFree()
         || !bid()) {
       Waits waits = ofTransaction.get();
-      if (!since.equals(HlcTimestamp.MIN)
+      if (!areHolders
+          && !since.equals(HlcTimestamp.MIN)
           && valueOf(waits.wouldCloseCycle(blockers, waiter.deadline()))) {
         // The cycle is no deadlock if it ends when this request passes the queue.
         since = HlcTimestamp.MIN;
@@ -78,8 +91,8 @@ final class LockAttempt {
     }
   }
 
-  private void limitTo(Duration timeout) {
-    TimeLimit limit = TimeLimit.in(timeout, waiter.ticker());
+  private void limitTo(Duration time) {
+    TimeLimit limit = new TimeLimit(waiter.ticker(), startNanos + time.toNanos());
     Runnable checkCancelled = waiter.checkCancelled();
     Runnable check =
         () -> {
@@ -104,6 +117,7 @@ final class LockAttempt {
                 },
                 deadline -> claims.ask(own, request, patience).thenApply(LockAttempt::ifDecided)));
     blockers = round.vote().blockers();
+    areHolders = round.vote().areHolders();
     return round;
   }
 

@@ -148,6 +148,11 @@ final class NodeStore implements Store {
   }
 
   @Override
+  public void checkWriter(int tableId) {
+    grants.context().directory().table(tableId).ifPresent(grants::checkWriter);
+  }
+
+  @Override
   public Region region() {
     return context.gateway().localRegion();
   }

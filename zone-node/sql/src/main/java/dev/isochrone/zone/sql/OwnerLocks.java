@@ -7,6 +7,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.TransactionLimits;
@@ -22,6 +23,7 @@ import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.sql.lock.Claim;
 import dev.isochrone.zone.sql.lock.Claims;
+import dev.isochrone.zone.sql.lock.LockKeeper;
 import dev.isochrone.zone.sql.lock.OwnClaim;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.coordinator.Waits;
@@ -32,8 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The table and advisory locks of one connection, or of one transaction of gRPC. */
 final class OwnerLocks implements StoreLocks {
@@ -41,6 +45,12 @@ final class OwnerLocks implements StoreLocks {
       Refusal.of(
           RefusalCode.TRANSACTION_ENDED,
           "terminating connection because its node could not renew a table or advisory lock");
+
+  private static final Refusal CROWDED =
+      Refusal.later(
+          RefusalCode.LOCKED,
+          "the table is locked, and too many writes wait on this node",
+          Duration.ofMillis(100));
 
   /** Spares a session with many locks a look at each of them in each statement. */
   private static final Duration CHECK_AGE_MAX = Duration.ofMillis(100);
@@ -56,6 +66,7 @@ final class OwnerLocks implements StoreLocks {
   private volatile boolean isRegistered;
   private volatile Consumer<SqlException> onLoss = error -> {};
   private volatile TimeLimit nextCheck;
+  private volatile boolean mayExcludeWriters;
   private volatile boolean isLost;
   private volatile boolean isClosed;
 
@@ -106,8 +117,21 @@ final class OwnerLocks implements StoreLocks {
       if (lock.mode().isStrong()) {
         throw SqlException.notSupported("an advisory lock in a write through gRPC");
       }
-      return locks.acquire(lock, patience, waiter.checkCancelled());
+      return locks.acquireInPool(lock, patience, waiter.checkCancelled());
     };
+  }
+
+  private boolean acquireInPool(NamedLock lock, Patience patience, Runnable checkCancelled) {
+    if (acquire(lock, new Patience(/* waits= */ false, patience.timeout()), checkCancelled)) {
+      return true;
+    } else if (!context.locks().pooledWaiters().tryAcquire()) {
+      throw SqlErrors.of(CROWDED);
+    }
+    try {
+      return acquire(lock, patience, checkCancelled);
+    } finally {
+      context.locks().pooledWaiters().release();
+    }
   }
 
   private void register() {
@@ -123,10 +147,11 @@ final class OwnerLocks implements StoreLocks {
 
   @Override
   public boolean acquire(NamedLock lock, Patience patience, Runnable checkCancelled) {
-    if (lock.mode().isStrong() && !FormatFeature.NAMED_LOCKS.isOn(context.node().formatLevel())) {
+    if (FormatFeature.NAMED_LOCKS.isOn(context.node().formatLevel())) {
+      awaitCollected(lock, checkCancelled);
+    } else if (lock.mode().isStrong()) {
       return true; // Only TRUNCATE comes here, and its commit validates what it has deleted.
     }
-    boolean unused = waiter.await(context.locks().keeper().started());
     register();
     OwnClaim own = byName.computeIfAbsent(lock.name(), name -> claims.create(id, name));
     boolean isGranted = false;
@@ -135,9 +160,12 @@ final class OwnerLocks implements StoreLocks {
           own.get().held().contains(lock.mode())
               || own.takeIfUncontended(lock.mode())
               || request(own, lock, patience, checkCancelled);
+      if (own.isLost()) {
+        lose();
+        throw lossError();
+      }
       return isGranted;
     } finally {
-
       if (isClosed) {
         keepOnly(Map.of(own, Set.of()));
       } else if (!isGranted) {
@@ -146,22 +174,49 @@ final class OwnerLocks implements StoreLocks {
     }
   }
 
+  /** A node that has just started must first learn the locks that it has forgotten. */
+  private void awaitCollected(NamedLock lock, Runnable checkCancelled) {
+    LockKeeper keeper = context.locks().keeper();
+    boolean unused = waiter.await(keeper.started());
+    if (lock.mode() == LockMode.ROW_EXCLUSIVE && !keeper.hasCollected(() -> homesOf(lock))) {
+      awaitMajority(
+          new Waiter(waiter.ticker(), checkCancelled, waiter.usedNanos()),
+          () -> CompletableFuture.completedFuture(keeper.hasCollected(() -> homesOf(lock))));
+    }
+  }
+
+  private static void awaitMajority(
+      Waiter waiter, Supplier<CompletableFuture<Boolean>> hasAnswered) {
+    Waiter.Attempt<Boolean> attempt =
+        deadline ->
+            hasAnswered
+                .get()
+                .thenApply(
+                    has -> has ? Outcome.done(true) : Outcome.refused(LockAttempt.NO_QUORUM));
+    boolean unused = SqlErrors.valueOf(waiter.repeat(waiter.deadline(), any -> true, attempt));
+  }
+
+  private Set<Region> homesOf(NamedLock lock) {
+    return context
+        .directory()
+        .table((int) lock.name().key())
+        .<Set<Region>>map(table -> context.homes(table, ScanRange.ALL))
+        .orElse(Set.of());
+  }
+
   private boolean request(
       OwnClaim own, NamedLock lock, Patience patience, Runnable checkCancelled) {
     if (lock.name().isTable() && lock.mode().isStrong()) {
-      own.setTableHomes(
-          context
-              .directory()
-              .table((int) lock.name().key())
-              .<Set<Region>>map(table -> context.homes(table, ScanRange.ALL))
-              .orElse(Set.of()));
+      mayExcludeWriters = true;
+      own.setTableHomes(homesOf(lock));
     }
     var next =
         new LockAttempt(
             claims,
             own,
             lock.mode(),
-            new Waiter(waiter.ticker(), checkCancelled, waiter.usedNanos()));
+            new Waiter(waiter.ticker(), checkCancelled, waiter.usedNanos()),
+            patience.timeout());
 
     boolean isGranted = next.bid();
     if (isGranted || !patience.waits()) {
@@ -169,7 +224,7 @@ final class OwnerLocks implements StoreLocks {
     }
     List<Transaction> before = transactions.open();
     try {
-      next.await(this::waits, patience.timeout());
+      next.await(this::waits);
       return true;
     } finally {
       before.forEach(transaction -> transaction.locking().waits().end());
@@ -252,8 +307,28 @@ final class OwnerLocks implements StoreLocks {
 
   @Override
   public void checkHeld() {
+    if (mayExcludeWriters && findLoss().isEmpty()) {
+      confirmTables();
+    }
     if (findLoss().isPresent()) {
       throw lossError();
+    }
+  }
+
+  private void confirmTables() {
+    List<OwnClaim> tables =
+        byName.values().stream().filter(own -> own.get().excludesWriters()).toList();
+    mayExcludeWriters = !tables.isEmpty();
+    awaitMajority(
+        waiter,
+        () ->
+            tables.stream()
+                .map(claims::confirm)
+                .reduce(
+                    CompletableFuture.completedFuture(true),
+                    (all, next) -> all.thenCombine(next, Boolean::logicalAnd)));
+    if (Iterables.any(tables, OwnClaim::isLost)) {
+      lose();
     }
   }
 

@@ -126,12 +126,23 @@ record TableGrants(
     admit("Sql/LockTable", demand);
   }
 
+  /** Refuses a caller who may write no row of a table. */
+  void checkWriter(TableSpec table) {
+    if (!mayWriteSome(table)) {
+      put(table, List.of());
+    }
+  }
+
   private boolean isImplied(TableSpec table, boolean isForWrite) {
     if (admitted.isPresent() && admitted.get().equals(table.visibleName())) {
       return true;
     } else if (!isForWrite || table.attributes().links().owner().isEmpty()) {
       return false;
     }
+    return mayWriteSome(table);
+  }
+
+  private boolean mayWriteSome(TableSpec table) {
     Target all = demands().table(table);
     return mayWrite(all)
         || all.homes().get().stream()

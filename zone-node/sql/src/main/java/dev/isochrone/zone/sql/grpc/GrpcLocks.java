@@ -3,7 +3,6 @@ package dev.isochrone.zone.sql.grpc;
 import com.google.common.collect.Lists;
 import dev.isochrone.api.internal.v1.CollectedClaims;
 import dev.isochrone.api.internal.v1.LockClaimsRequest;
-import dev.isochrone.api.internal.v1.PublishedClaims;
 import dev.isochrone.api.internal.v1.SqlLocksGrpc;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
@@ -24,6 +23,7 @@ import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.sql.lock.Claim;
 import dev.isochrone.zone.sql.lock.LockEnvironment;
 import dev.isochrone.zone.sql.lock.LockPeer;
+import dev.isochrone.zone.sql.lock.Receipt;
 import dev.isochrone.zone.sql.lock.Vote;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
@@ -129,13 +129,9 @@ final class GrpcLocks implements LockEnvironment {
       }
 
       @Override
-      public CompletableFuture<Optional<Boolean>> publish(List<Claim> claims) {
+      public CompletableFuture<Optional<Receipt>> publish(List<Claim> claims) {
         return call(
-            other,
-            SqlLocksGrpc.getPublishMethod(),
-            claims,
-            Duration.ZERO,
-            PublishedClaims::getHome);
+            other, SqlLocksGrpc.getPublishMethod(), claims, Duration.ZERO, LockWire::fromProto);
       }
 
       @Override
@@ -182,7 +178,7 @@ final class GrpcLocks implements LockEnvironment {
     servers.add(
         SqlLocksGrpc.getPublishMethod(),
         request -> done(keeper.publish(claimsOf(request))),
-        isHome -> PublishedClaims.newBuilder().setHome(isHome).build());
+        (Receipt receipt) -> LockWire.toProto(receipt));
     servers.add(
         SqlLocksGrpc.getCollectMethod(),
         request -> {

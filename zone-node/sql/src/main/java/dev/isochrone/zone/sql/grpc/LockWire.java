@@ -1,9 +1,11 @@
 package dev.isochrone.zone.sql.grpc;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import dev.isochrone.api.internal.v1.LockClaim;
 import dev.isochrone.api.internal.v1.LockVote;
+import dev.isochrone.api.internal.v1.PublishedClaims;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.bytes.ByteReader;
@@ -14,6 +16,7 @@ import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.zone.sql.lock.Claim;
+import dev.isochrone.zone.sql.lock.Receipt;
 import dev.isochrone.zone.sql.lock.Vote;
 import java.util.List;
 import java.util.Optional;
@@ -49,8 +52,21 @@ final class LockWire {
   static LockVote toProto(Vote vote) {
     return LockVote.newBuilder()
         .addAllBlocker(Lists.transform(vote.blockers(), LockWire::encode))
+        .setHolders(vote.areHolders())
         .setValid(vote.isValid())
         .build();
+  }
+
+  static PublishedClaims toProto(Receipt receipt) {
+    return PublishedClaims.newBuilder()
+        .setHome(receipt.isHome())
+        .putAllUnguardedHlc(Maps.transformValues(receipt.unguarded(), HlcTimestamp::packed))
+        .build();
+  }
+
+  static Receipt fromProto(PublishedClaims proto) {
+    return new Receipt(
+        proto.getHome(), Maps.transformValues(proto.getUnguardedHlcMap(), HlcTimestamp::new));
   }
 
   static Claim fromProto(LockClaim proto) {
@@ -75,7 +91,9 @@ final class LockWire {
 
   static Vote fromProto(LockVote proto) {
     return new Vote(
-        proto.getBlockerList().stream().map(LockWire::decode).toList(), proto.getValid());
+        proto.getBlockerList().stream().map(LockWire::decode).toList(),
+        proto.getHolders(),
+        proto.getValid());
   }
 
   private static ByteString encode(TransactionId id) {

@@ -43,6 +43,11 @@ public record Claim(
     return holdsStrong() || (request.isPresent() && request.get().mode().isStrong());
   }
 
+  /** Whether a keeper can forget it without harm to exclusion. */
+  boolean isOnlyQueued() {
+    return !holdsStrong() && request.isPresent() && !request.get().isBid();
+  }
+
   boolean excludes(LockMode mode) {
     return Iterables.any(held, mode::conflictsWith);
   }

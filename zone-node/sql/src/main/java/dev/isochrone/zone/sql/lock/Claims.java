@@ -34,7 +34,6 @@ import java.util.stream.Collectors;
 public final class Claims {
   private static final int CLAIMS_PER_CALL_MAX = 2_000;
   private static final Duration SILENCE_MIN = Duration.ofSeconds(1);
-  private static final Duration SILENCE_MEMORY = Duration.ofSeconds(3);
 
   /** Over a longer time, a holder's majority could shift between the votes. */
   private static final Duration ROUND_MAX = LockKeeper.EXPIRY.minus(OwnClaim.LEASE);
@@ -45,8 +44,8 @@ public final class Claims {
   private final Set<OwnClaim> strong = ConcurrentHashMap.newKeySet();
   private final Queue<MissedRelease> missed = new ConcurrentLinkedQueue<>();
 
-  /** The nodes for which a request has just waited in vain. The next ones don't wait again. */
-  private final Map<NodeId, TimeLimit> silent = new ConcurrentHashMap<>();
+  /** The nodes for which a request has waited in vain. None waits again until they answer. */
+  private final Set<NodeId> silent = ConcurrentHashMap.newKeySet();
 
   private record MissedRelease(NodeId keeper, Claim claim, TimeLimit expiry) {}
 
@@ -81,7 +80,10 @@ public final class Claims {
           .thenApply(
               vote ->
                   new Round(
-                      new Vote(vote.orElseThrow().blockers(), /* isValid= */ true),
+                      new Vote(
+                          vote.orElseThrow().blockers(),
+                          vote.orElseThrow().areHolders(),
+                          /* isValid= */ true),
                       Set.of(),
                       lease));
     }
@@ -107,8 +109,8 @@ public final class Claims {
         .thenApply(
             vote -> {
               if (vote.isEmpty() && slow.isExpired()) {
-                silent.put(keeper, in(SILENCE_MEMORY));
-              } else {
+                silent.add(keeper);
+              } else if (vote.isPresent()) {
                 silent.remove(keeper);
               }
               return vote;
@@ -117,20 +119,32 @@ public final class Claims {
 
   private boolean isDecided(OwnClaim own, Map<NodeId, Vote> votes) {
     if (own.get().name().isTable()) {
-      return own.isQuorum(votes.keySet())
-          && silent.keySet().containsAll(Sets.difference(own.keepers(), votes.keySet()));
+      return own.isQuorum(votes.keySet()) && votes.keySet().containsAll(awaitedOf(own.keepers()));
     }
     return own.isQuorum(voters(votes, Vote::isFree))
         || own.isQuorum(voters(votes, vote -> !vote.blockers().isEmpty()));
   }
 
+  private Set<NodeId> awaitedOf(Set<NodeId> nodes) {
+    return Sets.filter(
+        nodes,
+        node ->
+            node.equals(cluster.self()) || !(silent.contains(node) || cluster.isFailedOver(node)));
+  }
+
   /** Only its gateway knows a weak lock, so any one keeper can block a request for a table. */
   private static Vote count(OwnClaim own, Map<NodeId, Vote> votes, TimeLimit end) {
     boolean isValid = !end.isExpired() && own.isQuorum(voters(votes, Vote::isFree));
+    boolean areHolders = votes.values().stream().anyMatch(Vote::areHolders);
     return new Vote(
         isValid && !own.get().name().isTable()
             ? List.of()
-            : votes.values().stream().flatMap(vote -> vote.blockers().stream()).distinct().toList(),
+            : votes.values().stream()
+                .filter(vote -> vote.areHolders() == areHolders)
+                .flatMap(vote -> vote.blockers().stream())
+                .distinct()
+                .toList(),
+        areHolders,
         isValid);
   }
 
@@ -166,9 +180,25 @@ public final class Claims {
     return publish(published);
   }
 
+  /**
+   * Asks the homes of a table whether a write has passed its lock, which is then lost. False if no
+   * majority answers.
+   */
+  public CompletableFuture<Boolean> confirm(OwnClaim own) {
+    Set<NodeId> homes = Sets.filter(own.keepers(), own::isInTableHome);
+    TimeLimit lease = in(OwnClaim.LEASE);
+    return gather(
+            homes,
+            keeper -> publishTo(keeper, List.of(own), lease),
+            answers ->
+                own.isQuorum(answers.keySet()) && answers.keySet().containsAll(awaitedOf(homes)))
+        .thenApply(answers -> own.isQuorum(answers.keySet()));
+  }
+
   /** Call it once a second. */
   public void renew() {
-    silent.values().removeIf(TimeLimit::isExpired);
+    silent.retainAll(cluster.nodes());
+    silent.forEach(this::probe);
     strong.forEach(OwnClaim::skipSilent);
     var unused = publish(strong.stream().filter(own -> !own.isLost()).toList());
     ListMultimap<NodeId, MissedRelease> byKeeper = ArrayListMultimap.create();
@@ -181,6 +211,13 @@ public final class Claims {
       Lists.partition(byKeeper.get(keeper), CLAIMS_PER_CALL_MAX)
           .forEach(some -> repeat(keeper, some));
     }
+  }
+
+  private void probe(NodeId node) {
+    var unused =
+        peer(node)
+            .publish(List.of())
+            .thenAccept(answer -> answer.ifPresent(any -> silent.remove(node)));
   }
 
   private void repeat(NodeId keeper, List<MissedRelease> releases) {
@@ -208,34 +245,34 @@ public final class Claims {
   private CompletableFuture<?> publishAlike(List<OwnClaim> some) {
     OwnClaim first = some.get(0);
     Set<NodeId> awaited =
-        Sets.union(Sets.difference(first.keepers(), first.get().skipped()), first.informed());
+        Sets.union(
+            Sets.difference(awaitedOf(first.keepers()), first.get().skipped()), first.informed());
+    TimeLimit lease = in(OwnClaim.LEASE);
     return gather(
         first.keepers(),
-        keeper -> publishTo(keeper, some),
+        keeper -> publishTo(keeper, some, lease),
         answers ->
             first.get().name().isTable()
                 ? answers.keySet().containsAll(awaited)
                 : first.isQuorum(answers.keySet()));
   }
 
-  private CompletableFuture<Optional<Boolean>> publishTo(NodeId keeper, List<OwnClaim> some) {
-    TimeLimit lease = in(OwnClaim.LEASE);
+  private CompletableFuture<Optional<Receipt>> publishTo(
+      NodeId keeper, List<OwnClaim> some, TimeLimit lease) {
     List<Claim> sent = some.stream().map(own -> own.get().forOthers()).toList();
     return peer(keeper)
         .publish(sent)
         .thenApply(
-            isHome -> {
+            receipt -> {
               for (int i = 0; i < sent.size(); i++) {
                 Claim claim = sent.get(i);
-                if (isHome.isEmpty() && claim.isEmpty()) {
+                if (receipt.isEmpty() && claim.isEmpty()) {
                   missed.add(new MissedRelease(keeper, claim, in(LockKeeper.EXPIRY)));
-                } else if (isHome.isPresent()
-                    && claim.holdsStrong()
-                    && (isHome.get() || claim.name().isTable())) {
-                  some.get(i).onRenewed(keeper, lease);
+                } else if (receipt.isPresent() && claim.holdsStrong()) {
+                  some.get(i).onRenewed(keeper, lease, receipt.get());
                 }
               }
-              return isHome;
+              return receipt;
             });
   }
 

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -44,6 +45,10 @@ final class LockClaims {
 
   boolean isEmpty() {
     return weak.isEmpty() && strong.isEmpty();
+  }
+
+  Optional<Claim> strongOf(TransactionId owner) {
+    return Optional.ofNullable(strong.get(owner));
   }
 
   Collection<Claim> strong() {
@@ -82,13 +87,14 @@ final class LockClaims {
             && obstacles(claim).anyMatch(other -> holds(other, claim) || isAhead(other, claim)));
   }
 
-  /** See {@link Vote#blockers}. */
-  List<TransactionId> blockers(Claim claim) {
+  Vote vote(Claim claim, boolean isValid) {
     List<TransactionId> holders =
         obstacles(claim).filter(other -> holds(other, claim)).map(Claim::owner).toList();
-    return holders.isEmpty()
-        ? obstacles(claim).min(QUEUE_ORDER).map(Claim::owner).stream().toList()
-        : holders;
+    List<TransactionId> blockers =
+        holders.isEmpty()
+            ? obstacles(claim).min(QUEUE_ORDER).map(Claim::owner).stream().toList()
+            : holders;
+    return new Vote(blockers, !holders.isEmpty(), isValid);
   }
 
   private Stream<Claim> obstacles(Claim claim) {

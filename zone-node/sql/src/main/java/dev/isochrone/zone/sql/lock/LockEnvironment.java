@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql.lock;
 
+import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.NodeId;
@@ -20,6 +21,15 @@ public interface LockEnvironment {
 
   /** The nodes of each region that is not failed over. */
   Map<Region, Set<NodeId>> regions();
+
+  default boolean isFailedOver(NodeId node) {
+    return regions().values().stream().noneMatch(region -> region.contains(node));
+  }
+
+  default boolean isMajority(Set<NodeId> some, Region region) {
+    Set<NodeId> all = regions().getOrDefault(region, Set.of());
+    return Sets.intersection(all, some).size() > all.size() / 2;
+  }
 
   Region advisoryHome();
 

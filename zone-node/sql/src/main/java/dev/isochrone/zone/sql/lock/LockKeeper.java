@@ -1,6 +1,6 @@
 package dev.isochrone.zone.sql.lock;
 
-import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
@@ -11,6 +11,7 @@ import dev.isochrone.sql.store.LockName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,12 +21,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Keeps the claims that reach one node, and votes on their requests. Thread-safe; never blocks. */
 public final class LockKeeper implements LockPeer {
   /** How long the claim of another node lasts without a renewal. */
   public static final Duration EXPIRY = Duration.ofSeconds(12);
 
+  private static final Duration QUEUED_EXPIRY = Duration.ofSeconds(3);
   private static final Duration FENCE_AGE_MAX = Duration.ofDays(1);
 
   private record Id(TransactionId owner, LockName name) {}
@@ -39,7 +42,13 @@ public final class LockKeeper implements LockPeer {
 
   @GuardedBy("this") private final Map<LockName, LockClaims> locks = new HashMap<>();
 
-  @GuardedBy("this") private final Map<Id, Received> received = new HashMap<>();
+  /** In the order of expiry. */
+  @GuardedBy("this") private final Map<Id, Received> received = new LinkedHashMap<>();
+
+  /** Those that are only queued, in the order of their earlier expiry. */
+  @GuardedBy("this") private final Map<Id, Received> queued = new LinkedHashMap<>();
+
+  private final AdmittedWrites writes = new AdmittedWrites();
 
   /** The last claim that has skipped a node. */
   private final Map<Skipped, Received> fences = new ConcurrentHashMap<>();
@@ -63,9 +72,22 @@ public final class LockKeeper implements LockPeer {
     uncollected.remove(cluster.self());
   }
 
-  /** Completes when each other node has had the chance to name its locks. */
+  /** Completes when each node that is not failed over has had the chance to name its locks. */
   public CompletableFuture<Boolean> started() {
     return started;
+  }
+
+  /**
+   * Whether this node has collected from a majority of one of a table's homes. That meets the
+   * majority of each holder.
+   */
+  public boolean hasCollected(Supplier<Set<Region>> tableHomes) {
+    if (uncollected.isEmpty()) {
+      return true;
+    }
+    Set<NodeId> collected = Sets.difference(cluster.nodes(), uncollected);
+    Set<Region> homes = Sets.intersection(tableHomes.get(), cluster.regions().keySet());
+    return homes.isEmpty() || homes.stream().anyMatch(each -> cluster.isMajority(collected, each));
   }
 
   @Override
@@ -88,7 +110,7 @@ public final class LockKeeper implements LockPeer {
         uncollected.isEmpty()
             && (claim.name().isTable()
                 || (cluster.servesAdvisoryHome() && formerHomeExpiry.isExpired()));
-    return new Vote(find(claim.name()).blockers(claim), isValid);
+    return find(claim.name()).vote(claim, isValid);
   }
 
   private synchronized LockClaims find(LockName name) {
@@ -96,9 +118,32 @@ public final class LockKeeper implements LockPeer {
   }
 
   @Override
-  public CompletableFuture<Optional<Boolean>> publish(List<Claim> claims) {
-    claims.stream().filter(claim -> !isOwn(claim)).forEach(this::put);
-    return CompletableFuture.completedFuture(Optional.of(cluster.servesAdvisoryHome()));
+  public CompletableFuture<Optional<Receipt>> publish(List<Claim> claims) {
+    List<Claim> foreign = claims.stream().filter(claim -> !isOwn(claim)).toList();
+    foreign.forEach(this::put);
+    cluster.regions().values().stream()
+        .filter(region -> region.contains(cluster.self()))
+        .flatMap(Set::stream)
+        .forEach(neighbor -> relay(foreign, neighbor));
+    return CompletableFuture.completedFuture(
+        Optional.of(new Receipt(cluster.servesAdvisoryHome(), writes.unguarded(claims))));
+  }
+
+  /** A leader that a holder can't reach is still in touch with a majority of its region. */
+  private void relay(List<Claim> claims, NodeId neighbor) {
+    List<Claim> missed =
+        claims.stream()
+            .filter(claim -> claim.skipped().contains(neighbor))
+            .filter(claim -> !claim.skipped().contains(cluster.self()))
+            .toList();
+    if (!missed.isEmpty()) {
+      var unused =
+          cluster
+              .peer(neighbor)
+              .publish(missed)
+              .thenAccept(
+                  answer -> answer.ifPresent(its -> its.unguarded().forEach(writes::addUnguarded)));
+    }
   }
 
   @Override
@@ -107,7 +152,7 @@ public final class LockKeeper implements LockPeer {
         Optional.of(
             locks.values().stream()
                 .flatMap(lock -> lock.strong().stream())
-                .filter(this::isOwn)
+                .filter(claim -> isOwn(claim) || claim.name().isTable())
                 .toList()));
   }
 
@@ -138,14 +183,34 @@ public final class LockKeeper implements LockPeer {
       fences.merge(
           new Skipped(node, claim.name()), receive(claim, FENCE_AGE_MAX), LockKeeper::later);
     }
-    boolean isOutdated =
-        !isOwn(claim)
-            && received
-                .merge(
-                    new Id(claim.owner(), claim.name()), receive(claim, EXPIRY), LockKeeper::later)
-                .version()
-                .isAfter(claim.version());
-    return isOutdated ? List.of() : change(claim.name(), lock -> lock.put(claim));
+    if (!isOwn(claim) && !renew(claim)) {
+      return List.of();
+    }
+    if (claim.excludesWriters()) {
+      Optional<Claim> known = find(claim.name()).strongOf(claim.owner());
+      writes.markUnguarded(
+          claim.name().key(),
+          known.isEmpty()
+              ? cluster.nodes()
+              : Sets.difference(claim.skipped(), known.get().skipped()));
+    }
+    return change(claim.name(), lock -> lock.put(claim));
+  }
+
+  /** Returns false if a later version has arrived before. */
+  private synchronized boolean renew(Claim claim) {
+    Id id = new Id(claim.owner(), claim.name());
+    Received next = receive(claim, EXPIRY);
+    Received old = Objects.requireNonNullElse(received.remove(id), next);
+    received.put(id, later(old, next));
+    if (old.version().isAfter(claim.version())) {
+      return false;
+    }
+    queued.remove(id);
+    if (claim.isOnlyQueued()) {
+      queued.put(id, receive(claim, QUEUED_EXPIRY));
+    }
+    return true;
   }
 
   private Received receive(Claim claim, Duration lifetime) {
@@ -170,8 +235,17 @@ public final class LockKeeper implements LockPeer {
     return claim.owner().node().equals(cluster.self());
   }
 
+  /** Notes a write that reaches this node as a leader, unless it is fenced. */
+  public boolean admit(TransactionId writer, int tableId) {
+    if (isFenced(writer, tableId)) {
+      return false;
+    }
+    writes.add(writer.node(), tableId, cluster.now());
+    return !isFenced(writer, tableId); // A fence that came meanwhile has not seen the note.
+  }
+
   /** Whether a transaction has run beside a lock on this table that has skipped its gateway. */
-  public boolean isFenced(TransactionId writer, int tableId) {
+  boolean isFenced(TransactionId writer, int tableId) {
     if (fences.isEmpty()) {
       return false;
     }
@@ -190,12 +264,19 @@ public final class LockKeeper implements LockPeer {
     followHome();
     wake(expire());
     fences.values().removeIf(fence -> fence.expiry().isExpired());
+    writes.forgetBefore(cluster.now().millis() - FENCE_AGE_MAX.toMillis());
     if (forgottenExpiry.isExpired()) {
       uncollected.clear();
     }
+    List<CompletableFuture<?>> awaited = new ArrayList<>();
+    for (NodeId other : uncollected) {
+      CompletableFuture<?> call = collectFrom(other);
+      if (!cluster.isFailedOver(other)) {
+        awaited.add(call);
+      }
+    }
     var unused =
-        CompletableFuture.allOf(
-                uncollected.stream().map(this::collectFrom).toArray(CompletableFuture<?>[]::new))
+        CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new))
             .thenRun(() -> started.complete(true));
   }
 
@@ -207,7 +288,7 @@ public final class LockKeeper implements LockPeer {
             answer ->
                 answer.ifPresent(
                     claims -> {
-                      claims.forEach(this::put);
+                      claims.stream().filter(claim -> !isOwn(claim)).forEach(this::put);
                       uncollected.remove(other);
                     }));
   }
@@ -222,10 +303,16 @@ public final class LockKeeper implements LockPeer {
 
   private synchronized List<CompletableFuture<Boolean>> expire() {
     List<CompletableFuture<Boolean>> decided = new ArrayList<>();
-    for (Id id :
-        List.copyOf(Maps.filterValues(received, each -> each.expiry().isExpired()).keySet())) {
-      received.remove(id);
-      decided.addAll(change(id.name(), lock -> lock.remove(id.owner())));
+    for (Map<Id, Received> inOrder : List.of(queued, received)) {
+      List<Id> expired =
+          inOrder.entrySet().stream()
+              .takeWhile(each -> each.getValue().expiry().isExpired())
+              .map(Map.Entry::getKey)
+              .toList();
+      for (Id id : expired) {
+        inOrder.remove(id);
+        decided.addAll(change(id.name(), lock -> lock.remove(id.owner())));
+      }
     }
     return decided;
   }

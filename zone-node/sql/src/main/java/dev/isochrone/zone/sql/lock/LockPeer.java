@@ -10,9 +10,9 @@ public interface LockPeer {
   /** Stores a claim, and answers once its request is decided, or the patience has run out. */
   CompletableFuture<Optional<Vote>> ask(Claim claim, Duration patience);
 
-  /** Stores or renews claims. Answers whether the node belongs to the home of advisory locks. */
-  CompletableFuture<Optional<Boolean>> publish(List<Claim> claims);
+  /** Stores or renews claims. */
+  CompletableFuture<Optional<Receipt>> publish(List<Claim> claims);
 
-  /** The strong claims of the node's own sessions. */
+  /** The strong claims of the node's own sessions, and those of others on tables. */
   CompletableFuture<Optional<List<Claim>>> collect();
 }

@@ -36,6 +36,11 @@ public final class OwnClaim {
 
   @GuardedBy("this") private boolean isLost;
 
+  /** When the last majority ends. It outlasts a change of the home's nodes. */
+  @GuardedBy("this") private long validUntilNanos;
+
+  @GuardedBy("this") private HlcTimestamp excludesWritersSince = HlcTimestamp.MIN;
+
   private volatile Set<Region> tableHomes = Set.of();
 
   OwnClaim(
@@ -105,21 +110,36 @@ public final class OwnClaim {
               Sets.difference(cluster.nodes(), informed()), node -> !node.equals(cluster.self()));
       skipped = Set.copyOf(Sets.union(skipped, silent));
     }
-    claim = new Claim(claim.owner(), claim.name(), versions.get(), held, request, skipped);
+    boolean isSent = claim.isStrong() || request.isPresent();
+    HlcTimestamp version = isSent ? versions.get() : claim.version();
+    if (!claim.excludesWriters()) {
+      excludesWritersSince = version;
+    }
+    claim = new Claim(claim.owner(), claim.name(), version, held, request, skipped);
     return local.store(claim);
   }
 
   /** Notes the keepers that have accepted a bid. Others may have missed it. */
   synchronized void onAccepted(Set<NodeId> keepers, TimeLimit lease) {
     if (!isLost()) {
+      validUntilNanos = lease.endNanos();
       leases.clear();
       leases.putAll(Maps.toMap(keepers, keeper -> lease));
     }
   }
 
-  synchronized void onRenewed(NodeId keeper, TimeLimit lease) {
-    if (!isLost()) {
+  synchronized void onRenewed(NodeId keeper, TimeLimit lease, Receipt receipt) {
+    HlcTimestamp passed = receipt.unguarded().getOrDefault(claim.name().key(), HlcTimestamp.MIN);
+    if (claim.excludesWriters() && passed.isAfter(excludesWritersSince)) {
+      isLost = true;
+    }
+    if (!isLost() && (receipt.isHome() || claim.name().isTable())) {
       leases.put(keeper, lease);
+      long end = lease.endNanos();
+      if (end - validUntilNanos > 0
+          && isQuorum(Maps.filterValues(leases, each -> each.endNanos() - end >= 0).keySet())) {
+        validUntilNanos = end;
+      }
     }
   }
 
@@ -128,10 +148,16 @@ public final class OwnClaim {
     return Set.copyOf(Maps.filterValues(leases, lease -> !lease.isExpired()).keySet());
   }
 
-  /** Whether keepers may have forgotten a strong mode. No later renewal undoes that. */
+  /**
+   * Whether keepers may have forgotten a strong mode, or a write has passed it. No later renewal
+   * undoes that.
+   */
   public synchronized boolean isLost() {
     if (!isLost && claim.holdsStrong()) {
-      isLost = !cluster.nodes().equals(Set.of(cluster.self())) && !isQuorum(informed());
+      boolean isExpired = cluster.ticker().nanos() - validUntilNanos >= 0;
+      isLost =
+          (isExpired && !cluster.nodes().equals(Set.of(cluster.self())))
+              || !cluster.regions().keySet().containsAll(tableHomes);
     }
     return isLost;
   }
@@ -142,9 +168,11 @@ public final class OwnClaim {
 
   boolean isQuorum(Set<NodeId> nodes) {
     return (get().name().isTable() ? tableHomes : Set.of(cluster.advisoryHome()))
-        .stream()
-            .map(this::nodesOf)
-            .allMatch(home -> Sets.intersection(home, nodes).size() > home.size() / 2);
+        .stream().allMatch(home -> cluster.isMajority(nodes, home));
+  }
+
+  boolean isInTableHome(NodeId node) {
+    return tableHomes.stream().anyMatch(home -> nodesOf(home).contains(node));
   }
 
   private Set<NodeId> nodesOf(Region region) {

@@ -9,7 +9,7 @@ import java.util.List;
  * @param blockers the holders in the request's way; if there are none, the first request in its way
  * @param isValid false if there may be further blockers
  */
-public record Vote(List<TransactionId> blockers, boolean isValid) {
+public record Vote(List<TransactionId> blockers, boolean areHolders, boolean isValid) {
   public boolean isFree() {
     return isValid && blockers.isEmpty();
   }

@@ -21,7 +21,10 @@
  * reads wait for the prepared rows, and the primary aborts them.
  *
  * <p>A strong claim names the nodes that it has <b>skipped</b> for their silence. Every leader is a
- * keeper too, and refuses their writes to the table.
+ * keeper too, and refuses their writes to the table. Keepers relay the claim to the skipped nodes
+ * of their region. A leader that learns of a holder late reports the last write that it has
+ * admitted. If that came after the grant, the lock is lost. The holder asks for these reports
+ * before it commits.
  */
 @NullMarked
 package dev.isochrone.zone.sql.lock;

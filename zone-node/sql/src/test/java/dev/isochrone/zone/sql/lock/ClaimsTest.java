@@ -47,6 +47,7 @@ class ClaimsTest {
           Set.of(new NodeId("d")));
   private final Map<NodeId, Node> nodes = new TreeMap<>();
   private final Set<Node> cutOff = new HashSet<>();
+  private Set<Node> brokenLink = Set.of();
   private Region home = EU;
   private long millis = 1_000;
   private int callCount;
@@ -152,6 +153,68 @@ class ClaimsTest {
     assertThat(d.tryLock(TABLE, LockMode.ROW_EXCLUSIVE)).isPresent();
   }
 
+  @Test
+  void gateway_restartsApartFromTheHolder_learnsItsLockFromTheHome() {
+    assertThat(a.tryLock(TABLE, LockMode.SHARE)).isPresent();
+    brokenLink = Set.of(a, d);
+    cutOff.add(d);
+    d.restart();
+    pass(1);
+    assertThat(d.keeper.hasCollected(() -> Set.of(EU))).isFalse();
+    assertThat(d.keeper.hasCollected(() -> Set.of(EU, ASIA))).isTrue();
+    cutOff.clear();
+    pass(1);
+    assertThat(d.keeper.hasCollected(() -> Set.of(EU))).isTrue();
+    assertThat(d.tryLock(TABLE, LockMode.ROW_EXCLUSIVE)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void leader_restarts_endsTheLockOnlyIfAWriteHasPassed(boolean writes) {
+    OwnClaim held = d.tryLock(TABLE, LockMode.SHARE).orElseThrow();
+    a.restart();
+    assertThat(a.keeper.admit(a.newId(), writes ? 7 : 8)).isTrue();
+    assertThat(d.claims.confirm(held)).isCompletedWithValue(true);
+    assertThat(held.isLost()).isEqualTo(writes);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void leader_apartFromTheHolder_fencesAndReportsThroughItsNeighbors(boolean writes) {
+    assertThat(c.keeper.admit(c.newId(), 7)).isTrue();
+    brokenLink = Set.of(d, c);
+    cutOff.add(c);
+    OwnClaim held = d.tryLock(TABLE, LockMode.SHARE).orElseThrow();
+    cutOff.clear();
+    assertThat(c.keeper.admit(c.newId(), writes ? 7 : 8)).isTrue();
+    pass(1);
+    assertThat(c.keeper.admit(c.newId(), 7)).isFalse();
+    assertThat(held.isLost()).isEqualTo(writes);
+    d.release(held);
+    assertThat(c.keeper.admit(c.newId(), 7)).isTrue();
+  }
+
+  @Test
+  void queuedRequest_ofACutOffGateway_isNoHolder_andExpiresSoon() {
+    assertThat(a.tryLock(TABLE, LockMode.ACCESS_SHARE)).isPresent();
+    assertThat(d.queue(LockMode.ACCESS_EXCLUSIVE).areHolders()).isTrue();
+    assertThat(b.queue(LockMode.ACCESS_SHARE).areHolders()).isFalse();
+    pass(5);
+    assertThat(a.tryLock(TABLE, LockMode.ROW_EXCLUSIVE)).isEmpty();
+    cutOff.add(d);
+    pass(4);
+    assertThat(a.tryLock(TABLE, LockMode.ROW_EXCLUSIVE)).isPresent();
+  }
+
+  @Test
+  void home_changes_holderThatReachesItKeepsItsLock() {
+    OwnClaim held = a.tryKey().orElseThrow();
+    home = ASIA;
+    pass(20);
+    assertThat(held.isLost()).isFalse();
+    assertThat(d.tryKey()).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void bids_raceInAnyOrderOfMessages_exactlyOneWins(boolean isTable) {
@@ -234,6 +297,11 @@ class ClaimsTest {
               });
     }
 
+    Vote queue(LockMode mode) {
+      var request = new Claim.Request(mode, now(), /* isBid= */ false);
+      return claims.ask(claim(TABLE), request, Duration.ZERO).join().vote();
+    }
+
     void release(OwnClaim own) {
       var unused = claims.keepOnly(Map.of(own, Set.of()));
     }
@@ -283,7 +351,7 @@ class ClaimsTest {
         }
 
         @Override
-        public CompletableFuture<Optional<Boolean>> publish(List<Claim> all) {
+        public CompletableFuture<Optional<Receipt>> publish(List<Claim> all) {
           return call(to, () -> to.keeper.publish(all));
         }
 
@@ -297,7 +365,7 @@ class ClaimsTest {
     private <T> CompletableFuture<Optional<T>> call(
         Node to, Supplier<CompletableFuture<Optional<T>>> serve) {
       callCount++;
-      return cutOff.contains(this) || cutOff.contains(to)
+      return cutOff.contains(this) || cutOff.contains(to) || brokenLink.equals(Set.of(this, to))
           ? CompletableFuture.completedFuture(Optional.empty())
           : CompletableFuture.completedFuture(true)
               .thenComposeAsync(any -> serve.get(), network::accept)
