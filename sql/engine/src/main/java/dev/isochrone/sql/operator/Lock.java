@@ -118,7 +118,9 @@ public record Lock(
       boolean unused = run.context().transaction().pinSnapshot(Set::of);
     }
     Iterator<Optional<@Nullable Object[]>> newest =
-        locker(run).lockFound(found, mode, onLocked).iterator();
+        locker(run)
+            .lockFound(found, mode, onLocked, input.allNodes().anyMatch(Sort.class::isInstance))
+            .iterator();
     Iterator<@Nullable Object[]> before = found.iterator();
     return Cursors.where(
         Cursors.over(batch.iterator(), slots, run),

@@ -2,7 +2,11 @@ package dev.isochrone.sql.read;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.error.SqlException;
@@ -13,7 +17,11 @@ import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -24,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * this class gives back the locks that PostgreSQL would not have taken.
  */
 public record RowLocker(StoreTransaction transaction, Table table) {
+  /** Keeps the work linear if many rows of a statement have holders. */
+  private static final int TRIED_PER_TAKEN = 16;
+
   /**
    * Locks rows that the statement has read. Returns their newest versions in this order; empty if a
    * row is gone or skipped. Fails with 40001 if one has got another key, so the statement runs
@@ -31,8 +42,15 @@ public record RowLocker(StoreTransaction transaction, Table table) {
    */
   public List<Optional<@Nullable Object[]>> lockFound(
       List<@Nullable Object[]> found, RowLockMode mode, LockWait wait) {
+    return lockFound(found, mode, wait, /* isSorted= */ false);
+  }
+
+  /** The same. It waits for sorted rows in their order, and for others in that of their keys. */
+  public List<Optional<@Nullable Object[]>> lockFound(
+      List<@Nullable Object[]> found, RowLockMode mode, LockWait wait, boolean isSorted) {
     List<Key> keys = Lists.transform(found, RowCodec::keyOf);
-    List<LockedRow> locked = lock(keys, mode, wait);
+    List<LockedRow> locked =
+        wait == LockWait.WAIT ? lockInOrder(keys, mode, isSorted) : lock(keys, mode, wait);
     List<Optional<@Nullable Object[]>> newest = new ArrayList<>(keys.size());
     for (int i = 0; i < keys.size(); i++) {
       LockedRow row = locked.get(i);
@@ -114,6 +132,36 @@ public record RowLocker(StoreTransaction transaction, Table table) {
         throw changed();
       }
     }
+  }
+
+  /**
+   * Applications avoid deadlocks by locking in one order. So this tries all rows at once, but waits
+   * for one only with the rows before it in hand.
+   */
+  private List<LockedRow> lockInOrder(List<Key> keys, RowLockMode mode, boolean isSorted) {
+    if (keys.size() < 2 || !transaction.canUnlock(table.spec())) {
+      return lock(keys, mode, LockWait.WAIT);
+    }
+    Map<Key, Bytes> encoded = Maps.toMap(keys, KeyTuple::encode);
+    List<Key> order = new ArrayList<>(encoded.keySet());
+    if (!isSorted) {
+      order.sort(Comparator.comparing(key -> Objects.requireNonNull(encoded.get(key))));
+    }
+    List<LockedRow> locked = new ArrayList<>(order.size());
+    for (int count = order.size(); locked.size() < order.size(); ) {
+      List<Key> next = order.subList(locked.size(), Math.min(order.size(), locked.size() + count));
+      List<LockedRow> tried = lock(next, mode, LockWait.SKIP_LOCKED);
+      int free = (int) tried.stream().takeWhile(row -> !row.isSkipped()).count();
+      locked.addAll(tried.subList(0, free));
+      if (free < next.size()) {
+        giveBack(next.subList(free, next.size()), tried.subList(free, next.size()), any -> true);
+        locked.addAll(lock(List.of(next.get(free)), mode, LockWait.WAIT));
+      }
+      count = TRIED_PER_TAKEN * (free + 1);
+    }
+    Map<Key, LockedRow> byKey = new HashMap<>();
+    Streams.forEachPair(order.stream(), locked.stream(), byKey::put);
+    return keys.stream().map(key -> Objects.requireNonNull(byKey.get(key))).toList();
   }
 
   private List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait wait) {
