@@ -114,12 +114,13 @@ class SqlClusterTest {
     us.run("CREATE TABLE children (id int PRIMARY KEY, parent int REFERENCES parents)");
 
     eu.run("BEGIN", "DELETE FROM parents WHERE id = 0");
-    us.run("INSERT INTO children VALUES (0, 0)");
-    assertThat(eu.state("COMMIT")).isEqualTo("40001");
+    assertWaits(us, "INSERT INTO children VALUES (0, 0)");
+eu.run("COMMIT");
 
-    us.run("BEGIN", "INSERT INTO children VALUES (4, 4)");
-    eu.run("DELETE FROM parents WHERE id = 4");
-    assertThat(us.state("COMMIT")).isEqualTo("40001");
+us.run("BEGIN", "INSERT INTO children VALUES (4, 4)");
+assertWaits(eu, "DELETE FROM parents WHERE id = 4");
+eu.run("UPDATE parents SET id = id WHERE id = 4");
+us.run("COMMIT");
 
     for (int i = 1; i <= 3; i++) {
       CompletableFuture<String> insert =
@@ -133,31 +134,21 @@ class SqlClusterTest {
   }
 
   @Test
-  void commit_ofAChild_failsIfItsParentIsGone_butNotIfItHasChanged() throws Exception {
+  void child_keepsTheKeysOfItsParent_butNotItsOtherColumns() throws Exception {
     eu.run(
         "CREATE TABLE shops (id int PRIMARY KEY, name text UNIQUE, visits int)",
         "CREATE TABLE sales (shop int REFERENCES shops, name text REFERENCES shops (name))",
-        "INSERT INTO shops VALUES (1, 'a', 0), (2, 'b', 0), (3, 'c', 0), (4, 'd', 0)");
+        "INSERT INTO shops VALUES (1, 'a', 0), (2, 'b', 0)");
     try (Sql other = connect(EU, "root")) {
-      eu.run("BEGIN", "INSERT INTO sales VALUES (1, 'a')");
+      eu.run("BEGIN", "INSERT INTO sales VALUES (1, 'b')");
       other.run("UPDATE shops SET visits = 1");
-      assertThat(eu.state("COMMIT")).isEqualTo(DONE);
-
-      eu.run("BEGIN", "INSERT INTO sales VALUES (2, NULL)");
-      other.run("DELETE FROM shops WHERE id = 2");
-      assertThat(eu.state("COMMIT")).isEqualTo("40001");
-
-      eu.run("BEGIN", "INSERT INTO sales VALUES (NULL, 'c')");
-      other.run("UPDATE shops SET name = 'x' WHERE id = 3");
-      assertThat(eu.state("COMMIT")).isEqualTo("40001");
-
-      eu.run("BEGIN", "INSERT INTO sales VALUES (4, NULL)");
-      other.run("DELETE FROM shops WHERE id = 4");
-      assertThat(eu.state("UPDATE shops SET visits = 2 WHERE id = 4")).isEqualTo("40001");
-      eu.run("ROLLBACK");
+assertWaits(other, "DELETE FROM shops WHERE id = 1");
+assertWaits(other, "UPDATE shops SET name = 'x' WHERE id = 2");
+eu.run("COMMIT");
     }
-    assertThat(eu.rows("SELECT * FROM sales")).containsExactly("1 a");
-  }
+    assertThat(eu.rows("SELECT * FROM sales")).containsExactly("1 b"); }
+
+private static void assertWaits(Sql sql, String statement) { assertThat(sql.state("SET LOCAL lock_timeout = 1; " + statement)).isEqualTo("55P03"); }
 
   @Test
   @Tag("full")
