@@ -68,6 +68,7 @@ class FirstStartTest {
    * others can fail.
    */
   @Test
+  @Tag("full")
   void lostDisk_isReplacedByTheNextOne() throws IOException {
     try (Controllers controllers =
         new Controllers(

@@ -41,6 +41,7 @@ class RecoveryTest {
   @TempDir private Path dir;
 
   @Test
+  @Tag("full")
   void damagedCheckpoint_logPurged_isFetchedFromAnotherController() throws IOException {
     try (Controllers controllers = threeControllers().startAll()) {
       createRegion(controllers);

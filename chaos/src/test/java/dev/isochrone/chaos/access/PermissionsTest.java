@@ -114,6 +114,7 @@ class PermissionsTest {
   }
 
   @Test
+  @Tag("full")
   void page_showsWhatEachRoleMayDo() throws Exception {
     StringBuilder tables = new StringBuilder(TABLES_BEGIN).append(header("gRPC method"));
     for (MethodDescriptor<?, ?> method : methods.values()) {

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Erasures and clients tell tables apart, whatever their names. All tests share one backup. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("ci")
+@Tag("full")
 class TableIdentityTest {
   private SecuredCluster cluster;
   private IsochroneClient client;

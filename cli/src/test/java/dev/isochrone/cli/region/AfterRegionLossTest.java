@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * What still works and holds while a region of real servers is failed over, and once it is gone.
  */
+@Tag("full")
 class AfterRegionLossTest {
   private static final String FAILED = "us-east";
   private static final String HEIR = "eu-west";
@@ -47,7 +48,6 @@ class AfterRegionLossTest {
     assertThat(failures).isEmpty();
   }
 
-  @Tag("ci")
   @Test
   void ddl_duringFailoverAndAfterForget_hasHomesForTheRegionsRows() {
     createUsers();
@@ -60,7 +60,6 @@ class AfterRegionLossTest {
     assertThat(sql("SELECT count(*) AS n FROM orders_during")).contains("[[1]]");
   }
 
-  @Tag("full")
   @Test
   void failback_afterDdlWithoutTheRegion_givesItAllRowsAndEntries() {
     createUsers();
@@ -80,7 +79,6 @@ class AfterRegionLossTest {
     assertDuplicateIsRefused();
   }
 
-  @Tag("full")
   @Test
   void forget_heirIsLostAndFailedRegionReturns_keepsTheRowsThatTheHeirServed() {
     run("put notes 1 {\"v\":\"served\"} --write-concern all");
@@ -108,7 +106,6 @@ class AfterRegionLossTest {
     assertThat(run("conflicts list notes")).contains("recorded");
   }
 
-  @Tag("full")
   @Test
   void failover_nextHeirHadMoreThanTheFirst_keepsTheRowsThatTheFirstServed() {
     sql("CREATE TABLE orders (id int PRIMARY KEY, v text UNIQUE) WITH (home = 'us-east')");
@@ -149,7 +146,6 @@ class AfterRegionLossTest {
     assertThat(run("conflicts list notes")).contains("recorded");
   }
 
-  @Tag("full")
   @Test
   void undrop_inARegionThatLacksAnErasure_leavesTheRowOut() {
     sql("CREATE TABLE people (id int PRIMARY KEY, name text) WITH (home = 'us-east')");
