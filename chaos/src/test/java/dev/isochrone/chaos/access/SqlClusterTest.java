@@ -115,12 +115,12 @@ class SqlClusterTest {
 
     eu.run("BEGIN", "DELETE FROM parents WHERE id = 0");
     assertWaits(us, "INSERT INTO children VALUES (0, 0)");
-eu.run("COMMIT");
+    eu.run("COMMIT");
 
-us.run("BEGIN", "INSERT INTO children VALUES (4, 4)");
-assertWaits(eu, "DELETE FROM parents WHERE id = 4");
-eu.run("UPDATE parents SET id = id WHERE id = 4");
-us.run("COMMIT");
+    us.run("BEGIN", "INSERT INTO children VALUES (4, 4)");
+    assertWaits(eu, "DELETE FROM parents WHERE id = 4");
+    eu.run("UPDATE parents SET id = id WHERE id = 4");
+    us.run("COMMIT");
 
     for (int i = 1; i <= 3; i++) {
       CompletableFuture<String> insert =
@@ -142,13 +142,16 @@ us.run("COMMIT");
     try (Sql other = connect(EU, "root")) {
       eu.run("BEGIN", "INSERT INTO sales VALUES (1, 'b')");
       other.run("UPDATE shops SET visits = 1");
-assertWaits(other, "DELETE FROM shops WHERE id = 1");
-assertWaits(other, "UPDATE shops SET name = 'x' WHERE id = 2");
-eu.run("COMMIT");
+      assertWaits(other, "DELETE FROM shops WHERE id = 1");
+      assertWaits(other, "UPDATE shops SET name = 'x' WHERE id = 2");
+      eu.run("COMMIT");
     }
-    assertThat(eu.rows("SELECT * FROM sales")).containsExactly("1 b"); }
+    assertThat(eu.rows("SELECT * FROM sales")).containsExactly("1 b");
+  }
 
-private static void assertWaits(Sql sql, String statement) { assertThat(sql.state("SET LOCAL lock_timeout = 1; " + statement)).isEqualTo("55P03"); }
+  private static void assertWaits(Sql sql, String statement) {
+    assertThat(sql.state("SET LOCAL lock_timeout = 1; " + statement)).isEqualTo("55P03");
+  }
 
   @Test
   @Tag("full")
