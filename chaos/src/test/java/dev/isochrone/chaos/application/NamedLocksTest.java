@@ -9,6 +9,7 @@ import dev.isochrone.client.Transaction;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.wire.cluster.PartitionSplit;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -256,6 +257,22 @@ class NamedLocksTest {
 
     assertThat(a.state("UPDATE p SET n = 1 WHERE id = 1; COMMIT")).isEqualTo(DONE);
     assertThat(update.get()).isEqualTo(DONE);
+  }
+
+  @Test
+  @Tag("full")
+  void rowLocks_ofAnotherRegionsGateway_outlastASplit() throws Exception {
+    a.run("INSERT INTO t SELECT generate_series(2, 100)");
+    b.run("BEGIN; DELETE FROM t WHERE id > 1");
+
+    try (IsochroneClient client = cluster.connect(Cluster.EU)) {
+      PartitionSplit split = client.partitions().split(Cluster.EU, 1);
+      Cluster.patiently().until(() -> client.partitions().hasEnded(Cluster.EU, split));
+    }
+
+    assertThat(a.rows("SELECT id FROM t FOR KEY SHARE SKIP LOCKED")).containsExactly("1");
+    b.run("COMMIT");
+    assertThat(a.rows("TABLE t")).containsExactly("1");
   }
 
   /** Starts statements, and returns once they wait for a lock. */

@@ -219,14 +219,16 @@ public enum MutatedClass {
       private Step<Step.Ok> awaitGone(java.io.File file) {
         return !file.exists()
             ? Step.OK
-            : new Step<>(reads.environment.after(Duration.ofMillis(5)).thenCompose(any -> awaitGone(file).future()));
+            : new Step<>(reads.environment().after(Duration.ofMillis(5)).thenCompose(any -> awaitGone(file).future()));
       }
 
       private Step<Reply> serveNow(int partition, Call call, TimeLimit deadline) {
       """),
   /** SQL's serializable transactions are not validated. */
   SQL_NOT_SERIALIZABLE(
-      "NodeTransaction", "options.isReadCommitted());\n      join(", "true);\n      join("),
+      "NodeTransaction",
+      "options.isReadCommitted(),\n              /* failsAlone=",
+      "true, /* failsAlone="),
 
   /** An update of SQL waits for a row's lock, but goes on with the version from before. */
   LOCKED_ROWS_STALE(

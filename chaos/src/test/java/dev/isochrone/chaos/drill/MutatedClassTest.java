@@ -1,7 +1,11 @@
 package dev.isochrone.chaos.drill;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -11,5 +15,12 @@ class MutatedClassTest {
   @EnumSource(MutatedClass.class)
   void text_hasPlaceOfMutation(MutatedClass mutated) {
     assertThatCode(mutated::text).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @EnumSource(MutatedClass.class)
+  @Tag("full")
+  void compile_succeeds(MutatedClass mutated, @TempDir Path dir) throws IOException {
+    assertThat(mutated.compile(dir, System.getProperty("java.class.path"))).isNotEmptyDirectory();
   }
 }

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.google.protobuf.ByteString;
 import dev.isochrone.api.v1.DataGrpc;
 import dev.isochrone.api.v1.FieldValue;
+import dev.isochrone.api.v1.GetAnswer;
 import dev.isochrone.api.v1.GetRequest;
 import dev.isochrone.api.v1.Key;
 import dev.isochrone.api.v1.KeyComponent;
@@ -55,6 +56,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +126,14 @@ class BadInputTest {
     assertThat(digests()).isEqualTo(before);
     assertThat(client.table("cities").get(LYON).document()).contains(document("Lyon"));
     GetRequest lyon = GetRequest.newBuilder().setTable("cities").setKey(text(LYON)).build();
-    assertThat(data.get(lyon).hasDocument()).isTrue();
+    // Unlike the client, a stub does not outwait an election, which a pause of this JVM can cause.
+    GetAnswer answer =
+        ThreeRegionCluster.await()
+            .pollDelay(Duration.ZERO)
+            .ignoreExceptionsMatching(
+                e -> String.valueOf(e.getMessage()).contains("no known leader"))
+            .until(() -> data.get(lyon), any -> true);
+    assertThat(answer.hasDocument()).isTrue();
     assertThat(cluster.errors()).isEmpty();
   }
 
