@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Statements whose rows exceed their memory. */
+@Tag("ci")
 class SpillTest {
   private static final String ROWS =
       "(SELECT g, g % 1000 AS k, 'secret' || g % 4000 AS s FROM generate_series(1, 6000) g OFFSET 0)";
@@ -66,7 +67,6 @@ class SpillTest {
         "SELECT count(b.s) FROM (VALUES (1), (2)) a (g) LEFT JOIN %s b ON b.k < a.g",
         "SELECT g FROM %s a WHERE NOT EXISTS (SELECT FROM %1$s b WHERE b.s = a.s AND b.g <> a.g)"
       })
-  @Tag("ci")
   void query_withLittleMemory_spills_andGivesTheSameRowsInTheSameOrder(String form) {
     String query = form.formatted(ROWS);
     List<String> inMemory = session.run(query);
@@ -221,7 +221,6 @@ class SpillTest {
   }
 
   @Test
-  @Tag("ci")
   void delete_ofRowsBeyondTheLimitOfAStatement_spills() {
     session.run("CREATE TABLE t (id int PRIMARY KEY, s text)");
     session.run("INSERT INTO t SELECT g, repeat('x', 900000) FROM generate_series(1, 20) g");

@@ -20,9 +20,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Logins, limits, cancels and the end of connections. */
+@Tag("ci")
 class SqlServerTest {
   private static final int SESSIONS_MAX = 3;
   private static final int CANCEL = 80877102;

@@ -25,9 +25,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares and repairs the multi-master rows of three regions with real partition states. */
+@Tag("ci")
 class MultiMasterComparisonTest {
   @ForSeeds(20)
   void compare_whileAllRegionsWrite_findsNothing(long seed) throws RefusedException {

@@ -26,9 +26,11 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Splits and merges whose rows change while they are copied. */
+@Tag("ci")
 class RowSyncTest {
   private static final Move.Transfer SPLIT = new Move.Transfer(0, 1);
   private static final Move.Transfer MERGE = new Move.Transfer(1, 0);

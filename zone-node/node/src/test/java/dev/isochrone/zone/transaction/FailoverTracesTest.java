@@ -43,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Europe fails, and Asia inherits its accounts: docs/adr/0077. */
+@Tag("ci")
 class FailoverTracesTest extends BankFixture {
   @Test
   void cut_heirHasADebitWithoutItsCredit_revertsAndRecordsIt() {
@@ -274,7 +275,6 @@ class FailoverTracesTest extends BankFixture {
   /** The logged calls between the regions are PREPARE, INTENT, and COMMIT at the deputy. */
   @ParameterizedTest
   @CsvSource({"true,0", "true,1", "true,2", "true,3", "false,0", "false,1", "false,2", "false,3"})
-  @Tag("ci")
   void commitOverRegions_europeFailsAfterSoManyCalls_isAllOrNothing(
       boolean isPrimaryLost, int delivered) {
     Transaction transfer = transfer(isPrimaryLost ? banks.eu : banks.asia, ann, chen);

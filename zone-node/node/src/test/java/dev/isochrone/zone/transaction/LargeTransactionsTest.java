@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Transactions that spill, or that use up a node's memory. */
+@Tag("ci")
 class LargeTransactionsTest extends BankFixture {
   private static final int BATCH_ROWS = 500;
   private static final Optional<Document> LARGE =

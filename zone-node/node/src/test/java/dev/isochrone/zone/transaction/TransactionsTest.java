@@ -269,6 +269,7 @@ class TransactionsTest extends BankFixture {
   }
 
   @Test
+  @Tag("ci")
   void puts_queuedBehindAHolderAndRefusedAtOnce_allEnd() {
     Transaction holder = transfer(banks.eu, ann, amy);
     RowWrite deletion =

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -110,6 +111,7 @@ class WriteBufferTest {
   }
 
   @Test
+  @Tag("ci")
   void makeRoom_marksKeepTooManyWrites_isRefusedUntilOneIsClosed() {
     WriteMark last = buffer.mark();
     for (int i = 0; i <= TransactionLimits.REPLACED_WRITES_MAX + KEYS.size(); i++) {

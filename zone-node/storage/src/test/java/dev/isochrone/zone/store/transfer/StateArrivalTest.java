@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real store sends its state over a connection that breaks. */
+@Tag("ci")
 class StateArrivalTest {
   private static final int ROWS = 80;
   private static final int ROW_BYTES = 50_000;
@@ -64,7 +65,6 @@ class StateArrivalTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("ci")
   void fetch_bothSidesRestart_sendsEachByteOnce(boolean isEncrypted) throws Exception {
     keys = isEncrypted ? Keyring.of(DataKey.generate(1)) : Keyring.of();
     restartReceiver();
