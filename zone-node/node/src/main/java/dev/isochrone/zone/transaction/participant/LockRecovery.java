@@ -34,9 +34,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * Gives a new leader the locks that earlier leaders of its rows have granted. After an election, a
  * split or a merge, it collects them from the coordinators before it grants any.
  *
- * <p>It asks the nodes of its own region, and the <b>guests</b>: nodes of other regions that have
- * lately said that they lock rows here. A node that does not answer loses its locks, so its commits
- * may fail. Thread-safe; never blocks.
+ * <p>It asks the nodes of its own region, and the <b>guests</b>: nodes of other regions that hold
+ * locks here. A guest announces itself once a second. A node that does not answer loses its locks,
+ * so its commits may fail. Thread-safe; never blocks.
  */
 public final class LockRecovery {
   private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
