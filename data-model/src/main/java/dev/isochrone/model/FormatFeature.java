@@ -93,7 +93,11 @@ public enum FormatFeature {
   /** Nodes keep table locks and advisory locks. */
   NAMED_LOCKS(4),
   /** Row locks have modes, can be given back one by one, and outlast elections and splits. */
-  LOCK_MODES(4);
+  LOCK_MODES(4),
+  /** Stores keep rows and conflict records in sorted files. */
+  RUNS(4),
+  /** Leaders read rows in the order of their primary keys, in both directions. */
+  ORDERED_READS(4);
 
   private final int level;
 

@@ -67,6 +67,15 @@ public record StoredKey(Bytes bytes) implements Comparable<StoredKey> {
     return bytes.slice(bytes.at(4) == ROW_WITH_SLOT ? 7 : 5, bytes.length());
   }
 
+  /** The key that the row would have without slots. Such keys are ordered by table and tuple. */
+  public Bytes withoutSlot() {
+    return withoutSlot(tableId(), tuple());
+  }
+
+  static Bytes withoutSlot(int tableId, Bytes tuple) {
+    return new ByteWriter(5 + tuple.length()).u32(tableId).u8(ROW).raw(tuple).toBytes();
+  }
+
   @Override
   public int compareTo(StoredKey storedKey) {
     return bytes.compareTo(storedKey.bytes);

@@ -4,7 +4,8 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 
 /**
- * A contiguous range of stored keys.
+ * A contiguous range of stored keys. Most ranges are ordered by slot, as rows are stored. A range
+ * {@linkplain #isByTuple by tuple} has rows of all slots, in the order of their primary keys.
  *
  * @param from the inclusive lower bound; not necessarily a complete key
  * @param to the exclusive upper bound; not necessarily a complete key
@@ -38,6 +39,15 @@ public record StoredKeyRange(Bytes from, Bytes to) {
         slotPrefix(tableId, last.number()).u8(AFTER_ALL).toBytes());
   }
 
+  /**
+   * The rows of all slots whose key begins with these components, ordered by tuple.
+   *
+   * @param prefix encoded by {@link KeyTuple}; empty for the whole table
+   */
+  public static StoredKeyRange ofTuples(int tableId, Bytes prefix) {
+    return withPrefix(StoredKey.withoutSlot(tableId, prefix));
+  }
+
   private static ByteWriter slotPrefix(int tableId, int number) {
     return new ByteWriter(8).u32(tableId).u8(StoredKey.ROW_WITH_SLOT).u16(number);
   }
@@ -52,8 +62,19 @@ public record StoredKeyRange(Bytes from, Bytes to) {
     return from.at(0) << 24 | from.at(1) << 16 | from.at(2) << 8 | from.at(3);
   }
 
+  /** Whether the bounds are keys {@linkplain StoredKey#withoutSlot without a slot}. */
+  public boolean isByTuple() {
+    return from.length() > 4 && from.at(4) == StoredKey.ROW;
+  }
+
+  /** The bytes by which this range orders a key. */
+  public Bytes positionOf(StoredKey key) {
+    return isByTuple() ? key.withoutSlot() : key.bytes();
+  }
+
   public boolean contains(StoredKey key) {
-    return key.bytes().compareTo(from) >= 0 && key.bytes().compareTo(to) < 0;
+    Bytes position = positionOf(key);
+    return position.compareTo(from) >= 0 && position.compareTo(to) < 0;
   }
 
   /** The part of this range at or above the bound. */
@@ -75,7 +96,12 @@ public record StoredKeyRange(Bytes from, Bytes to) {
   public StoredKeyRange after(StoredKey key) {
     // No key is a prefix of another, so the next possible key is at least this one followed by a
     // zero.
-    return atOrAbove(new ByteWriter(key.bytes().length() + 1).raw(key.bytes()).u8(0).toBytes());
+    return atOrAbove(new ByteWriter(key.bytes().length() + 1).raw(positionOf(key)).u8(0).toBytes());
+  }
+
+  /** The part of this range that a scan has left after the key. */
+  public StoredKeyRange after(StoredKey key, ScanDirection direction) {
+    return direction == ScanDirection.ASCENDING ? after(key) : below(positionOf(key));
   }
 
   /** Whether the range can't contain any key. */

@@ -15,7 +15,7 @@ import dev.isochrone.model.key.StoredKey;
  * that the newest version comes first. See docs/formats.md, section 3.
  */
 public record RowKey(StoredKey key, Version version) {
-  private static final int VERSION_BYTES = 16;
+  public static final int VERSION_BYTES = 16;
 
   /** Encodes the key. The byte order is ascending by stored key and descending by version. */
   public Bytes encode() {
@@ -34,6 +34,11 @@ public record RowKey(StoredKey key, Version version) {
   /** The size of the encoded key in bytes. */
   public int length() {
     return key.bytes().length() + VERSION_BYTES;
+  }
+
+  /** The row of an encoded key, which is not validated. */
+  public static StoredKey rowOf(Bytes encoded) {
+    return new StoredKey(encoded.slice(0, encoded.length() - VERSION_BYTES));
   }
 
   /** Decodes a row store key. */

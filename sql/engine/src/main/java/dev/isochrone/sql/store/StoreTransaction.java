@@ -2,18 +2,24 @@ package dev.isochrone.sql.store;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -174,6 +180,37 @@ public interface StoreTransaction {
   default Iterator<Row> scan(TableSpec table, List<ScanRange> ranges, Guard guard) {
     return Iterators.concat(
         Iterators.transform(ranges.iterator(), range -> scan(table, range, guard)));
+  }
+
+  /**
+   * How {@link #scanInOrder} orders rows.
+   *
+   * @param skipped the number of leading key components that the order ignores, such as an index's
+   *     bucket. The prefix of each range has them
+   * @param rowsExpected how many rows the caller probably takes; it may take more
+   */
+  record Order(int skipped, ScanDirection direction, int rowsExpected) {
+    public Comparator<Row> comparator() {
+      return Comparator.comparing(row -> position(row.key().parts()), direction.<Bytes>order());
+    }
+
+    private Bytes position(List<KeyPart> key) {
+      return KeyTuple.encode(new Key(key.subList(skipped, key.size())));
+    }
+  }
+
+  /** Whether {@link #scanInOrder} costs only as much as the rows that its caller takes. */
+  default boolean canScanInOrder(TableSpec table) {
+    return true;
+  }
+
+  /** Reads the rows of disjoint ranges lazily, ordered by key. A range needs no partition key. */
+  default Iterator<Row> scanInOrder(
+      TableSpec table, List<ScanRange> ranges, Order order, Guard guard) {
+    return ranges.stream()
+        .flatMap(range -> Streams.stream(scan(table, range, guard)))
+        .sorted(order.comparator())
+        .iterator();
   }
 
   /** Whether the commit validates all reads. */

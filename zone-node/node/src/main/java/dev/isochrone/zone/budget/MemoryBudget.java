@@ -23,6 +23,8 @@ public record MemoryBudget(long heapBytes, long engineCacheBytes) {
 
   private static final long LOG_ENTRIES_MIN = 2_048;
 
+  private static final long XODUS_CACHE_BYTES_MIN = 8L << 20;
+
   public MemoryBudget {
     engineCacheBytes = Math.min(engineCacheBytes, heapBytes / 2);
   }
@@ -50,9 +52,14 @@ public record MemoryBudget(long heapBytes, long engineCacheBytes) {
     return memtablesAndScans() / 2;
   }
 
-  /** All row caches. */
+  /** The pages of Xodus, which has no rows once its store is converted. */
+  public long xodusCacheBytes() {
+    return Math.min(engineCacheBytes, Math.max(XODUS_CACHE_BYTES_MIN, engineCacheBytes / 4));
+  }
+
+  /** All row caches: the blocks, indexes and filters of runs. */
   public long rowCacheBytes() {
-    return rest() / 12;
+    return engineCacheBytes - xodusCacheBytes() + rest() / 12;
   }
 
   /** The indexes of history, which only reads of the past build. */

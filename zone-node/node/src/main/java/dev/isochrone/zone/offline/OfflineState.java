@@ -12,11 +12,12 @@ import dev.isochrone.zone.store.checkpoint.BootId;
 import dev.isochrone.zone.store.checkpoint.CheckpointManager;
 import dev.isochrone.zone.store.checkpoint.FileOperations;
 import dev.isochrone.zone.store.checkpoint.ReplicaFiles;
-import dev.isochrone.zone.store.kv.EncryptedEngine;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.runs.OpenFiles;
+import dev.isochrone.zone.store.runs.RunEngines;
 import dev.isochrone.zone.store.xodus.XodusEngines;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ public final class OfflineState implements AutoCloseable {
 
   /** Uses little memory, because one process may open many states. */
   private static final StoreConfig STORE =
-      new StoreConfig(16L << 20, 32L << 20, Duration.ofDays(1), 0, Long.MAX_VALUE);
+      new StoreConfig(16L << 20, 32L << 20, Duration.ofDays(1), 4L << 20, Long.MAX_VALUE);
 
   private static final StoredKeyRange ALL =
       new StoredKeyRange(Bytes.EMPTY, Bytes.wrap(new byte[] {-1}));
@@ -59,7 +60,8 @@ public final class OfflineState implements AutoCloseable {
     copy(replica, copy);
     CheckpointManager files =
         CheckpointManager.open(
-            new ReplicaFiles(copy, DISK, new EncryptedEngine.Opener(ENGINES, keys)),
+            new ReplicaFiles(
+                copy, DISK, new RunEngines(ENGINES, DISK, OpenFiles.OF_PROCESS, keys, () -> false)),
             new CheckpointManager.Config(Long.MAX_VALUE, BootId.ofThisMachine()),
             OfflineState::ignoreFailure);
     try {

@@ -3,9 +3,11 @@ package dev.isochrone.zone.replicas;
 import dev.isochrone.consensus.StateSource;
 import dev.isochrone.consensus.ratis.LogRewrite;
 import dev.isochrone.consensus.shared.SharedEntryCodec;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.Keyring;
+import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.partition.state.LogEntryCodec;
@@ -20,8 +22,9 @@ import dev.isochrone.zone.store.history.HistoryConfig;
 import dev.isochrone.zone.store.history.HistoryCopy;
 import dev.isochrone.zone.store.history.IndexCache;
 import dev.isochrone.zone.store.history.TableWindows;
-import dev.isochrone.zone.store.kv.EncryptedEngine;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.runs.OpenFiles;
+import dev.isochrone.zone.store.runs.RunEngines;
 import dev.isochrone.zone.store.transfer.FetchedStates;
 import dev.isochrone.zone.store.transfer.StateArrival;
 import dev.isochrone.zone.store.xodus.XodusEngines;
@@ -98,12 +101,21 @@ public final class ReplicaStores {
 
   private ReplicaFiles files(Path replicaDirectory) {
     ZoneNodeConfig.EngineConfig engine = context.config().engine();
+    MemoryBudget memory = context.config().memory();
+    // A cluster without controllers never reaches the level of runs, so Xodus has its rows.
+    long cacheBytes =
+        context.controllers().hasControllers()
+            ? memory.xodusCacheBytes()
+            : memory.engineCacheBytes();
     return new ReplicaFiles(
         replicaDirectory,
         FileOperations.ofThisMachine(),
-        new EncryptedEngine.Opener(
-            new XodusEngines(context.config().memory().engineCacheBytes(), engine.allowRamDisk()),
-            keys()));
+        new RunEngines(
+            new XodusEngines(cacheBytes, engine.allowRamDisk()),
+            FileOperations.ofThisMachine(),
+            OpenFiles.OF_PROCESS,
+            keys(),
+            () -> FormatFeature.RUNS.isOn(context.formatLevel())));
   }
 
   private HistoryConfig history(Path replicaDirectory) {

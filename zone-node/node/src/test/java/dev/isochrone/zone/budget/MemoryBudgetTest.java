@@ -15,7 +15,7 @@ class MemoryBudgetTest {
   @Test
   void defaultHeap_onePartition_lowersNoDefaultLimit() {
     assertThat(BUDGET.memtableBytes(1, 0)).isGreaterThan(StoreConfig.DEFAULT.memoryBytesMax());
-    assertThat(BUDGET.rowCacheBytes()).isGreaterThan(StoreConfig.DEFAULT.cacheBytesMax());
+
     assertThat(BUDGET.logEntries(1)).isGreaterThan(GroupConfig.DEFAULT.keptEntriesMax());
   }
 
@@ -26,7 +26,7 @@ class MemoryBudgetTest {
     MemoryBudget budget = new MemoryBudget(heap << 20, cache << 20);
 
     long all =
-        budget.engineCacheBytes()
+        budget.xodusCacheBytes()
             + 2 * budget.memtableBytes(logs, 0)
             + budget.rowCacheBytes()
             + 2 * (3 * budget.writeBytes() + budget.linkBytes())

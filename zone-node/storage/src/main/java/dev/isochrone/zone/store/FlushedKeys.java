@@ -3,7 +3,6 @@ package dev.isochrone.zone.store;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.zone.store.kv.ColumnFamily;
-import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,8 +43,8 @@ public final class FlushedKeys {
     return isComplete ? Optional.of(taken) : Optional.empty();
   }
 
-  synchronized void onWritten(KvBatch batch) {
-    for (KvChange change : batch.changes()) {
+  synchronized void onWritten(Iterable<KvChange> changes) {
+    for (KvChange change : changes) {
       Key key = new Key(change.family(), change.key());
       if (isComplete && isWatched.test(key)) {
         keys.add(key);

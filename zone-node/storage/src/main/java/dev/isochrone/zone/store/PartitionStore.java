@@ -2,17 +2,13 @@ package dev.isochrone.zone.store;
 
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.Ticker;
-import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
-import dev.isochrone.model.row.RowKey;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.store.history.HistoryConfig;
 import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.history.RowHistory;
-import dev.isochrone.zone.store.kv.ColumnFamily;
-import dev.isochrone.zone.store.kv.KvBatch;
+import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEngine;
-import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.ConflictLog;
@@ -21,9 +17,9 @@ import dev.isochrone.zone.store.memory.MemtableView;
 import dev.isochrone.zone.store.memory.OutboxStore;
 import dev.isochrone.zone.store.memory.ReadSource;
 import dev.isochrone.zone.store.memory.RecordLookup;
-import dev.isochrone.zone.store.memory.RowTable;
 import dev.isochrone.zone.store.memory.SnapshotTracker;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.OutboxRecord;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.RecordKeyspace;
@@ -80,7 +76,7 @@ public final class PartitionStore implements AutoCloseable {
   private final ReadSource source;
   private final OutboxStore outbox;
   private final ConflictLog conflicts;
-  private final RowCache cache;
+
   private final RecoveryPoints recoveryPoints;
   private final StoreExports exports;
   private final HistoryLog historyLog;
@@ -109,7 +105,7 @@ public final class PartitionStore implements AutoCloseable {
   private record CompletedEntry(
       Supplier<PartitionMetadata> metadata, Supplier<SessionChanges> sessions) {}
 
-  /** Keeps history, the row cache and the recovery points in step with the engine. */
+  /** Keeps history, the watcher and the recovery points in step with the engine. */
   private final class AroundFlush implements Flusher.FlushListener {
     private final Consumer<Throwable> onFailure;
 
@@ -118,15 +114,13 @@ public final class PartitionStore implements AutoCloseable {
     }
 
     @Override
-    public void onFlushing(RowTable rows) {
+    public void onFlushing() {
       historyLog.sync();
-      cache.beforeFlush(rows, engine);
     }
 
     @Override
-    public void onWritten(RowTable written, KvBatch batch) {
-      cache.putFlushed(written);
-      watcher.ifPresent(keys -> keys.onWritten(batch));
+    public void onWritten(Iterable<KvChange> changes) {
+      watcher.ifPresent(keys -> keys.onWritten(changes));
     }
 
     @Override
@@ -158,7 +152,7 @@ public final class PartitionStore implements AutoCloseable {
     this.ticker = ticker;
     this.recoveryPoints = recoveryPoints;
     this.flushJitter = new FlushJitter(config.flushInterval(), name);
-    this.cache = new RowCache(config.cacheBytesMax());
+    engine.limitCache(config.cacheBytesMax());
     this.openedMetadata = StoreLoader.loadMetadata(engine);
     this.flusher = new Flusher(engine, openedMetadata, new AroundFlush(onFailure));
     this.snapshotTracker = new SnapshotTracker(openedMetadata);
@@ -261,41 +255,17 @@ public final class PartitionStore implements AutoCloseable {
    * reader that has seen a version never sees an older one afterwards.
    */
   public Optional<StoredRow> newest(StoredKey key) {
-    return find(key, /* keep= */ true);
-  }
 
-  /** Like {@link #newest}, for a row that is about to be replaced, and so not worth caching. */
-  public Optional<StoredRow> newestToReplace(StoredKey key) {
-    return find(key, /* keep= */ false);
-  }
-
-  private Optional<StoredRow> find(StoredKey key, boolean keep) {
     while (true) {
       MemtableView view = source.readableView();
       StoredRow inMemory = view.newest(key);
       Optional<StoredRow> row =
           inMemory == null
-              ? cache.newest(key, keep, this::newestInEngine)
+              ? engine.row(key).map(entry -> KeyedRow.of(entry).row())
               : inMemory.isRemoved() ? Optional.empty() : Optional.of(inMemory);
       if (view.installCount() == source.view().installCount()) {
         return row;
       }
-    }
-  }
-
-  private Optional<StoredRow> newestInEngine(StoredKey key) {
-    try (KvSnapshot snapshot = engine.snapshot()) {
-      Optional<KvEntry> entry =
-          snapshot
-              .firstWithPrefix(ColumnFamily.ROWS, key.bytes())
-              .filter(candidate -> RowKey.belongsTo(key, candidate.key()));
-      if (entry.isEmpty()) {
-        return Optional.empty();
-      }
-      RowKey rowKey = RowKey.decode(entry.get().key());
-      return Optional.of(new StoredRow(rowKey.version(), entry.get().value()));
-    } catch (FormatException e) {
-      throw StoreException.damaged(ColumnFamily.ROWS, e);
     }
   }
 
@@ -509,7 +479,7 @@ public final class PartitionStore implements AutoCloseable {
    */
   public void limitMemory(long memtableBytes, long cacheBytes) {
     memoryShare = memtableBytes;
-    cache.resize(Math.min(config.cacheBytesMax(), cacheBytes));
+    engine.limitCache(Math.min(config.cacheBytesMax(), cacheBytes));
   }
 
   /** Whether a memtable waits for its flush. */
@@ -537,7 +507,7 @@ public final class PartitionStore implements AutoCloseable {
 
   /** Statistics of the row cache. */
   public ReplicaStatus.RowCache cacheCounts() {
-    return cache.counts();
+    return engine.cacheCounts();
   }
 
   /** The log position up to which the engine durably holds all changes. */
@@ -562,7 +532,7 @@ public final class PartitionStore implements AutoCloseable {
     PartitionMetadata installed = StateInstall.install(engine, state);
     recoveryPoints.onInstalled(installed);
     historyLog.onInstalled(installed);
-    cache.clear(); // After the content was replaced and before readers are admitted.
+
     lastFrozen = installed.applied();
     outbox.reset(installed.outbox());
     completeEntry(() -> installed);

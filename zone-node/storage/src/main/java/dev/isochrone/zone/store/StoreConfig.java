@@ -11,8 +11,7 @@ import java.time.Duration;
  *     Log replay, which can't be refused, may use twice as much
  * @param flushInterval a memtable that is not empty is flushed after half of this interval to the
  *     whole interval, however small, so that a restart replays little
- * @param cacheBytesMax size of the row cache; 0 disables it. It keeps the rows of a flush if they
- *     take at most three quarters of it
+ * @param cacheBytesMax size of the row cache, which has blocks of runs; 0 disables it
  * @param checkpointEveryBytes a checkpoint is made each time the log has grown by this much for
  *     each 2 GiB of the store. A start after a power loss replays about this much, and a purged log
  *     keeps about twice as much
@@ -25,14 +24,13 @@ public record StoreConfig(
     long checkpointEveryBytes) {
   /**
    * Large memtables and a long interval, because rows that are overwritten before the flush cost
-   * the disk nothing. A flush costs about 7 microseconds per key on each replica, as much as a
-   * dozen writes in memory. A working set of 100,000 rows of 100 bytes takes about 30 MB of memory
-   * and stays in one memtable for half a minute. Three more memtables can wait for the disk before
+   * the disk nothing. A working set of 100,000 rows of 100 bytes takes about 30 MB of memory and
+   * stays in one memtable for half a minute. Three more memtables can wait for the disk before
    * writes are refused. That is seconds of writes at full speed, longer than the engine's longest
    * stall. In return, a restart replays half a minute of log.
    */
   public static final StoreConfig DEFAULT =
-      new StoreConfig(40L << 20, 192L << 20, Duration.ofSeconds(30), 64L << 20, 256L << 20);
+      new StoreConfig(40L << 20, 192L << 20, Duration.ofSeconds(30), 1L << 30, 256L << 20);
 
   public StoreConfig {
     if (memtableBytesMax < 1 || memoryBytesMax < 2 * memtableBytesMax) {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.checkpoint;
 
+import com.google.common.collect.Sets;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.zone.store.StoreVerifier;
@@ -14,10 +15,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -32,6 +35,7 @@ import java.util.stream.Stream;
  * Therefore published checkpoints are complete, durable, and were verified once.
  */
 final class CheckpointFiles {
+  private static final String XODUS_SUFFIX = ".xd";
   private static final String NEW = "new";
   private static final String PUBLISHED_NAME = "[0-9]{20}";
 
@@ -214,11 +218,12 @@ final class CheckpointFiles {
 
   /** Copies a verified checkpoint durably to a directory that does not exist yet. */
   void restore(Path checkpoint, Path live) throws IOException {
-    List<String> names = List.copyOf(readManifest(checkpoint).files().keySet());
+    Set<String> names = readManifest(checkpoint).files().keySet();
+    String growing = Collections.max(Sets.filter(names, name -> name.endsWith(XODUS_SUFFIX)));
     disk.makeDirectory(live);
     copyFiles(
-        names.subList(0, names.size() - 1).stream().map(checkpoint::resolve).toList(),
-        checkpoint.resolve(names.get(names.size() - 1)),
+        names.stream().filter(name -> !name.equals(growing)).map(checkpoint::resolve).toList(),
+        checkpoint.resolve(growing),
         live);
     sync(live);
   }
@@ -265,7 +270,7 @@ final class CheckpointFiles {
     try (Stream<Path> files = Files.list(checkpoint)) {
       for (Path file : files.toList()) {
         String name = file.getFileName().toString();
-        if (name.endsWith(".xd")) {
+        if (name.endsWith(XODUS_SUFFIX) || name.endsWith(FileEngine.RUN_SUFFIX)) {
           try {
             lengths.put(name, Files.size(file));
           } catch (NoSuchFileException e) {

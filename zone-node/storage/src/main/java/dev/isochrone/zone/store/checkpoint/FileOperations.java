@@ -1,10 +1,13 @@
 package dev.isochrone.zone.store.checkpoint;
 
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /**
- * File operations of the checkpoint code, one step each, so that a test can simulate a crash
+ * File operations of checkpoints and runs, one step each, so that a test can simulate a crash
  * between any two. Nothing is durable before {@link #sync}.
  */
 public interface FileOperations {
@@ -19,6 +22,11 @@ public interface FileOperations {
 
   /** Creates or replaces a small file. */
   void write(Path file, byte[] content) throws IOException;
+
+  /** Creates a file that does not exist yet. */
+  default OutputStream create(Path file) throws IOException {
+    return Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
+  }
 
   /** Renames a file or directory, on the same file system; a file at the target is replaced. */
   void move(Path from, Path to) throws IOException;

@@ -3,6 +3,7 @@ package dev.isochrone.zone.store.kv;
 import com.google.common.collect.Iterators;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.Keyring;
 import java.io.IOException;
@@ -141,8 +142,8 @@ public final class EncryptedEngine implements FileEngine {
     }
 
     @Override
-    public Optional<KvEntry> firstWithPrefix(ColumnFamily family, Bytes prefix) {
-      return stored.firstWithPrefix(family, prefix).map(entry -> decrypted(family, entry));
+    public Optional<KvEntry> row(StoredKey key) {
+      return stored.row(key).map(entry -> decrypted(ColumnFamily.ROWS, entry));
     }
 
     @Override

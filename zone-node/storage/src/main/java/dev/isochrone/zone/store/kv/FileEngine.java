@@ -6,6 +6,9 @@ import java.util.List;
 
 /** An engine whose content is files that can be copied. */
 public interface FileEngine extends KvEngine {
+  /** Ends the names of the files with rows. They never change. */
+  String RUN_SUFFIX = ".run";
+
   /** Copies an engine's files while they don't change. */
   interface FilesCopy {
     /**

@@ -1,5 +1,7 @@
 package dev.isochrone.zone.store.kv;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -21,6 +23,12 @@ public record KvBatch(Set<ColumnFamily> emptied, List<KvChange> changes) {
             "the batch is not sorted or has a duplicate key in " + changes.get(i).family());
       }
     }
+  }
+
+  /** The batch with further changes, in any order. */
+  public KvBatch with(Iterable<KvChange> others) {
+    return new KvBatch(
+        emptied, ImmutableList.sortedCopyOf(KvChange.ORDER, Iterables.concat(others, changes)));
   }
 
   /** Creates a batch from changes in any order; each key may occur once. */

@@ -1,5 +1,9 @@
 package dev.isochrone.zone.store.kv;
 
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.wire.cluster.ReplicaStatus;
+import java.util.Optional;
+
 /**
  * Ordered key-value stores, on disk or in memory. {@code KvEngineContract} tests the contract for
  * every implementation.
@@ -15,6 +19,13 @@ public interface KvEngine extends AutoCloseable {
    * @throws StoreException if the engine is closed
    */
   KvSnapshot snapshot();
+
+  /** Reads {@link KvSnapshot#row} from the current content. */
+  default Optional<KvEntry> row(StoredKey key) {
+    try (KvSnapshot snapshot = snapshot()) {
+      return snapshot.row(key);
+    }
+  }
 
   /**
    * Writes the batch atomically. On return it survives a power loss. May block on the disk.
@@ -32,6 +43,33 @@ public interface KvEngine extends AutoCloseable {
    */
   default void write(KvBatch batch, Runnable step) {
     write(batch);
+  }
+
+  /**
+   * Writes a batch without rows, and these rows with it.
+   *
+   * @param rows ascending by row. They may be made while they are written, and so take no memory
+   */
+  default void write(KvBatch batch, Iterable<KvChange> rows, Runnable step) {
+    write(batch.with(rows), step);
+  }
+
+  /**
+   * Does a bounded piece of work that changes no content, such as a merge. The writer calls it
+   * between batches.
+   *
+   * @return whether more work may be due now
+   * @throws StoreException as a write does, and if a reader has met damage
+   */
+  default boolean maintain(Runnable step) {
+    return false;
+  }
+
+  /** Sets the size of the cache of rows, which is 0 at first. */
+  default void limitCache(long bytes) {}
+
+  default ReplicaStatus.RowCache cacheCounts() {
+    return new ReplicaStatus.RowCache(0, 0, 0);
   }
 
   /** The approximate size of the content on disk. */

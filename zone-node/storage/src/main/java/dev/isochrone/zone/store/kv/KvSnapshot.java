@@ -1,6 +1,11 @@
 package dev.isochrone.zone.store.kv;
 
+import com.google.common.collect.Streams;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.row.RowKey;
 import java.util.Iterator;
 import java.util.Optional;
 
@@ -14,9 +19,24 @@ public interface KvSnapshot extends AutoCloseable {
   /** The entry with the smallest key at or above {@code key}, compared as unsigned bytes. */
   Optional<KvEntry> firstAtOrAfter(ColumnFamily family, Bytes key);
 
-  /** The entry with the smallest key that begins with these bytes. */
-  default Optional<KvEntry> firstWithPrefix(ColumnFamily family, Bytes prefix) {
-    return firstAtOrAfter(family, prefix).filter(entry -> entry.key().startsWith(prefix));
+  /** The entry of a row in {@link ColumnFamily#ROWS}, whichever version it has. */
+  default Optional<KvEntry> row(StoredKey key) {
+    return firstAtOrAfter(ColumnFamily.ROWS, key.bytes())
+        .filter(entry -> RowKey.belongsTo(key, entry.key()));
+  }
+
+  /** The entries of the rows in a range by slot, ascending. Lazy. */
+  default Iterator<KvEntry> rowsBySlot(StoredKeyRange range) {
+    // The version follows the row's key, so the first entry can belong to a row below the range.
+    return Streams.stream(from(ColumnFamily.ROWS, range.from()))
+        .dropWhile(entry -> RowKey.rowOf(entry.key()).bytes().compareTo(range.from()) < 0)
+        .takeWhile(entry -> range.contains(RowKey.rowOf(entry.key())))
+        .iterator();
+  }
+
+  /** The entries of the rows in a range {@linkplain StoredKeyRange#isByTuple by tuple}. Lazy. */
+  default Iterator<KvEntry> rowsByTuple(StoredKeyRange range, ScanDirection direction) {
+    return new TupleSort(this, range, direction);
   }
 
   /**
@@ -24,6 +44,13 @@ public interface KvSnapshot extends AutoCloseable {
    * iterator reads lazily and is valid only until the snapshot is closed.
    */
   Iterator<KvEntry> from(ColumnFamily family, Bytes key);
+
+  /**
+   * Whether the family is in files that have checksums, and were verified when they were written.
+   */
+  default boolean isInRuns(ColumnFamily family) {
+    return false;
+  }
 
   /** Closes the snapshot. Idempotent. */
   @Override

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.memory;
 
+import com.google.common.collect.FluentIterable;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.store.kv.ColumnFamily;
@@ -20,15 +21,14 @@ final class FlushPlan {
   private FlushPlan() {}
 
   /**
-   * Computes the batch.
+   * Computes the batch without its rows.
    *
    * @param current the engine's current metadata, which is that of the previous memtable
-   * @param step called after each small piece of work
    */
-  static KvBatch batch(PartitionMetadata current, Memtable frozen, Runnable step) {
+  static KvBatch batch(PartitionMetadata current, Memtable frozen) {
     PartitionMetadata target = frozen.metadata();
     List<KvChange> changes = new ArrayList<>();
-    frozen.rows().forEachRow(step, row -> row(row, changes));
+
     // Outbox sequences have no gaps, so the keys to delete are known without reading.
     long last = Math.min(target.outbox().trimmed(), current.outbox().last());
     for (long sequence = current.outbox().trimmed() + 1; sequence <= last; sequence++) {
@@ -44,7 +44,14 @@ final class FlushPlan {
     return KvBatch.of(changes); // Most changes are already in order, so sorting takes one pass.
   }
 
-  private static void row(RowTable.ChangedRow changed, List<KvChange> changes) {
+  /** The changes of rows, which are made as they are read. */
+  static Iterable<KvChange> rows(Memtable frozen, Runnable step) {
+    return FluentIterable.from(frozen.rows().changedRows(step))
+        .transformAndConcat(FlushPlan::changesOf);
+  }
+
+  private static List<KvChange> changesOf(RowTable.ChangedRow changed) {
+    List<KvChange> changes = new ArrayList<>(2);
     StoredKey key = changed.key();
     StoredRow row = changed.newest();
     if (!row.isRemoved()) {
@@ -57,5 +64,6 @@ final class FlushPlan {
         .filter(version -> row.isRemoved() || !version.equals(row.version()))
         .map(version -> new RowKey(key, version).encode())
         .ifPresent(bytes -> changes.add(new KvChange.Delete(ColumnFamily.ROWS, bytes)));
+    return changes;
   }
 }

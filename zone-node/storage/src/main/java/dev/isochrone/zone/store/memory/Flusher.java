@@ -1,10 +1,12 @@
 package dev.isochrone.zone.store.memory;
 
+import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.server.Threads;
 import dev.isochrone.zone.store.kv.KvBatch;
+import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.Pace;
 import dev.isochrone.zone.store.kv.StoreException;
@@ -14,13 +16,15 @@ import dev.isochrone.zone.store.session.SessionChanges;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes frozen memtables to the engine, oldest first, one batch each, and then removes them from
- * the view. Its thread calls {@link #flushNext}. A simulation starts no thread: the owner makes all
- * calls from one thread, and instead of waiting for a flush, a caller performs it.
+ * the view. Its thread calls {@link #flushNext}, and lets the engine merge in between. A simulation
+ * starts no thread: the owner makes all calls from one thread, and instead of waiting for a flush,
+ * a caller performs it.
  *
  * <p>The view changes only here and only under the lock: the apply thread replaces it on rotation
  * and install, and {@link #flushNext} removes the flushed memtable. Reading it needs no lock.
@@ -40,10 +44,10 @@ public final class Flusher {
   /** Notified of each flush, on the flusher's thread; an exception stops the store. */
   public interface FlushListener {
     /** A memtable is about to be written to the engine. */
-    void onFlushing(RowTable rows);
+    void onFlushing();
 
-    /** The engine has these rows, and readers still find them in the memtables. */
-    void onWritten(RowTable rows, KvBatch batch);
+    /** The engine has these changes, and readers still find them in the memtables. */
+    void onWritten(Iterable<KvChange> changes);
 
     /**
      * The engine durably holds this metadata, and nothing else writes to it until this method
@@ -56,7 +60,13 @@ public final class Flusher {
   }
 
   /** The longest total time for which a flush rests; see {@link Pace}. */
-  private static final Duration DELAY_MAX = Duration.ofSeconds(6);
+  private static final Duration DELAY_MAX = Duration.ofSeconds(2);
+
+  /** The same for a merge, of which several follow each flush. */
+  private static final Duration MERGE_DELAY_MAX = Duration.ofMillis(250);
+
+  /** How often an idle engine can delete what its readers have left, and report damage. */
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
 
   private final KvEngine engine;
   private final FlushListener listener;
@@ -92,8 +102,31 @@ public final class Flusher {
   }
 
   private void flushUntilStopped() {
-    while (awaitWork()) {
-      boolean unused = flushNext(); // After a failure awaitWork returns false.
+    while (isRunning()) {
+      if (!flushNext() && !maintain()) {
+        awaitWork();
+      }
+    }
+    while (flushNext()) {}
+  }
+
+  /** Lets the engine do a piece of its own work; false if it has none. */
+  private boolean maintain() {
+    synchronized (this) {
+      if (!isRunning() || view.isInstalling()) {
+        return false;
+      }
+      writing = true;
+    }
+    try {
+      boolean hasMore =
+          engine.maintain(
+              new Pace(MERGE_DELAY_MAX, () -> !isRunning() || !view.frozen().isEmpty())::step);
+      finishWriting();
+      return hasMore;
+    } catch (Throwable e) { // As for a flush.
+      fail(e);
+      return false;
     }
   }
 
@@ -197,10 +230,15 @@ public final class Flusher {
         new StoreException(Problem.CLOSED, "the store was closed before the memtable was flushed"));
   }
 
-  /** Waits until there is a memtable to flush; false if nothing will be flushed any more. */
-  private synchronized boolean awaitWork() {
-    awaitWhile(() -> isRunning() && view.frozen().isEmpty());
-    return hasWork();
+  /** Waits a limited time for a memtable to flush. */
+  private synchronized void awaitWork() {
+    try {
+      if (isRunning() && view.frozen().isEmpty()) {
+        TimeUnit.NANOSECONDS.timedWait(this, IDLE_INTERVAL.toNanos());
+      }
+    } catch (InterruptedException e) {
+      // Only stop() ends the thread.
+    }
   }
 
   /** Waits, also if interrupted. Without a thread, the caller flushes instead of waiting. */
@@ -235,15 +273,16 @@ public final class Flusher {
       return false;
     }
     try {
-      listener.onFlushing(frozen.rows());
+      listener.onFlushing();
       Pace pace = new Pace(DELAY_MAX, this::isUrgent);
-      KvBatch batch = FlushPlan.batch(flushedMetadata, frozen, pace::step);
-      engine.write(batch, pace::step);
-      listener.onWritten(frozen.rows(), batch);
+      KvBatch batch = FlushPlan.batch(flushedMetadata, frozen);
+      Iterable<KvChange> rows = FlushPlan.rows(frozen, pace::step);
+      engine.write(batch, rows, pace::step);
+      listener.onWritten(Iterables.concat(rows, batch.changes()));
       removeFlushed(frozen);
       frozen.flushed().complete(frozen.metadata().applied());
       listener.onFlushed(frozen.metadata());
-      finishFlush();
+      finishWriting();
       return true;
     } catch (Throwable e) { // The store can't continue without flushes, whatever the failure.
       fail(e);
@@ -273,7 +312,7 @@ public final class Flusher {
     notifyAll();
   }
 
-  private synchronized void finishFlush() {
+  private synchronized void finishWriting() {
     writing = false;
     notifyAll();
   }

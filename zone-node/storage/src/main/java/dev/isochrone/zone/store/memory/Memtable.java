@@ -5,8 +5,6 @@ import com.google.common.collect.Sets;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
-import dev.isochrone.model.key.StoredKeyRange;
-import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.OutboxRecord;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -14,8 +12,6 @@ import dev.isochrone.zone.store.record.RecordKeyspace;
 import dev.isochrone.zone.store.record.StoredRecord;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.store.session.SessionChanges;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -138,13 +134,6 @@ public final class Memtable {
 
   RowTable rows() {
     return rows;
-  }
-
-  /** The rows of a range as of an entry, ascending. Reads lazily. */
-  Iterator<KeyedRow> rows(StoredKeyRange range, long entryNumber) {
-    return range.isEmpty() || rows.isEmpty()
-        ? Collections.emptyIterator()
-        : rows.range(range, entryNumber);
   }
 
   NavigableMap<Bytes, StoredRecord> records(RecordKeyspace keyspace) {

@@ -1,18 +1,22 @@
 package dev.isochrone.zone.store.memory;
 
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Longs;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.StampedLock;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,9 +46,8 @@ public final class RowTable {
   private volatile int count;
   private volatile long bytes;
 
-  private final SortedIndex.Keys keys = new LockedKeys();
-
-  @GuardedBy("this") private SortedIndex sorted = SortedIndex.EMPTY;
+  private final Order bySlot = new Order(/* isByTuple= */ false);
+  private final Order byTuple = new Order(/* isByTuple= */ true);
 
   /** A row as a flush needs it. */
   record ChangedRow(StoredKey key, StoredRow newest, Optional<Version> versionBefore) {}
@@ -87,22 +90,30 @@ public final class RowTable {
     }
   }
 
-  /** The rows of a range as of a completed entry, ascending. Reads lazily. */
-  Iterator<KeyedRow> range(StoredKeyRange range, long entryNumber) {
-    return new MergingRowIterator(
-        sorted().runs().stream().map(run -> range(run, range, entryNumber)).toList());
+  /** The rows of a range as of a completed entry, in sorted parts that the caller merges. Lazy. */
+  List<Iterator<KeyedRow>> range(StoredKeyRange range, ScanDirection direction, long entryNumber) {
+    Order order = range.isByTuple() ? byTuple : bySlot;
+    List<Iterator<KeyedRow>> parts = new ArrayList<>();
+    for (long[] ascending : order.sorted().runs()) {
+      int from = order.firstAtOrAfter(ascending, 0, range.from());
+      int to = order.firstAtOrAfter(ascending, from, range.to());
+      if (from < to) {
+        List<Long> part = Longs.asList(ascending).subList(from, to);
+        parts.add(
+            read(direction == ScanDirection.ASCENDING ? part : Lists.reverse(part), entryNumber));
+      }
+    }
+    return parts;
   }
 
-  private Iterator<KeyedRow> range(long[] ascending, StoredKeyRange range, long entryNumber) {
-    int from = keys.firstAtOrAfter(ascending, 0, range.from());
-    int to = keys.firstAtOrAfter(ascending, from, range.to());
+  private Iterator<KeyedRow> read(List<Long> addresses, long entryNumber) {
     return new AbstractIterator<>() {
-      private int next = from;
+      private int next;
 
       @Override
       protected @Nullable KeyedRow computeNext() {
-        while (next < to) {
-          KeyedRow row = asOf(ascending[next++], entryNumber);
+        while (next < addresses.size()) {
+          KeyedRow row = asOf(addresses.get(next++), entryNumber);
           if (row != null) {
             return row;
           }
@@ -123,45 +134,22 @@ public final class RowTable {
   }
 
   /**
-   * Passes on all rows, ascending. Only for a frozen memtable.
+   * All rows, ascending; each is copied when it is read. Only for a frozen memtable.
    *
-   * @param step called after each small piece of work; scans don't wait while it blocks
+   * @param step called after each small piece of the sorting; scans don't wait while it blocks
    */
-  void forEachRow(Runnable step, Consumer<ChangedRow> action) {
-    SortedIndex known = sortedSoFar();
-    for (long row : known.all(addedAfter(known.size()), keys, step)) {
-      step.run();
-      action.accept(
-          new ChangedRow(new StoredKey(rows.key(row)), rows.newest(row), rows.versionBefore(row)));
-    }
-  }
-
-  /** Passes on all keys, in no order. Only for a frozen memtable. */
-  public void forEachKey(Consumer<StoredKey> action) {
-    for (int i = 0; i < count; i++) {
-      action.accept(new StoredKey(rows.key(added[i])));
-    }
-  }
-
-  public boolean isEmpty() {
-    return count == 0;
+  List<ChangedRow> changedRows(Runnable step) {
+    SortedIndex known = bySlot.sortedSoFar();
+    return Lists.transform(
+        Longs.asList(known.all(addedAfter(known.size()), bySlot, step)),
+        row ->
+            new ChangedRow(
+                new StoredKey(rows.key(row)), rows.newest(row), rows.versionBefore(row)));
   }
 
   /** The size in memory. It never shrinks. */
   public long bytes() {
     return bytes;
-  }
-
-  /** All rows that were added before the call. */
-  private synchronized SortedIndex sorted() {
-    if (sorted.size() < count) {
-      sorted = sorted.with(addedAfter(sorted.size()), keys);
-    }
-    return sorted;
-  }
-
-  private synchronized SortedIndex sortedSoFar() {
-    return sorted;
   }
 
   private long[] addedAfter(int first) {
@@ -173,12 +161,41 @@ public final class RowTable {
     }
   }
 
-  private final class LockedKeys implements SortedIndex.Keys {
+  /** The rows in one of the orders of {@link StoredKeyRange}. */
+  private final class Order implements SortedIndex.Keys {
+    private final boolean isByTuple;
+
+    @GuardedBy("this") private SortedIndex sorted = SortedIndex.EMPTY;
+
+    Order(boolean isByTuple) {
+      this.isByTuple = isByTuple;
+    }
+
+    /** All rows that were added before the call. */
+    synchronized SortedIndex sorted() {
+      if (sorted.size() < count) {
+        sorted = sorted.with(addedAfter(sorted.size()), this);
+      }
+      return sorted;
+    }
+
+    synchronized SortedIndex sortedSoFar() {
+      return sorted;
+    }
+
+    private Bytes positionOf(long row) {
+      return isByTuple ? new StoredKey(rows.key(row)).withoutSlot() : rows.key(row);
+    }
+
+    private int compare(long row, Bytes position) {
+      return isByTuple ? positionOf(row).compareTo(position) : rows.compareKey(row, position);
+    }
+
     @Override
     public Bytes keyOf(long row) {
       long stamp = lock.readLock();
       try {
-        return rows.key(row);
+        return positionOf(row);
       } finally {
         lock.unlockRead(stamp);
       }
@@ -192,7 +209,7 @@ public final class RowTable {
         int high = ascending.length;
         while (low < high) {
           int middle = (low + high) >>> 1;
-          if (rows.compareKey(ascending[middle], key) < 0) {
+          if (compare(ascending[middle], key) < 0) {
             low = middle + 1;
           } else {
             high = middle;

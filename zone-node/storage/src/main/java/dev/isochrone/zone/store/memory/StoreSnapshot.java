@@ -1,8 +1,11 @@
 package dev.isochrone.zone.store.memory;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.MergingIterator;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import dev.isochrone.zone.store.record.KeyedRow;
@@ -109,28 +112,39 @@ public final class StoreSnapshot implements AutoCloseable {
   }
 
   /**
-   * The newest version of each row in the range, including tombstones, ascending by stored key.
-   * Records are verified only when {@code RecordCodec} decodes them. The iterator reads lazily and
-   * is valid only until the snapshot is closed.
+   * The newest version of each row in the range, including tombstones, ascending. Records are
+   * verified only when {@code RecordCodec} decodes them. The iterator reads lazily and is valid
+   * only until the snapshot is closed.
    *
    * @throws StoreException from the iterator: {@code INSTALLING} once the store's content is
    *     replaced, {@code DAMAGED} if the engine's content is invalid, {@code CLOSED} after {@link
    *     #close}
    */
   public Iterator<KeyedRow> rows(StoredKeyRange range) {
+    return rows(range, ScanDirection.ASCENDING);
+  }
+
+  /**
+   * The same in a direction. Only a range {@linkplain StoredKeyRange#isByTuple by tuple} can
+   * descend. Each of its rows costs as much as a get.
+   */
+  public Iterator<KeyedRow> rows(StoredKeyRange range, ScanDirection direction) {
+    if (direction == ScanDirection.DESCENDING && !range.isByTuple()) {
+      throw new IllegalArgumentException("a range by slot can't descend");
+    }
     requireOpen();
     List<Iterator<KeyedRow>> newestFirst = new ArrayList<>();
-    newestFirst.add(view.active().rows(range, entryNumber));
-    for (int i = view.frozen().size() - 1; i >= 0; i--) {
-      newestFirst.add(view.frozen().get(i).rows(range, entryNumber));
+    for (Memtable memtable : Lists.reverse(view.oldestFirst())) {
+      newestFirst.addAll(memtable.rows().range(range, direction, entryNumber));
     }
-    newestFirst.removeIf(rows -> !rows.hasNext());
-    Iterator<KeyedRow> stored = new EngineRowIterator(engine, range);
-    newestFirst.add(stored);
+    newestFirst.add(
+        Iterators.transform(
+            range.isByTuple() ? engine.rowsByTuple(range, direction) : engine.rowsBySlot(range),
+            KeyedRow::of));
     Iterator<KeyedRow> merged =
-        newestFirst.size() == 1
-            ? stored
-            : Iterators.filter(new MergingRowIterator(newestFirst), row -> !row.row().isRemoved());
+        Iterators.filter(
+            MergingIterator.of(newestFirst, row -> range.positionOf(row.key()), direction),
+            row -> !row.row().isRemoved());
     return new Iterator<>() {
       @Override
       public boolean hasNext() {

@@ -6,14 +6,17 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterators;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.testing.ForSeeds;
 import dev.isochrone.zone.store.Samples;
+import dev.isochrone.zone.store.kv.MergingIterator;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -45,7 +48,7 @@ class RowTableTest {
       long entry = tracker.lastEntry().number();
       if (random.nextInt(10) == 0) {
         StoredKeyRange range = ALL.atOrAbove(key.bytes());
-        assertThat(ImmutableList.copyOf(Iterators.limit(table.range(range, entry), 20)))
+        assertThat(ImmutableList.copyOf(Iterators.limit(read(range, entry), 20)))
             .isEqualTo(rows(model.tailMap(key), 20));
       }
       if (random.nextInt(500) == 0) {
@@ -56,9 +59,9 @@ class RowTableTest {
     }
 
     snapshots.forEach(
-        (entry, rows) -> assertThat(ImmutableList.copyOf(table.range(ALL, entry))).isEqualTo(rows));
+        (entry, rows) -> assertThat(ImmutableList.copyOf(read(ALL, entry))).isEqualTo(rows));
     List<KeyedRow> flushed = new ArrayList<>();
-    table.forEachRow(() -> {}, row -> flushed.add(new KeyedRow(row.key(), row.newest())));
+    table.changedRows(() -> {}).forEach(row -> flushed.add(new KeyedRow(row.key(), row.newest())));
     assertThat(flushed).isEqualTo(rows(model, model.size()));
   }
 
@@ -72,7 +75,7 @@ class RowTableTest {
   }
 
   @Test
-  void forEachRow_overwrittenRow_namesVersionBeforeTheMemtable() {
+  void changedRows_overwrittenRow_namesVersionBeforeTheMemtable() {
     StoredKey key = Samples.key(1);
     StoredRow inEngine = Samples.row(key, Samples.version(++versions), 10);
     model.put(key, inEngine);
@@ -81,10 +84,17 @@ class RowTableTest {
     put(Samples.key(2), 10);
 
     Map<StoredKey, Optional<Version>> before = new TreeMap<>();
-    table.forEachRow(() -> {}, row -> before.put(row.key(), row.versionBefore()));
+    table.changedRows(() -> {}).forEach(row -> before.put(row.key(), row.versionBefore()));
 
     assertThat(before)
         .isEqualTo(Map.of(key, Optional.of(inEngine.version()), Samples.key(2), Optional.empty()));
+  }
+
+  private Iterator<KeyedRow> read(StoredKeyRange range, long entry) {
+    return MergingIterator.of(
+        table.range(range, ScanDirection.ASCENDING, entry),
+        row -> row.key().bytes(),
+        ScanDirection.ASCENDING);
   }
 
   private void put(StoredKey key, int payloadBytes) {

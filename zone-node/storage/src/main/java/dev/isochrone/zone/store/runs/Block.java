@@ -1,0 +1,132 @@
+package dev.isochrone.zone.store.runs;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.zone.store.kv.KvEntry;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Sorted entries, the unit in which a run is read and cached. The beginning that all keys share is
+ * stored once. Immutable.
+ */
+final class Block {
+  /** The numbers in {@link #bounds} for each entry. */
+  private static final int STRIDE = 3;
+
+  private final byte[] content;
+  private final byte[] prefix;
+
+  /**
+   * For each entry: where the rest of its key begins, where its value begins, and where it ends.
+   */
+  private final int[] bounds;
+
+  Block(Bytes encoded) throws FormatException {
+    ByteReader in = new ByteReader(encoded);
+    content = encoded.shared();
+    prefix = in.bytes().shared();
+    bounds = new int[STRIDE * in.count(2)];
+    for (int i = 0; i < bounds.length; i += STRIDE) {
+      int keyBytes = in.count(1);
+      int valueBytes = in.count(1);
+      bounds[i] = content.length - in.remaining();
+      bounds[i + 1] = bounds[i] + keyBytes;
+      bounds[i + 2] = bounds[i + 1] + valueBytes;
+      in.skip(keyBytes + valueBytes);
+    }
+    in.checkEnd("block");
+  }
+
+  /** Collects the entries of one block after another. */
+  static final class Builder {
+    /** One page of the operating system. A block ends with the entry that reaches this size. */
+    private static final int BYTES = 4 << 10;
+
+    private final List<KvEntry> entries = new ArrayList<>();
+    private int bytes;
+
+    void add(KvEntry entry) {
+      entries.add(entry);
+      bytes += entry.key().length() + entry.value().length();
+    }
+
+    boolean isEmpty() {
+      return entries.isEmpty();
+    }
+
+    boolean isFull() {
+      return bytes >= BYTES;
+    }
+
+    int size() {
+      return entries.size();
+    }
+
+    /** Encodes the entries, at least one, and forgets them. */
+    Bytes finish() {
+      Bytes first = entries.get(0).key();
+      int shared =
+          Math.max(0, Arrays.mismatch(first.shared(), entries.get(size() - 1).key().shared()));
+      ByteWriter out =
+          new ByteWriter(bytes + 4 * size() + 8).bytes(first.slice(0, shared)).varint(size());
+      for (KvEntry entry : entries) {
+        int rest = entry.key().length() - shared;
+        out.varint(rest).varint(entry.value().length());
+        out.raw(entry.key().shared(), shared, rest).raw(entry.value());
+      }
+      entries.clear();
+      bytes = 0;
+      return out.toBytes();
+    }
+  }
+
+  int size() {
+    return bounds.length / STRIDE;
+  }
+
+  int memoryBytes() {
+    return content.length + prefix.length + Integer.BYTES * bounds.length;
+  }
+
+  Bytes key(int position) {
+    int from = bounds[STRIDE * position];
+    int rest = bounds[STRIDE * position + 1] - from;
+    byte[] key = Arrays.copyOf(prefix, prefix.length + rest);
+    System.arraycopy(content, from, key, prefix.length, rest);
+    return Bytes.wrap(key);
+  }
+
+  Bytes value(int position) {
+    return Bytes.wrap(
+        Arrays.copyOfRange(content, bounds[STRIDE * position + 1], bounds[STRIDE * position + 2]));
+  }
+
+  /** The position of the first key at or above this one; {@link #size} if there is none. */
+  int seek(Bytes key) {
+    byte[] sought = key.shared();
+    int byPrefix =
+        Arrays.compareUnsigned(
+            sought, 0, Math.min(sought.length, prefix.length), prefix, 0, prefix.length);
+    if (byPrefix != 0) {
+      return byPrefix < 0 ? 0 : size();
+    }
+    int low = 0;
+    int high = size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      int at = STRIDE * middle;
+      if (Arrays.compareUnsigned(
+              content, bounds[at], bounds[at + 1], sought, prefix.length, sought.length)
+          < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+}

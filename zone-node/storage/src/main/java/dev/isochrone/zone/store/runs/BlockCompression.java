@@ -1,0 +1,83 @@
+package dev.isochrone.zone.store.runs;
+
+import com.github.luben.zstd.ZstdCompressCtx;
+import com.github.luben.zstd.ZstdDecompressCtx;
+import com.github.luben.zstd.ZstdException;
+import com.github.luben.zstd.util.Native;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.zone.store.kv.StoreException;
+import dev.isochrone.zone.store.kv.StoreException.Problem;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** Compresses blocks with Zstandard. Thread-safe. */
+final class BlockCompression {
+  /** Negative levels leave out the Huffman codes, whose tables would cost each get microseconds. */
+  private static final int LEVEL = -1;
+
+  private static final boolean IS_AVAILABLE = loadLibrary();
+
+  // A context takes native memory, so there are only as many as were ever in use at once.
+  private static final Queue<ZstdCompressCtx> COMPRESSORS = new ConcurrentLinkedQueue<>();
+  private static final Queue<ZstdDecompressCtx> DECOMPRESSORS = new ConcurrentLinkedQueue<>();
+
+  private BlockCompression() {}
+
+  private static boolean loadLibrary() {
+    try {
+      Native.load();
+      return true;
+    } catch (LinkageError e) {
+      return false;
+    }
+  }
+
+  /** Returns the block's length and its frame; empty unless that saves a third. */
+  static Optional<Bytes> compress(Bytes block) {
+    if (!IS_AVAILABLE) {
+      return Optional.empty();
+    }
+    ZstdCompressCtx context =
+        Objects.requireNonNullElseGet(
+            COMPRESSORS.poll(), () -> new ZstdCompressCtx().setLevel(LEVEL));
+    byte[] frame = context.compress(block.shared());
+    COMPRESSORS.add(context);
+    return frame.length > block.length() / 3 * 2
+        ? Optional.empty()
+        : Optional.of(
+            new ByteWriter(Integer.BYTES + frame.length)
+                .u32(block.length())
+                .raw(Bytes.wrap(frame))
+                .toBytes());
+  }
+
+  static Bytes decompress(Bytes compressed) throws FormatException {
+    if (!IS_AVAILABLE) {
+      throw new StoreException(
+          Problem.SETTING,
+          "the store is compressed, and Zstandard's library can't be loaded; set -DZstdTempFolder to a writable directory that allows execution");
+    }
+    byte[] block = new byte[new ByteReader(compressed).nonNegativeInt("length of a block")];
+    ZstdDecompressCtx context =
+        Objects.requireNonNullElseGet(DECOMPRESSORS.poll(), ZstdDecompressCtx::new);
+    try {
+      context.decompressByteArray(
+          block,
+          0,
+          block.length,
+          compressed.shared(),
+          Integer.BYTES,
+          compressed.length() - Integer.BYTES);
+      return Bytes.wrap(block);
+    } catch (ZstdException e) {
+      throw FormatException.malformed("a compressed block: " + e.getMessage());
+    } finally {
+      DECOMPRESSORS.add(context);
+    }
+  }
+}

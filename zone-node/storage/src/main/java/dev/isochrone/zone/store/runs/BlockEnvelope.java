@@ -1,0 +1,54 @@
+package dev.isochrone.zone.store.runs;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.server.encryption.DataKey;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * The stored form of a run's blocks: {@code u8 is compressed | content | u32 checksum}. Checksum
+ * and encryption cover the block's place, so an intact block in a wrong place is detected, too.
+ *
+ * @param key encrypts the content; empty for a run in plaintext
+ */
+record BlockEnvelope(long run, Optional<DataKey> key) {
+  Bytes seal(long offset, Bytes content, boolean isCompressed) {
+    int flag = isCompressed ? 1 : 0;
+    byte[] place = place(offset, flag);
+    Bytes stored =
+        key.isEmpty() ? content : Bytes.wrap(key.get().encrypt(content.shared(), place, 0));
+    return new ByteWriter(1 + stored.length() + Integer.BYTES)
+        .u8(flag)
+        .raw(stored)
+        .u32(checksum(place, stored))
+        .toBytes();
+  }
+
+  /** Verifies, decrypts and decompresses a block. */
+  Bytes open(long offset, Bytes block) throws FormatException {
+    ByteReader in = new ByteReader(block);
+    int flag = in.u8();
+    byte[] place = place(offset, flag);
+    Bytes stored = in.raw(in.remaining() - Integer.BYTES);
+    if (in.u32() != checksum(place, stored)) {
+      throw new FormatException(FormatException.Problem.CHECKSUM, "block");
+    }
+    Bytes content =
+        key.isEmpty() ? stored : Bytes.wrap(key.get().decrypt(stored.shared(), place, 0));
+    return flag == 0 ? content : BlockCompression.decompress(content);
+  }
+
+  private byte[] place(long offset, int flag) {
+    return new ByteWriter(2 * Long.BYTES + 1).u64(run).u64(offset).u8(flag).toArray();
+  }
+
+  private static int checksum(byte[] place, Bytes stored) {
+    CRC32C crc = new CRC32C();
+    crc.update(place);
+    crc.update(stored.shared());
+    return (int) crc.getValue();
+  }
+}

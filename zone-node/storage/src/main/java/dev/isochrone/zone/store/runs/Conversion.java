@@ -1,0 +1,76 @@
+package dev.isochrone.zone.store.runs;
+
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.row.RowKey;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvChange;
+import dev.isochrone.zone.store.kv.KvEngine;
+import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.KvSnapshot;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Copies the rows and conflict records of an earlier release from Xodus into runs, while the store
+ * serves. Each step is one commit, so a restart continues where the last one ended.
+ *
+ * <pre>
+ *   state        list         reads   writes   left by
+ *   former       none         Xodus   Xodus    the first step, once the format level allows it
+ *   converting   incomplete   Xodus   both     the step that reaches the end
+ *   converted    complete     runs    runs     never; the next step empties Xodus' families
+ * </pre>
+ */
+final class Conversion {
+  private Conversion() {}
+
+  /** Whether Xodus has entries that belong into runs. */
+  static boolean hasEntries(KvEngine records) {
+    try (KvSnapshot snapshot = records.snapshot()) {
+      return RunKeys.FAMILIES.stream()
+          .anyMatch(family -> snapshot.from(family, Bytes.EMPTY).hasNext());
+    }
+  }
+
+  /** Copies the next entries, and returns the list that has them. */
+  static RunList step(KvEngine records, RunList list, ListEditor editor) throws IOException {
+    Bytes from = list.unconverted().orElseThrow();
+    List<KvChange> copied = new ArrayList<>();
+    Optional<Bytes> rest;
+    try (KvSnapshot snapshot = records.snapshot()) {
+      rest = read(snapshot, from, editor, copied);
+    }
+    return new RunList(editor.add(list, RunKeys.entriesOf(copied.iterator())).stacks(), rest);
+  }
+
+  /** Adds entries to a list, and returns the key at which it has stopped. */
+  private static Optional<Bytes> read(
+      KvSnapshot snapshot, Bytes from, ListEditor editor, List<KvChange> copied) {
+    long bytes = 0;
+    for (ColumnFamily family : RunKeys.FAMILIES) {
+      if (from.compareTo(RunKeys.endOf(family)) >= 0) {
+        continue;
+      }
+      boolean isBegun = from.startsWith(RunKeys.of(family, Bytes.EMPTY));
+      Iterator<KvEntry> entries =
+          snapshot.from(family, isBegun ? from.slice(1, from.length()) : Bytes.EMPTY);
+      while (entries.hasNext()) {
+        KvEntry entry = entries.next();
+        if (bytes >= editor.policy().fileBytesMin()) {
+          // Without the version, which an overwrite may lower before the next step.
+          return Optional.of(
+              RunKeys.of(
+                  family,
+                  family == ColumnFamily.ROWS ? RowKey.rowOf(entry.key()).bytes() : entry.key()));
+        }
+        copied.add(new KvChange.Put(family, entry.key(), entry.value()));
+        bytes += entry.key().length() + entry.value().length();
+        editor.step().run();
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,158 @@
+package dev.isochrone.zone.store.runs;
+
+import com.google.common.collect.AbstractIterator;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.RowKey;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvChange;
+import dev.isochrone.zone.store.kv.KvEntry;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates between the entries of an engine and those of runs.
+ *
+ * <pre>
+ *   kind       key                           value
+ *   row        1 | stored key                version | record
+ *   tuple      2 | stored key without slot   what the stored key has between table and tuple
+ *   conflict   11 | id                       as in the engine
+ * </pre>
+ *
+ * <p>A row's key has no version, so an overwrite needs no deletion. Each row also has a tuple
+ * entry, which orders a table by its primary key across slots. An overwrite does not change that
+ * entry.
+ */
+final class RunKeys {
+  /** The families that runs keep, in the order of their keys. */
+  static final List<ColumnFamily> FAMILIES = List.of(ColumnFamily.ROWS, ColumnFamily.CONFLICTS);
+
+  /** Above every key. */
+  static final Bytes END = Bytes.wrap(new byte[] {-1});
+
+  private static final int TUPLE = 2;
+  private static final int TABLE_END = 1 + Integer.BYTES;
+
+  private RunKeys() {}
+
+  static Bytes of(ColumnFamily family, Bytes key) {
+    return prefixed(family.number(), key);
+  }
+
+  static Bytes ofTuple(Bytes keyWithoutSlot) {
+    return prefixed(TUPLE, keyWithoutSlot);
+  }
+
+  /** Above every key of the family. */
+  static Bytes endOf(ColumnFamily family) {
+    return prefixed(family.number() + 1, Bytes.EMPTY);
+  }
+
+  /** The beginning that a key shares with the others of its kind and table. */
+  static Bytes tableOf(Bytes key) {
+    return key.slice(0, Math.min(key.length(), TABLE_END));
+  }
+
+  /** The key of the row entry that a tuple entry names. */
+  static Bytes rowOf(KvEntry tuple) {
+    Bytes key = tuple.key();
+    return new ByteWriter(key.length() + tuple.value().length())
+        .u8(ColumnFamily.ROWS.number())
+        .raw(key.shared(), 1, Integer.BYTES)
+        .raw(tuple.value())
+        .raw(key.shared(), TABLE_END + 1, key.length() - TABLE_END - 1)
+        .toBytes();
+  }
+
+  /** The engine's form of a row entry or a conflict entry. */
+  static KvEntry toEngine(Bytes key, Bytes value) {
+    int moved = key.at(0) == ColumnFamily.ROWS.number() ? RowKey.VERSION_BYTES : 0;
+    byte[] engineKey = Arrays.copyOfRange(key.shared(), 1, key.length() + moved);
+    System.arraycopy(value.shared(), 0, engineKey, key.length() - 1, moved);
+    return new KvEntry(Bytes.wrap(engineKey), value.slice(moved, value.length()));
+  }
+
+  /**
+   * The entries that apply changes, ascending. Lazy.
+   *
+   * @param changes of the {@link #FAMILIES}, ascending by family and row. A put that replaces a
+   *     version is next to the deletion of that version
+   */
+  static Iterator<KvEntry> entriesOf(Iterator<KvChange> changes) {
+    return new Entries(changes);
+  }
+
+  private static Bytes prefixed(int kind, Bytes key) {
+    byte[] prefixed = new byte[1 + key.length()];
+    prefixed[0] = (byte) kind;
+    System.arraycopy(key.shared(), 0, prefixed, 1, key.length());
+    return Bytes.wrap(prefixed);
+  }
+
+  /** Passes row entries on at once, and the others, which need sorting, at the end. */
+  private static final class Entries extends AbstractIterator<KvEntry> {
+    private final Iterator<KvChange> changes;
+    private final Queue<KvEntry> later = new PriorityQueue<>((a, b) -> a.key().compareTo(b.key()));
+    private @Nullable KvChange next;
+
+    Entries(Iterator<KvChange> changes) {
+      this.changes = changes;
+      advance();
+    }
+
+    private void advance() {
+      next = changes.hasNext() ? changes.next() : null;
+    }
+
+    @Override
+    protected @Nullable KvEntry computeNext() {
+      while (next != null) {
+        KvChange change = next;
+        advance();
+        if (change.family() == ColumnFamily.ROWS) {
+          return row(change);
+        }
+        later.add(
+            new KvEntry(
+                of(change.family(), change.key()),
+                change instanceof KvChange.Put put ? put.value() : Bytes.EMPTY));
+      }
+      return later.isEmpty() ? endOfData() : later.remove();
+    }
+
+    private KvEntry row(KvChange first) {
+      StoredKey row = RowKey.rowOf(first.key());
+      KvChange change = first;
+      if (next != null && next.family() == ColumnFamily.ROWS && RowKey.belongsTo(row, next.key())) {
+        if (next.getClass() == first.getClass()) {
+          throw new IllegalArgumentException("a row can't have two versions");
+        }
+        change = next instanceof KvChange.Put ? next : first;
+        advance();
+      } else {
+        Bytes slot = row.bytes().slice(Integer.BYTES, row.bytes().length() - row.tuple().length());
+        later.add(
+            new KvEntry(
+                ofTuple(row.withoutSlot()), first instanceof KvChange.Put ? slot : Bytes.EMPTY));
+      }
+      return new KvEntry(
+          of(ColumnFamily.ROWS, row.bytes()),
+          change instanceof KvChange.Put put ? valueOf(put) : Bytes.EMPTY);
+    }
+
+    private static Bytes valueOf(KvChange.Put row) {
+      int version = row.key().length() - RowKey.VERSION_BYTES;
+      byte[] value =
+          Arrays.copyOfRange(
+              row.key().shared(), version, row.key().length() + row.value().length());
+      System.arraycopy(row.value().shared(), 0, value, RowKey.VERSION_BYTES, row.value().length());
+      return Bytes.wrap(value);
+    }
+  }
+}

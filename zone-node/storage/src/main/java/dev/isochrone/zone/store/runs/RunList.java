@@ -1,0 +1,138 @@
+package dev.isochrone.zone.store.runs;
+
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.ChecksummedFormat;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.StoreException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All runs of a store at one commit, read as one sorted map.
+ *
+ * @param stacks ascending. The first one also has the keys before its own begin
+ * @param unconverted present while Xodus still has all rows. The runs then have each change, but
+ *     may lack the unchanged entries from this key on
+ */
+record RunList(List<RunStack> stacks, Optional<Bytes> unconverted) {
+  /** The list's key in {@link ColumnFamily#META}. Earlier releases refuse a store that has it. */
+  static final Bytes KEY = Bytes.wrap(new byte[] {11});
+
+  static final RunList EMPTY = new RunList(List.of(), Optional.empty());
+
+  /** That of a store which earlier releases can read. It is not stored. */
+  static final RunList NONE = new RunList(List.of(), Optional.of(Bytes.EMPTY));
+
+  private static final ChecksummedFormat FORMAT = new ChecksummedFormat("list of runs", 1);
+
+  RunList {
+    stacks = List.copyOf(stacks);
+  }
+
+  boolean isComplete() {
+    return unconverted.isEmpty();
+  }
+
+  Stream<Run> runs() {
+    return stacks.stream().flatMap(stack -> stack.runs().stream());
+  }
+
+  long bytes() {
+    return runs().mapToLong(Run::bytes).sum();
+  }
+
+  /** The list in which other stacks take the place of this many. */
+  RunList replace(int first, int count, List<RunStack> others) {
+    List<RunStack> next = new ArrayList<>(stacks);
+    next.subList(first, first + count).clear();
+    next.addAll(first, others);
+    return new RunList(next, unconverted);
+  }
+
+  /** The position of the stack whose range has a key. */
+  int positionOf(Bytes key) {
+    int low = 0;
+    int high = stacks.size() - 1;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      if (stacks.get(middle).from().compareTo(key) <= 0) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return low;
+  }
+
+  Optional<Bytes> get(Bytes key) {
+    return stacks.isEmpty() ? Optional.empty() : stacks.get(positionOf(key)).get(key);
+  }
+
+  /** The entries at or above {@code from} and below {@code to}. Lazy. */
+  Iterator<KvEntry> scan(Bytes from, Bytes to, ScanDirection direction) {
+    if (stacks.isEmpty() || from.compareTo(to) >= 0) {
+      return Collections.emptyIterator();
+    }
+    boolean ascends = direction == ScanDirection.ASCENDING;
+    List<RunStack> touched = stacks.subList(positionOf(from), positionOf(to) + 1);
+    Iterator<KvEntry> entries =
+        Iterators.concat(
+            Iterators.transform(
+                (ascends ? touched : Lists.reverse(touched)).iterator(),
+                stack -> stack.scan(ascends ? from : to, direction)));
+    return new AbstractIterator<>() {
+      @Override
+      protected @Nullable KvEntry computeNext() {
+        while (entries.hasNext()) {
+          KvEntry entry = entries.next();
+          if (ascends ? entry.key().compareTo(to) >= 0 : entry.key().compareTo(from) < 0) {
+            return endOfData();
+          } else if (!entry.value().isEmpty()) {
+            return entry;
+          }
+        }
+        return endOfData();
+      }
+    };
+  }
+
+  Bytes encode() {
+    return FORMAT.encode(
+        out -> {
+          out.varint(stacks.size());
+          for (RunStack stack : stacks) {
+            out.bytes(stack.from()).varint(stack.runs().size());
+            stack.runs().forEach(run -> run.description().write(out));
+          }
+          unconverted.ifPresent(out::bytes);
+        });
+  }
+
+  /** Decodes a list, and opens its runs. */
+  static RunList decode(Bytes encoded, RunFiles files) {
+    try {
+      ByteReader in = FORMAT.decode(encoded);
+      List<RunStack> stacks =
+          in.list(
+              2,
+              stack ->
+                  new RunStack(
+                      stack.bytes(), stack.list(1, run -> files.open(Run.Description.read(run)))));
+      return new RunList(stacks, in.remaining() == 0 ? Optional.empty() : Optional.of(in.bytes()));
+    } catch (FormatException e) {
+      throw StoreException.damaged(ColumnFamily.META, e);
+    }
+  }
+}

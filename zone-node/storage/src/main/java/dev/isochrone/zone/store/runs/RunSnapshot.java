@@ -1,0 +1,124 @@
+package dev.isochrone.zone.store.runs;
+
+import com.google.common.collect.Iterators;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.row.RowKey;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.StoreException;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** A list of runs, and the other records of the same commit. It hides the record of the list. */
+final class RunSnapshot implements KvSnapshot {
+  private final KvSnapshot records;
+  private final RunList list;
+  private final RunFiles files;
+  private final Runnable onClose;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  RunSnapshot(KvSnapshot records, RunList list, RunFiles files, Runnable onClose) {
+    this.records = records;
+    this.list = list;
+    this.files = files;
+    this.onClose = onClose;
+  }
+
+  @Override
+  public boolean isInRuns(ColumnFamily family) {
+    return list.isComplete() && RunKeys.FAMILIES.contains(family);
+  }
+
+  @Override
+  public Optional<Bytes> get(ColumnFamily family, Bytes key) {
+    if (!isInRuns(family)) {
+      return isList(family, key) ? Optional.empty() : records.get(family, key);
+    }
+    return family == ColumnFamily.ROWS
+        ? row(RowKey.rowOf(key)).filter(row -> row.key().equals(key)).map(KvEntry::value)
+        : list.get(RunKeys.of(family, key));
+  }
+
+  @Override
+  public Optional<KvEntry> row(StoredKey key) {
+    return list.isComplete()
+        ? find(list, RunKeys.of(ColumnFamily.ROWS, key.bytes()))
+        : records.row(key);
+  }
+
+  static Optional<KvEntry> find(RunList list, Bytes key) {
+    return list.get(key).map(value -> RunKeys.toEngine(key, value));
+  }
+
+  @Override
+  public Optional<KvEntry> firstAtOrAfter(ColumnFamily family, Bytes key) {
+    Iterator<KvEntry> entries = from(family, key);
+    return entries.hasNext() ? Optional.of(entries.next()) : Optional.empty();
+  }
+
+  @Override
+  public Iterator<KvEntry> from(ColumnFamily family, Bytes key) {
+    if (!isInRuns(family)) {
+      return Iterators.filter(records.from(family, key), entry -> !isList(family, entry.key()));
+    }
+    Bytes start = RunKeys.of(family, key);
+    return Iterators.filter(
+        scan(family == ColumnFamily.ROWS ? rowAround(start) : start, RunKeys.endOf(family)),
+        entry -> entry.key().compareTo(key) >= 0);
+  }
+
+  /** A bound can end within a version, which the keys of runs lack. This returns its row then. */
+  private Bytes rowAround(Bytes bound) {
+    Bytes shortest = bound.slice(0, Math.max(1, bound.length() - RowKey.VERSION_BYTES));
+    Iterator<KvEntry> below = list.scan(shortest, bound, ScanDirection.DESCENDING);
+    return below.hasNext() ? below.next().key() : bound;
+  }
+
+  private Iterator<KvEntry> scan(Bytes from, Bytes to) {
+    return Iterators.transform(
+        list.scan(from, to, ScanDirection.ASCENDING),
+        entry -> RunKeys.toEngine(entry.key(), entry.value()));
+  }
+
+  @Override
+  public Iterator<KvEntry> rowsBySlot(StoredKeyRange range) {
+    return list.isComplete()
+        ? scan(
+            RunKeys.of(ColumnFamily.ROWS, range.from()), RunKeys.of(ColumnFamily.ROWS, range.to()))
+        : records.rowsBySlot(range);
+  }
+
+  @Override
+  public Iterator<KvEntry> rowsByTuple(StoredKeyRange range, ScanDirection direction) {
+    return list.isComplete()
+        ? Iterators.transform(
+            list.scan(RunKeys.ofTuple(range.from()), RunKeys.ofTuple(range.to()), direction),
+            this::rowOf)
+        : records.rowsByTuple(range, direction);
+  }
+
+  private KvEntry rowOf(KvEntry tuple) {
+    return find(list, RunKeys.rowOf(tuple))
+        .orElseThrow(
+            () ->
+                files.damaged(
+                    StoreException.damaged(ColumnFamily.ROWS, "a tuple entry has no row")));
+  }
+
+  private static boolean isList(ColumnFamily family, Bytes key) {
+    return family == ColumnFamily.META && key.equals(RunList.KEY);
+  }
+
+  @Override
+  public void close() {
+    if (!isClosed.getAndSet(true)) {
+      onClose.run();
+      records.close();
+    }
+  }
+}

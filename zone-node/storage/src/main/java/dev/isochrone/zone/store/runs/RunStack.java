@@ -1,0 +1,57 @@
+package dev.isochrone.zone.store.runs;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.MergingIterator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The runs of a range of keys, which ends where that of the next stack begins.
+ *
+ * @param runs newest first; at least one
+ */
+record RunStack(Bytes from, List<Run> runs) {
+  RunStack {
+    runs = List.copyOf(runs);
+  }
+
+  Run oldest() {
+    return runs.get(runs.size() - 1);
+  }
+
+  long bytes() {
+    return runs.stream().mapToLong(Run::bytes).sum();
+  }
+
+  /** The stack in which a run replaces this many of the newest ones. */
+  RunStack with(Run run, int replaced) {
+    return new RunStack(from, Stream.concat(Stream.of(run), runs.stream().skip(replaced)).toList());
+  }
+
+  /** The stack without all but this many of the newest runs. */
+  RunStack newest(int count) {
+    return new RunStack(from, runs.subList(0, count));
+  }
+
+  Optional<Bytes> get(Bytes key) {
+    long hash = BloomFilter.hash(key);
+    for (Run run : runs) {
+      Bytes value = run.get(key, hash);
+      if (value != null) {
+        return value.isEmpty() ? Optional.empty() : Optional.of(value);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The newest entry of each key, including deletions; see {@link Run#scan}. */
+  Iterator<KvEntry> scan(Bytes bound, ScanDirection direction) {
+    return MergingIterator.of(
+        Lists.transform(runs, run -> run.scan(bound, direction)), KvEntry::key, direction);
+  }
+}

@@ -1,0 +1,220 @@
+package dev.isochrone.zone.store.runs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import com.google.common.io.MoreFiles;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.row.RowKey;
+import dev.isochrone.server.encryption.DataKey;
+import dev.isochrone.server.encryption.Keyring;
+import dev.isochrone.testing.ForSeeds;
+import dev.isochrone.zone.store.Samples;
+import dev.isochrone.zone.store.checkpoint.FileOperations;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvBatch;
+import dev.isochrone.zone.store.kv.KvChange;
+import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.MemoryEngine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares the engine with one in memory, through conversions, merges and restarts. */
+class RunEngineTest {
+  private static final int ROWS = 6_000;
+
+  @TempDir Path directory;
+
+  private final MemoryEngine model = new MemoryEngine();
+  private MemoryEngine records = new MemoryEngine();
+  private Keyring keys = Keyring.of();
+  private boolean mayConvert;
+
+  @ForSeeds(10)
+  void randomBatches_throughConversionMergesAndRestarts_matchTheModel(long seed)
+      throws IOException {
+    RandomGenerator random = Samples.random(seed);
+    keys = seed % 2 == 0 ? keys : Keyring.of(DataKey.generate(1));
+    RunEngine engine = open();
+    for (int round = 0; round < 40; round++) {
+      mayConvert = round >= seed % 5;
+      try (KvSnapshot before = engine.snapshot();
+          KvSnapshot expected = model.snapshot()) {
+        KvBatch batch = batch(random);
+        model.write(batch);
+        engine.write(batch);
+        for (int i = random.nextInt(8); i > 0 && engine.maintain(() -> {}); i--) {}
+        compare(before, expected, random);
+      }
+      if (random.nextInt(8) == 0) {
+        engine.close();
+        engine = open();
+      }
+    }
+
+    while (engine.maintain(() -> {})) {}
+    try (KvSnapshot last = engine.snapshot()) {
+      assertThat(last.isInRuns(ColumnFamily.ROWS)).isTrue();
+      compare(last, model.snapshot(), random);
+    }
+    assertThat(Conversion.hasEntries(records)).isFalse();
+    assertThat(bytesOnDisk()).as("no file is left over").isEqualTo(engine.storedBytes());
+    engine.close();
+  }
+
+  @Test
+  void write_overwritesWithoutTimeForMerges_staysBelowTwiceTheSize() throws IOException {
+    RandomGenerator random = Samples.random(1);
+    mayConvert = true;
+    try (RunEngine engine = open()) {
+      long loaded = 0;
+      for (int round = 0; round < 40; round++) {
+        List<KvChange> changes = new ArrayList<>();
+        random
+            .ints(0, ROWS)
+            .distinct()
+            .limit(round == 0 ? ROWS : ROWS / 10)
+            .forEach(n -> replace(key(n), bytes(random, 60), random, changes));
+        model.write(KvBatch.of(changes));
+        engine.write(KvBatch.of(changes));
+        loaded = round == 0 ? bytesOnDisk() : loaded;
+        assertThat(bytesOnDisk()).isLessThan(2 * loaded);
+      }
+    }
+  }
+
+  @Test
+  void scan_runOfManySections_beginsAtEveryBoundInBothDirections() throws IOException {
+    List<KvEntry> entries =
+        IntStream.range(0, 9_000).mapToObj(n -> new KvEntry(number(2 * n + 1), number(n))).toList();
+    RunFiles files = files();
+    RunList list =
+        new ListEditor(files, MergePolicy.DEFAULT, () -> {}).add(RunList.EMPTY, entries.iterator());
+
+    for (int bound = 0; bound <= 2 * entries.size(); bound++) {
+      assertThat(first(2, list.scan(number(bound), RunKeys.END, ScanDirection.ASCENDING)))
+          .isEqualTo(first(2, entries.listIterator(bound / 2)));
+      assertThat(first(2, list.scan(Bytes.EMPTY, number(bound), ScanDirection.DESCENDING)))
+          .isEqualTo(first(2, Lists.reverse(entries.subList(0, bound / 2)).iterator()));
+      assertThat(list.get(number(bound)))
+          .isEqualTo(bound % 2 == 0 ? Optional.empty() : Optional.of(number(bound / 2)));
+    }
+    files.close();
+  }
+
+  private RunFiles files() {
+    RunFiles files =
+        new RunFiles(directory, FileOperations.ofThisMachine(), new OpenFiles(5), keys);
+    files.cache().resize(64 << 10);
+    return files;
+  }
+
+  private RunEngine open() {
+    records = records.reopened();
+    return new RunEngine(records, files(), new MergePolicy(32 << 10), () -> mayConvert);
+  }
+
+  private long bytesOnDisk() throws IOException {
+    return MoreFiles.listFiles(directory).stream().mapToLong(file -> file.toFile().length()).sum();
+  }
+
+  private KvBatch batch(RandomGenerator random) {
+    if (random.nextInt(50) == 0) {
+      return new KvBatch(EnumSet.allOf(ColumnFamily.class), List.of());
+    }
+    List<KvChange> changes = new ArrayList<>();
+    changes.add(new KvChange.Put(ColumnFamily.META, number(0), bytes(random, 8)));
+    int deletedPercent = random.nextInt(5) == 0 ? 95 : 10;
+    for (int n : random.ints(1 << random.nextInt(13), 0, ROWS).distinct().toArray()) {
+      int length =
+          random.nextInt(100) < deletedPercent
+              ? 0
+              : 1 + random.nextInt(n % 500 == 0 ? 40_000 : 100);
+      Bytes value = n % 3 == 0 ? Bytes.wrap(new byte[length]) : bytes(random, length);
+      replace(key(n), value, random, changes);
+      if (n % 7 == 0) {
+        changes.add(
+            value.isEmpty()
+                ? new KvChange.Delete(ColumnFamily.CONFLICTS, key(n).bytes())
+                : new KvChange.Put(ColumnFamily.CONFLICTS, key(n).bytes(), value));
+      }
+    }
+    return KvBatch.of(changes);
+  }
+
+  /** Gives a row a higher or a lower version, or removes it if the value is empty. */
+  private void replace(StoredKey key, Bytes value, RandomGenerator random, List<KvChange> changes) {
+    model.row(key).ifPresent(old -> changes.add(new KvChange.Delete(ColumnFamily.ROWS, old.key())));
+    if (!value.isEmpty()) {
+      changes.add(new KvChange.Put(ColumnFamily.ROWS, versionOf(key, random), value));
+    }
+  }
+
+  private static void compare(KvSnapshot actual, KvSnapshot expected, RandomGenerator random) {
+    Consumer<Function<KvSnapshot, Object>> same =
+        read -> assertThat(read.apply(actual)).isEqualTo(read.apply(expected));
+    for (ColumnFamily family : ColumnFamily.values()) {
+      same.accept(snapshot -> first(ROWS, snapshot.from(family, Bytes.EMPTY)));
+    }
+    for (int i = 0; i < 6; i++) {
+      int n = random.nextInt(ROWS);
+      StoredKey key = key(n);
+      Bytes version = versionOf(key, random);
+      Bytes bound = version.slice(0, version.length() - random.nextInt(20));
+      StoredKeyRange tuples =
+          StoredKeyRange.ofTuples(key.tableId(), Bytes.EMPTY)
+              .after(key)
+              .below(key(n + 3 * random.nextInt(300)).withoutSlot());
+      ScanDirection direction = i % 2 == 0 ? ScanDirection.ASCENDING : ScanDirection.DESCENDING;
+      same.accept(snapshot -> snapshot.row(key));
+      same.accept(snapshot -> snapshot.get(ColumnFamily.CONFLICTS, key(n / 7 * 7).bytes()));
+      same.accept(snapshot -> snapshot.firstAtOrAfter(ColumnFamily.ROWS, bound));
+      same.accept(
+          snapshot ->
+              first(50, snapshot.rowsBySlot(StoredKeyRange.ofTable(key.tableId()).after(key))));
+      same.accept(snapshot -> first(ROWS, snapshot.rowsByTuple(tuples, direction)));
+    }
+  }
+
+  private static List<KvEntry> first(int count, Iterator<KvEntry> entries) {
+    return Lists.newArrayList(Iterators.limit(entries, count));
+  }
+
+  private static StoredKey key(int n) {
+    return StoredKey.row(1 + n % 3, new Slot(n * 7_919 % 1_000), KeyTuple.encode(Key.of(n)));
+  }
+
+  private static Bytes versionOf(StoredKey key, RandomGenerator random) {
+    return new RowKey(key, Samples.version(random.nextLong(1L << 60))).encode();
+  }
+
+  private static Bytes number(int n) {
+    return new ByteWriter().u32(n).toBytes();
+  }
+
+  private static Bytes bytes(RandomGenerator random, int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return Bytes.wrap(bytes);
+  }
+}
