@@ -63,11 +63,11 @@ END
   "$2/nats-server" -c "n$1.conf" >"nats$1.log" 2>&1 &
 }
 
-# peer etcd|nats SERVERS HEALTH_URL: writes the results to a file of the peer's name, unless an earlier part has.
+# peer etcd|nats SERVERS HEALTH_URL [ROWS]: writes the results to a file named by the peer and ROWS, unless an earlier part has.
 peer() {
-  [ ! -e "$1" ] || return 0
+  [ ! -e "$1${4:-}" ] || return 0
   local bin class_path i
-  bin=$("$chaos/tools/install-peers.sh" 2>>log)
+  bin=$("$chaos/tools/install-peers.sh" "$1" 2>>log)
   mvn -q -B -f "$chaos/benchmarks/peers/pom.xml" dependency:build-classpath -Dmdep.outputFile="$PWD/clients" >>log
   "$chaos/../isochrone" --version >>log # Builds this checkout, which has the loop.
   class_path=classes:$(cat clients)$(printf ':%s' "$chaos"/../target/launcher/{isochrone-,lib/isochrone-,lib/HdrHistogram-}*.jar)
@@ -77,13 +77,13 @@ peer() {
     started+=($!)
   done
   curl --silent --fail --retry 60 --retry-delay 1 --retry-all-errors "$3" >>log
-  "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx1g -cp "$class_path" dev.isochrone.cli.bench.PeerBench "$1" "$2" $((warm / 4)) $seconds 2>>log | tee "$1" >>results
+  "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx1g ${4:+"-Dkeys=$4"} -cp "$class_path" dev.isochrone.cli.bench.PeerBench "$1" "$2" $((warm / 4)) $seconds 2>>log | tee "$1${4:-}" >>results
   stop
   rm -r data
 }
 
 nats() {
-  peer nats nats://127.0.0.1:14222,nats://127.0.0.1:24222,nats://127.0.0.1:34222 http://127.0.0.1:18222/healthz
+  peer nats nats://127.0.0.1:14222,nats://127.0.0.1:24222,nats://127.0.0.1:34222 http://127.0.0.1:18222/healthz "$@"
 }
 
 ours() {
@@ -140,10 +140,29 @@ measure_longest() {
   figure "longest put at half the rate" "$(cut -d ' ' -f 5 longest)" " ms" goal 100 '<=' 1
 }
 
+# puts_in ROWS: prints the rate of overwrites. Notes in disk.ROWS what one node's store and checkpoints take, from the end of the load.
+puts_in() {
+  local data=$PWD/rows$1 warm_ups
+  warm_ups=$(grep -c '^warm-up' log || true)
+  bench --dir "$data" --keys "$1" -w 256 --warm $((warm / 2))s --seconds $((5 * seconds / 2)) --timeout 60s >"puts.$1" &
+  while kill -0 $! 2>/dev/null; do
+    [ "$(grep -c '^warm-up' log)" = "$warm_ups" ] ||
+      du -scm "$data"/eu-west-a/data/partition-0/{store,checkpoints} 2>/dev/null | awk 'END { print $1 }' >>"disk.$1" || true
+    sleep 0.5
+  done
+  wait $! && rm -r "$data" && pick "puts.$1" put 256 rate
+}
+
 measure_large() {
-  bench --keys $rows -w 256 --warm ${warm}s --seconds $((5 * seconds)) --timeout 60s >small
-  bench --keys $((10 * rows)) -w 256 --warm ${warm}s --seconds $((5 * seconds)) --timeout 60s >large
-  figure "puts in $((10 * rows)) rows" "$(pick large put 256 rate)" /s "$rows rows" "$(pick small put 256 rate)" '>=' 0.8
+  local small medium large
+  nats $rows
+  medium=$(puts_in $rows)
+  figure "puts in $rows rows" "$medium" /s NATS "$(pick nats$rows put 256 rate)" '>=' 1.5
+  figure "peak size under overwrites" "$(sort -n disk.$rows | tail -n 1)" " MiB" "its least" "$(sort -n disk.$rows | sed -n 1p)" '<=' 2
+  small=$(puts_in $((rows / 10)))
+  figure "puts in $rows rows" "$medium" /s "$((rows / 10)) rows" "$small" '>=' 0.8
+  large=$(puts_in $((10 * rows)))
+  figure "puts in $((10 * rows)) rows" "$large" /s "$((rows / 10)) rows" "$small" '>=' 0.65
 }
 
 measure_pgbench() {

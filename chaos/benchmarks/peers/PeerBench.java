@@ -26,10 +26,11 @@ import java.util.stream.Stream;
  * that command, it talks to the leader. It prints lines of operation, requests in flight, rate, and
  * p50 in ms.
  *
- * <p>Arguments: {@code etcd|nats SERVER,... WARM_SECONDS SECONDS}.
+ * <p>Arguments: {@code etcd|nats SERVER,... WARM_SECONDS SECONDS}. The property {@code keys} sets
+ * the number of rows.
  */
 final class PeerBench {
-  private static final int KEYS = 100_000;
+  private static final int KEYS = Integer.getInteger("keys", 100_000);
   private static final int VALUE_BYTES = 100;
   private static final String KEY_ZERO = "key-000000000000";
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

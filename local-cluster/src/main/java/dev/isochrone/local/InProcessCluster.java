@@ -61,7 +61,7 @@ public final class InProcessCluster implements AutoCloseable {
    * memory.
    */
   private static final ZoneNodeConfig.EngineConfig ENGINE =
-      new ZoneNodeConfig.EngineConfig(128L << 20, /* allowRamDisk= */ true);
+      new ZoneNodeConfig.EngineConfig(128L << 20, /* allowRamDisk= */ true, /* converts= */ false);
 
   /** Slow requests are not logged, because all nodes share the console of this process. */
   private static final ZoneNodeConfig.Observability OBSERVABILITY =

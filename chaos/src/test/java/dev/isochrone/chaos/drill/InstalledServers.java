@@ -27,7 +27,7 @@ public final class InstalledServers {
         classPath(),
         archive(),
         List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
-        new NodeFile.Engine(/* cache= */ null, /* allowRamDisk= */ true));
+        new NodeFile.Engine(/* cache= */ null, /* allowRamDisk= */ true, /* convert= */ null));
   }
 
   /** Returns the class data archive for {@link #classPath}, if the build has created it. */

@@ -438,7 +438,8 @@ class BadInputTest {
             .with(
                 draft ->
                     draft.engine =
-                        new ZoneNodeConfig.EngineConfig(16L << 20, /* allowRamDisk= */ true)),
+                        new ZoneNodeConfig.EngineConfig(
+                            16L << 20, /* allowRamDisk= */ true, /* converts= */ false)),
         directory,
         new ZoneNode.Clocks(PhysicalClock.system(), Ticker.system()),
         NodeSql::new,

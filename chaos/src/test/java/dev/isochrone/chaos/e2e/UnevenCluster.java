@@ -102,7 +102,8 @@ final class UnevenCluster implements AutoCloseable {
                 .with(
                     draft ->
                         draft.engine =
-                            new ZoneNodeConfig.EngineConfig(64L << 20, /* allowRamDisk= */ true))
+                            new ZoneNodeConfig.EngineConfig(
+                                64L << 20, /* allowRamDisk= */ true, /* converts= */ false))
                 .with(
                     draft ->
                         draft.observability =

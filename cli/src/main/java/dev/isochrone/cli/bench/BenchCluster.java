@@ -58,7 +58,7 @@ public final class BenchCluster implements AutoCloseable {
             NodeCommandLine.ofThisProcess(
                 Program.MAIN_CLASS,
                 Stream.concat(SERVER_OPTIONS.stream(), jvmOptions.stream()).toList(),
-                new NodeFile.Engine(/* cache= */ null, null)));
+                new NodeFile.Engine(/* cache= */ null, null, /* convert= */ null)));
     BenchCluster cluster =
         new BenchCluster(processes, dir.isPresent() ? Optional.empty() : Optional.of(data));
     try {

@@ -55,7 +55,8 @@ public final class LocalClusterOption {
     return NodeCommandLine.ofThisProcess(
         Program.MAIN_CLASS,
         options,
-        new NodeFile.Engine(ByteSize.parse("32MiB"), /* allowRamDisk= */ true));
+        new NodeFile.Engine(
+            ByteSize.parse("32MiB"), /* allowRamDisk= */ true, /* convert= */ null));
   }
 
   /** Opens the cluster in the directory. */

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.boot;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -89,6 +90,9 @@ public record NodeContext(
     checkTables(directory, /* isNewCluster= */ data.cluster().isEmpty());
     if (data.isOfOlderRelease()) {
       data.accept(directory.cluster().id());
+    }
+    if (data.cluster().isEmpty() || config.engine().converts()) {
+      data.raiseFormatLevel(FormatFeature.RUNS.level()); // Runs concern no other node.
     }
     data.bind(directory.cluster().id());
     return new NodeContext(data, self, () -> directory, ControllerLink.NONE);

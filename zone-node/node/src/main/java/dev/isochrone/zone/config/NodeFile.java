@@ -107,11 +107,14 @@ public record NodeFile(
   }
 
   /** See {@link ZoneNodeConfig.EngineConfig}. */
-  public record Engine(@Nullable ByteSize cache, @Nullable Boolean allowRamDisk) {
+  public record Engine(
+      @Nullable ByteSize cache, @Nullable Boolean allowRamDisk, @Nullable Boolean convert) {
     ZoneNodeConfig.EngineConfig config() {
       ZoneNodeConfig.EngineConfig defaults = ZoneNodeConfig.EngineConfig.DEFAULT;
       return new ZoneNodeConfig.EngineConfig(
-          bytes(cache, defaults.cacheBytes()), or(allowRamDisk, defaults.allowRamDisk()));
+          bytes(cache, defaults.cacheBytes()),
+          or(allowRamDisk, defaults.allowRamDisk()),
+          or(convert, defaults.converts()));
     }
   }
 

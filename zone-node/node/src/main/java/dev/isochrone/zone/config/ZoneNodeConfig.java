@@ -64,9 +64,11 @@ public record ZoneNodeConfig(
    * @param cacheBytes shared by all partitions of the process; the first store to open sets it
    * @param allowRamDisk allows the data directory on a file system in memory, and disables the
    *     warning about temporary directories; for demos and tests
+   * @param converts whether a node without controllers moves the rows of an earlier release into
+   *     runs
    */
-  public record EngineConfig(long cacheBytes, boolean allowRamDisk) {
-    public static final EngineConfig DEFAULT = new EngineConfig(128L << 20, false);
+  public record EngineConfig(long cacheBytes, boolean allowRamDisk, boolean converts) {
+    public static final EngineConfig DEFAULT = new EngineConfig(128L << 20, false, false);
   }
 
   /**

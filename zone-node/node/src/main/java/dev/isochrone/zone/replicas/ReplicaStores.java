@@ -95,6 +95,10 @@ public final class ReplicaStores {
     }
   }
 
+  private boolean mayHaveRuns() {
+    return FormatFeature.RUNS.isOn(context.data().formatLevel());
+  }
+
   private Keyring keys() {
     return context.replicaContext().keys();
   }
@@ -102,11 +106,8 @@ public final class ReplicaStores {
   private ReplicaFiles files(Path replicaDirectory) {
     ZoneNodeConfig.EngineConfig engine = context.config().engine();
     MemoryBudget memory = context.config().memory();
-    // A cluster without controllers never reaches the level of runs, so Xodus has its rows.
-    long cacheBytes =
-        context.controllers().hasControllers()
-            ? memory.xodusCacheBytes()
-            : memory.engineCacheBytes();
+    boolean keepsRowsInXodus = !context.controllers().hasControllers() && !mayHaveRuns();
+    long cacheBytes = keepsRowsInXodus ? memory.engineCacheBytes() : memory.xodusCacheBytes();
     return new ReplicaFiles(
         replicaDirectory,
         FileOperations.ofThisMachine(),
@@ -115,7 +116,7 @@ public final class ReplicaStores {
             FileOperations.ofThisMachine(),
             OpenFiles.OF_PROCESS,
             keys(),
-            () -> FormatFeature.RUNS.isOn(context.formatLevel())));
+            this::mayHaveRuns));
   }
 
   private HistoryConfig history(Path replicaDirectory) {

@@ -216,7 +216,8 @@ class FirstStartTest {
             .with(
                 draft ->
                     draft.engine =
-                        new ZoneNodeConfig.EngineConfig(16L << 20, /* allowRamDisk= */ true));
+                        new ZoneNodeConfig.EngineConfig(
+                            16L << 20, /* allowRamDisk= */ true, /* converts= */ false));
     Optional<Path> keys = Optional.of(keysFile(id)).filter(Files::exists);
     return config.with(
         draft ->

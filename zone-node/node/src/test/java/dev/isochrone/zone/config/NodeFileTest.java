@@ -87,7 +87,8 @@ class NodeFileTest {
             config.with(
                     draft ->
                         draft.engine =
-                            new ZoneNodeConfig.EngineConfig(16L << 20, /* allowRamDisk= */ true))
+                            new ZoneNodeConfig.EngineConfig(
+                                16L << 20, /* allowRamDisk= */ true, /* converts= */ false))
                 ::refuseRamDisk)
         .doesNotThrowAnyException();
   }

@@ -255,13 +255,22 @@ public final class PartitionStore implements AutoCloseable {
    * reader that has seen a version never sees an older one afterwards.
    */
   public Optional<StoredRow> newest(StoredKey key) {
+    return find(key, /* caches= */ true);
+  }
+
+  /** Like {@link #newest}, for a row that is about to be replaced, and so not worth caching. */
+  public Optional<StoredRow> newestToReplace(StoredKey key) {
+    return find(key, /* caches= */ false);
+  }
+
+  private Optional<StoredRow> find(StoredKey key, boolean caches) {
 
     while (true) {
       MemtableView view = source.readableView();
       StoredRow inMemory = view.newest(key);
       Optional<StoredRow> row =
           inMemory == null
-              ? engine.row(key).map(entry -> KeyedRow.of(entry).row())
+              ? engine.row(key, caches).map(entry -> KeyedRow.of(entry).row())
               : inMemory.isRemoved() ? Optional.empty() : Optional.of(inMemory);
       if (view.installCount() == source.view().installCount()) {
         return row;

@@ -42,7 +42,7 @@ public final class PartitionRows {
 
   /** The newest version of the row; its checksum is not verified. */
   public Optional<StoredRow> newest(StoredKey key) {
-    return store.newest(key);
+    return store.newestToReplace(key);
   }
 
   /** The conflict record of a version, if there is one. */

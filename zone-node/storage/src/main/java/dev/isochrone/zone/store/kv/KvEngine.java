@@ -20,8 +20,12 @@ public interface KvEngine extends AutoCloseable {
    */
   KvSnapshot snapshot();
 
-  /** Reads {@link KvSnapshot#row} from the current content. */
-  default Optional<KvEntry> row(StoredKey key) {
+  /**
+   * Reads {@link KvSnapshot#row} from the current content.
+   *
+   * @param caches whether the row is worth keeping in memory
+   */
+  default Optional<KvEntry> row(StoredKey key, boolean caches) {
     try (KvSnapshot snapshot = snapshot()) {
       return snapshot.row(key);
     }

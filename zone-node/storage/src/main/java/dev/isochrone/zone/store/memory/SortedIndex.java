@@ -3,6 +3,7 @@ package dev.isochrone.zone.store.memory;
 import com.google.common.primitives.Longs;
 import dev.isochrone.model.bytes.Bytes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -22,7 +23,14 @@ final class SortedIndex {
     int firstAtOrAfter(long[] ascending, int from, Bytes key);
   }
 
-  private record KeyedAddress(Bytes key, long row) {}
+  /**
+   * Has the key's first bytes as a number, which decides most comparisons without reading the key.
+   */
+  private record KeyedAddress(long head, Bytes key, long row) {
+    KeyedAddress(Bytes key, long row) {
+      this(Longs.fromByteArray(Arrays.copyOf(key.shared(), Long.BYTES)), key, row);
+    }
+  }
 
   private final long[] longRun;
   private final long[] shortRun;
@@ -67,7 +75,9 @@ final class SortedIndex {
     sorted.sort(
         (a, b) -> {
           step.run();
-          return a.key().compareTo(b.key());
+          return a.head() == b.head()
+              ? a.key().compareTo(b.key())
+              : Long.compareUnsigned(a.head(), b.head());
         });
     long[] merged = new long[ascending.length + added.length];
     int taken = 0;

@@ -5,6 +5,7 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.zone.store.kv.KvEntry;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,15 +26,15 @@ final class Block {
    */
   private final int[] bounds;
 
-  Block(Bytes encoded) throws FormatException {
-    ByteReader in = new ByteReader(encoded);
-    content = encoded.shared();
+  Block(ByteBuffer encoded) throws FormatException {
+    content = encoded.array();
+    ByteReader in = new ByteReader(content, encoded.position(), encoded.remaining());
     prefix = in.bytes().shared();
     bounds = new int[STRIDE * in.count(2)];
     for (int i = 0; i < bounds.length; i += STRIDE) {
       int keyBytes = in.count(1);
       int valueBytes = in.count(1);
-      bounds[i] = content.length - in.remaining();
+      bounds[i] = encoded.limit() - in.remaining();
       bounds[i + 1] = bounds[i] + keyBytes;
       bounds[i + 2] = bounds[i + 1] + valueBytes;
       in.skip(keyBytes + valueBytes);

@@ -2,58 +2,83 @@ package dev.isochrone.zone.store.runs;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Policy;
 import dev.isochrone.wire.cluster.ReplicaStatus;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The decoded blocks and filters of a store that were used most, within a size limit. Thread-safe.
+ * The parts of a store's runs that are in memory, within one size limit. Sections come first,
+ * because a get needs one of each run; data blocks take the rest. Thread-safe.
  */
 final class BlockCache {
-  /** Estimated size of a block's objects and map entries, in addition to its bytes. */
+  /** Estimated size of a part's objects and map entries, in addition to its bytes. */
   private static final int OVERHEAD_BYTES = 220;
 
   private record Place(long run, long offset) {}
 
-  private final Cache<Place, Object> blocks =
+  /** A section that its run points to. A lookup here would cost more than the filter saves. */
+  private record Held(int bytes, Runnable release) {}
+
+  private final Cache<Place, Block> blocks =
       Caffeine.newBuilder()
           .maximumWeight(0)
-          .<Place, Object>weigher((place, block) -> weigh(block))
+          .<Place, Block>weigher((place, block) -> OVERHEAD_BYTES + block.memoryBytes())
           .executor(Runnable::run)
           .recordStats()
           .build();
 
-  /** Returns a block from the cache, or reads it. Readers don't wait for each other. */
-  <T> T get(long run, BlockHandle handle, Class<T> type, Supplier<T> read) {
-    Place place = new Place(run, handle.offset());
-    Object block = blocks.getIfPresent(place);
-    if (block == null) {
-      block = read.get();
-      blocks.put(place, block);
-    }
-    return type.cast(block);
+  // Caffeine sees only the loads of a section. It keeps those that are loaded again and again.
+  private final Cache<Place, Held> sections =
+      Caffeine.newBuilder()
+          .maximumWeight(0)
+          .<Place, Held>weigher((place, held) -> OVERHEAD_BYTES + held.bytes())
+          .<Place, Held>removalListener(
+              (place, held, cause) -> Objects.requireNonNull(held).release().run())
+          .executor(Runnable::run)
+          .build();
+
+  @Nullable Block find(long run, BlockHandle handle) {
+    return blocks.getIfPresent(new Place(run, handle.offset()));
   }
 
-  /** Forgets the blocks of all other runs, whose past use would keep new blocks out. */
+  void add(long run, BlockHandle handle, Block block) {
+    blocks.put(new Place(run, handle.offset()), block);
+  }
+
+  /** Counts a section that a run keeps, and tells the run when to let go of it. */
+  void hold(long run, BlockHandle handle, int bytes, Runnable release) {
+    sections.put(new Place(run, handle.offset()), new Held(bytes, release));
+    fitBlocks();
+  }
+
+  /** Forgets the parts of all other runs, whose past use would keep new ones out. */
   void retain(Set<Long> runs) {
     blocks.asMap().keySet().removeIf(place -> !runs.contains(place.run()));
+    sections.asMap().keySet().removeIf(place -> !runs.contains(place.run()));
+    fitBlocks();
   }
 
   void resize(long bytesMax) {
-    blocks.policy().eviction().orElseThrow().setMaximum(bytesMax);
+    limitOf(sections).setMaximum(bytesMax);
+    fitBlocks();
+  }
+
+  private void fitBlocks() {
+    limitOf(blocks).setMaximum(Math.max(0, limitOf(sections).getMaximum() - bytesOf(sections)));
   }
 
   ReplicaStatus.RowCache counts() {
     return new ReplicaStatus.RowCache(
-        blocks.stats().hitCount(),
-        blocks.stats().missCount(),
-        blocks.policy().eviction().orElseThrow().weightedSize().orElse(0));
+        blocks.stats().hitCount(), blocks.stats().missCount(), bytesOf(blocks) + bytesOf(sections));
   }
 
-  private static int weigh(Object cached) {
-    return OVERHEAD_BYTES
-        + (cached instanceof Block block
-            ? block.memoryBytes()
-            : ((BloomFilter) cached).words().length());
+  private static long bytesOf(Cache<Place, ?> cache) {
+    return limitOf(cache).weightedSize().orElse(0);
+  }
+
+  private static Policy.Eviction<Place, ?> limitOf(Cache<Place, ?> cache) {
+    return cache.policy().eviction().orElseThrow();
   }
 }

@@ -4,12 +4,12 @@ import com.github.luben.zstd.ZstdCompressCtx;
 import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdException;
 import com.github.luben.zstd.util.Native;
-import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -56,13 +56,13 @@ final class BlockCompression {
                 .toBytes());
   }
 
-  static Bytes decompress(Bytes compressed) throws FormatException {
+  static ByteBuffer decompress(ByteBuffer compressed) throws FormatException {
     if (!IS_AVAILABLE) {
       throw new StoreException(
           Problem.SETTING,
           "the store is compressed, and Zstandard's library can't be loaded; set -DZstdTempFolder to a writable directory that allows execution");
     }
-    byte[] block = new byte[new ByteReader(compressed).nonNegativeInt("length of a block")];
+    byte[] block = new byte[compressed.getInt()];
     ZstdDecompressCtx context =
         Objects.requireNonNullElseGet(DECOMPRESSORS.poll(), ZstdDecompressCtx::new);
     try {
@@ -70,10 +70,10 @@ final class BlockCompression {
           block,
           0,
           block.length,
-          compressed.shared(),
-          Integer.BYTES,
-          compressed.length() - Integer.BYTES);
-      return Bytes.wrap(block);
+          compressed.array(),
+          compressed.position(),
+          compressed.remaining());
+      return ByteBuffer.wrap(block);
     } catch (ZstdException e) {
       throw FormatException.malformed("a compressed block: " + e.getMessage());
     } finally {

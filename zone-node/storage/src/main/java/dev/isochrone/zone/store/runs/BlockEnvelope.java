@@ -1,10 +1,10 @@
 package dev.isochrone.zone.store.runs;
 
-import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.server.encryption.DataKey;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -23,21 +23,22 @@ record BlockEnvelope(long run, Optional<DataKey> key) {
     return new ByteWriter(1 + stored.length() + Integer.BYTES)
         .u8(flag)
         .raw(stored)
-        .u32(checksum(place, stored))
+        .u32(checksum(place, ByteBuffer.wrap(stored.shared())))
         .toBytes();
   }
 
-  /** Verifies, decrypts and decompresses a block. */
-  Bytes open(long offset, Bytes block) throws FormatException {
-    ByteReader in = new ByteReader(block);
-    int flag = in.u8();
+  /** Verifies, decrypts and decompresses a block. The result may share its array. */
+  ByteBuffer open(long offset, Bytes block) throws FormatException {
+    int flag = block.at(0);
+    int end = block.length() - Integer.BYTES;
     byte[] place = place(offset, flag);
-    Bytes stored = in.raw(in.remaining() - Integer.BYTES);
-    if (in.u32() != checksum(place, stored)) {
+    ByteBuffer content = ByteBuffer.wrap(block.shared(), 1, end - 1);
+    if (ByteBuffer.wrap(block.shared()).getInt(end) != checksum(place, content)) {
       throw new FormatException(FormatException.Problem.CHECKSUM, "block");
     }
-    Bytes content =
-        key.isEmpty() ? stored : Bytes.wrap(key.get().decrypt(stored.shared(), place, 0));
+    if (key.isPresent()) {
+      content = ByteBuffer.wrap(key.get().decrypt(block.slice(1, end).shared(), place, 0));
+    }
     return flag == 0 ? content : BlockCompression.decompress(content);
   }
 
@@ -45,10 +46,10 @@ record BlockEnvelope(long run, Optional<DataKey> key) {
     return new ByteWriter(2 * Long.BYTES + 1).u64(run).u64(offset).u8(flag).toArray();
   }
 
-  private static int checksum(byte[] place, Bytes stored) {
+  private static int checksum(byte[] place, ByteBuffer stored) {
     CRC32C crc = new CRC32C();
     crc.update(place);
-    crc.update(stored.shared());
+    crc.update(stored.array(), stored.position(), stored.remaining());
     return (int) crc.getValue();
   }
 }

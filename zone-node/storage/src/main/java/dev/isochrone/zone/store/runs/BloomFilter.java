@@ -8,29 +8,41 @@ import java.nio.ByteBuffer;
  * Rules out about 99 % of the keys that a part of a run lacks. A key sets five bits of one word, so
  * a question costs one miss of the processor's cache (Putze, Sanders and Singler, 2007).
  */
-record BloomFilter(Bytes words) {
+final class BloomFilter {
   private static final int KEYS_PER_WORD = 5;
+
+  private final long[] words;
+
+  BloomFilter(ByteBuffer encoded) {
+    words = new long[encoded.remaining() / Long.BYTES];
+    encoded.asLongBuffer().get(words);
+  }
 
   static long hash(Bytes key) {
     return Murmur3.of(key).low();
   }
 
-  static BloomFilter of(long[] hashes) {
-    ByteBuffer words = ByteBuffer.allocate(Long.BYTES * (1 + hashes.length / KEYS_PER_WORD));
+  /** Encodes the filter of the keys with these hashes. */
+  static Bytes encode(long[] hashes) {
+    long[] words = new long[1 + hashes.length / KEYS_PER_WORD];
     for (long hash : hashes) {
-      int at = offsetOf(hash, words.capacity());
-      words.putLong(at, words.getLong(at) | bitsOf(hash));
+      words[wordOf(hash, words.length)] |= bitsOf(hash);
     }
-    return new BloomFilter(Bytes.wrap(words.array()));
+    ByteBuffer encoded = ByteBuffer.allocate(Long.BYTES * words.length);
+    encoded.asLongBuffer().put(words);
+    return Bytes.wrap(encoded.array());
   }
 
   boolean mayContain(long hash) {
-    return (bitsOf(hash) & ~ByteBuffer.wrap(words.shared()).getLong(offsetOf(hash, words.length())))
-        == 0;
+    return (bitsOf(hash) & ~words[wordOf(hash, words.length)]) == 0;
   }
 
-  private static int offsetOf(long hash, int bytes) {
-    return Long.BYTES * (int) (((hash >>> Integer.SIZE) * (bytes / Long.BYTES)) >>> Integer.SIZE);
+  int memoryBytes() {
+    return Long.BYTES * words.length;
+  }
+
+  private static int wordOf(long hash, int words) {
+    return (int) (((hash >>> Integer.SIZE) * words) >>> Integer.SIZE);
   }
 
   /** A shift uses only the lowest six bits of its distance. */

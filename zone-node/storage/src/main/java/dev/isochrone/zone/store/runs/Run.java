@@ -11,6 +11,7 @@ import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,19 +44,24 @@ final class Run {
     }
   }
 
+  private record Section(Block index, BloomFilter filter) {}
+
   private final RunFiles files;
   private final Description description;
   private final BlockEnvelope envelope;
   private final Path file;
   private final Block root;
 
+  /** Null for those that the cache does not hold. */
+  private final AtomicReferenceArray<@Nullable Section> sections;
+
   Run(RunFiles files, Description description, BlockEnvelope envelope) {
     this.files = files;
     this.description = description;
     this.envelope = envelope;
     this.file = files.path(description.number());
-    BlockHandle last = description.root();
-    this.root = files.read(file, last, stored -> new Block(envelope.open(last.offset(), stored)));
+    this.root = read(description.root());
+    this.sections = new AtomicReferenceArray<>(root.size());
   }
 
   Description description() {
@@ -78,15 +84,15 @@ final class Run {
    * The value of a key; null if the run has no entry for it.
    *
    * @param hash the key's {@link BloomFilter#hash}
+   * @param caches whether a block from the disk is kept
    */
-  @Nullable Bytes get(Bytes key, long hash) {
-    int section = root.seek(key);
-    if (section == root.size()
-        || !cached(filterOf(section), BloomFilter.class, BloomFilter::new).mayContain(hash)) {
+  @Nullable Bytes get(Bytes key, long hash, boolean caches) {
+    int number = root.seek(key);
+    Section section = number == root.size() ? null : section(number);
+    if (section == null || !section.filter().mayContain(hash)) {
       return null;
     }
-    Block index = child(root, section, /* usesCache= */ true);
-    Block data = child(index, index.seek(key), /* usesCache= */ true);
+    Block data = data(childOf(section.index(), section.index().seek(key)), caches);
     int position = data.seek(key);
     return data.key(position).equals(key) ? data.value(position) : null;
   }
@@ -100,10 +106,9 @@ final class Run {
   void verify(Runnable step) {
     long found = 0;
     for (int section = 0; section < root.size(); section++) {
-      BloomFilter unused = read(filterOf(section), BloomFilter::new);
-      Block index = child(root, section, /* usesCache= */ false);
+      Block index = readSection(section).index();
       for (int i = 0; i < index.size(); i++) {
-        found += child(index, i, /* usesCache= */ false).size();
+        found += read(childOf(index, i)).size();
         step.run();
       }
     }
@@ -114,22 +119,44 @@ final class Run {
     }
   }
 
-  private BlockHandle filterOf(int section) {
-    return BlockHandle.decode(root.value(section), 1);
+  private Section section(int number) {
+    Section held = sections.get(number);
+    if (held != null) {
+      return held;
+    }
+    Section section = readSection(number);
+    if (sections.compareAndSet(number, null, section)) {
+      int bytes = section.index().memoryBytes() + section.filter().memoryBytes();
+      files.cache().hold(number(), childOf(root, number), bytes, () -> sections.set(number, null));
+    }
+    return section;
   }
 
-  private Block child(Block parent, int position, boolean usesCache) {
-    BlockHandle handle = BlockHandle.decode(parent.value(position), 0);
-    return usesCache ? cached(handle, Block.class, Block::new) : read(handle, Block::new);
+  private Section readSection(int number) {
+    BlockHandle filter = BlockHandle.decode(root.value(number), 1);
+    return new Section(
+        read(childOf(root, number)),
+        files.read(
+            file, filter, stored -> new BloomFilter(envelope.open(filter.offset(), stored))));
   }
 
-  private <T> T cached(BlockHandle handle, Class<T> type, RunFiles.Decoder<T> decoder) {
-    return files.cache().get(number(), handle, type, () -> read(handle, decoder));
+  private Block data(BlockHandle handle, boolean caches) {
+    Block block = files.cache().find(number(), handle);
+    if (block == null) {
+      block = read(handle);
+      if (caches) {
+        files.cache().add(number(), handle, block);
+      }
+    }
+    return block;
   }
 
-  private <T> T read(BlockHandle handle, RunFiles.Decoder<T> decoder) {
-    return files.read(
-        file, handle, stored -> decoder.decode(envelope.open(handle.offset(), stored)));
+  private Block read(BlockHandle handle) {
+    return files.read(file, handle, stored -> new Block(envelope.open(handle.offset(), stored)));
+  }
+
+  private static BlockHandle childOf(Block parent, int position) {
+    return BlockHandle.decode(parent.value(position), 0);
   }
 
   /** Walks the tree depth first. */
@@ -169,8 +196,13 @@ final class Run {
           level--;
         } else if (level == DATA) {
           return new KvEntry(block.key(position), block.value(position));
+        } else if (blocksRead++ >= CACHED_BLOCKS_PER_SCAN) {
+          enter(read(childOf(block, position)));
         } else {
-          enter(child(block, position, blocksRead++ < CACHED_BLOCKS_PER_SCAN));
+          enter(
+              level == 0
+                  ? section(position).index()
+                  : data(childOf(block, position), /* caches= */ true));
         }
       }
       return endOfData();

@@ -2,6 +2,7 @@ package dev.isochrone.zone.store.runs;
 
 import com.google.common.collect.Iterables;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.store.kv.ColumnFamily;
@@ -71,12 +72,13 @@ final class RunEngine implements FileEngine {
   }
 
   @Override
-  public Optional<KvEntry> row(StoredKey key) {
+  public Optional<KvEntry> row(StoredKey key, boolean caches) {
+    Bytes inRuns = RunKeys.of(ColumnFamily.ROWS, key.bytes());
     return commits.read(
         list ->
             list.isComplete()
-                ? RunSnapshot.find(list, RunKeys.of(ColumnFamily.ROWS, key.bytes()))
-                : FileEngine.super.row(key));
+                ? list.get(inRuns, caches).map(value -> RunKeys.toEngine(inRuns, value))
+                : FileEngine.super.row(key, caches));
   }
 
   @Override

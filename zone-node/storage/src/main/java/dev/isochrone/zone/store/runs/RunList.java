@@ -77,7 +77,11 @@ record RunList(List<RunStack> stacks, Optional<Bytes> unconverted) {
   }
 
   Optional<Bytes> get(Bytes key) {
-    return stacks.isEmpty() ? Optional.empty() : stacks.get(positionOf(key)).get(key);
+    return get(key, /* caches= */ true);
+  }
+
+  Optional<Bytes> get(Bytes key, boolean caches) {
+    return stacks.isEmpty() ? Optional.empty() : stacks.get(positionOf(key)).get(key, caches);
   }
 
   /** The entries at or above {@code from} and below {@code to}. Lazy. */

@@ -46,12 +46,10 @@ final class RunSnapshot implements KvSnapshot {
 
   @Override
   public Optional<KvEntry> row(StoredKey key) {
-    return list.isComplete()
-        ? find(list, RunKeys.of(ColumnFamily.ROWS, key.bytes()))
-        : records.row(key);
+    return list.isComplete() ? find(RunKeys.of(ColumnFamily.ROWS, key.bytes())) : records.row(key);
   }
 
-  static Optional<KvEntry> find(RunList list, Bytes key) {
+  private Optional<KvEntry> find(Bytes key) {
     return list.get(key).map(value -> RunKeys.toEngine(key, value));
   }
 
@@ -103,7 +101,7 @@ final class RunSnapshot implements KvSnapshot {
   }
 
   private KvEntry rowOf(KvEntry tuple) {
-    return find(list, RunKeys.rowOf(tuple))
+    return find(RunKeys.rowOf(tuple))
         .orElseThrow(
             () ->
                 files.damaged(

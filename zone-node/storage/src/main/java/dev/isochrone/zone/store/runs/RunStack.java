@@ -38,10 +38,10 @@ record RunStack(Bytes from, List<Run> runs) {
     return new RunStack(from, runs.subList(0, count));
   }
 
-  Optional<Bytes> get(Bytes key) {
+  Optional<Bytes> get(Bytes key, boolean caches) {
     long hash = BloomFilter.hash(key);
     for (Run run : runs) {
-      Bytes value = run.get(key, hash);
+      Bytes value = run.get(key, hash, caches);
       if (value != null) {
         return value.isEmpty() ? Optional.empty() : Optional.of(value);
       }

@@ -87,9 +87,8 @@ final class RunWriter implements AutoCloseable {
     if (!data.isEmpty()) {
       endBlock();
     }
-    BloomFilter filter = BloomFilter.of(Arrays.copyOf(hashes, sectionKeys));
-    root.add(
-        new KvEntry(lastKey, BlockHandle.encode(write(index.finish()), write(filter.words()))));
+    Bytes filter = BloomFilter.encode(Arrays.copyOf(hashes, sectionKeys));
+    root.add(new KvEntry(lastKey, BlockHandle.encode(write(index.finish()), write(filter))));
     sectionKeys = 0;
   }
 

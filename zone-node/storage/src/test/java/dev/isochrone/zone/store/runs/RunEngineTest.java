@@ -164,7 +164,10 @@ class RunEngineTest {
 
   /** Gives a row a higher or a lower version, or removes it if the value is empty. */
   private void replace(StoredKey key, Bytes value, RandomGenerator random, List<KvChange> changes) {
-    model.row(key).ifPresent(old -> changes.add(new KvChange.Delete(ColumnFamily.ROWS, old.key())));
+    model
+        .snapshot()
+        .row(key)
+        .ifPresent(old -> changes.add(new KvChange.Delete(ColumnFamily.ROWS, old.key())));
     if (!value.isEmpty()) {
       changes.add(new KvChange.Put(ColumnFamily.ROWS, versionOf(key, random), value));
     }
