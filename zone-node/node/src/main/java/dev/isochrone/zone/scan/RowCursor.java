@@ -1,5 +1,6 @@
 package dev.isochrone.zone.scan;
 
+import dev.isochrone.model.key.ScanDirection;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterators;
@@ -16,7 +17,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks a range of a replica's rows as of a time, ascending by stored key. Scans, transactions and
+ * Walks a range of a replica's rows as of a time, in the range's order. Scans, transactions and
  * SQL's fragments all read through it. It stops at every stored key, also at one without a row for
  * this reader, so that callers can bound their work. Blocks on the disk; not thread-safe.
  */
@@ -40,9 +41,14 @@ public final class RowCursor {
   private @Nullable StoredKey last;
 
   public RowCursor(Source source, StoredKeyRange range, Filter filter) {
+    this(source, range, ScanDirection.ASCENDING, filter);
+  }
+
+  /** Only a range {@linkplain StoredKeyRange#isByTuple by tuple} can descend. */
+  public RowCursor(Source source, StoredKeyRange range, ScanDirection direction, Filter filter) {
     this.source = source;
     this.filter = filter;
-    this.stored = Iterators.peekingIterator(source.snapshot().rows(range));
+    this.stored = Iterators.peekingIterator(source.snapshot().rows(range, direction));
   }
 
   public boolean hasKey() {
