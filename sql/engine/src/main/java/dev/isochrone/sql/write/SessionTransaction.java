@@ -41,6 +41,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Order;
 
 /**
  * The transaction of a session. It adds {@code TRUNCATE} and {@link PendingChecks}, and lifts the
@@ -354,6 +355,20 @@ public final class SessionTransaction implements StoreTransaction {
   public Iterator<Row> scan(TableSpec table, List<ScanRange> ranges, Guard guard) {
     checkLocal(table, ranges);
     return onRead(table, guard) ? Collections.emptyIterator() : inner.scan(table, ranges, guard);
+  }
+
+  @Override
+  public boolean canScanInOrder(TableSpec table) {
+    return inner.canScanInOrder(table);
+  }
+
+  @Override
+  public Iterator<Row> scanInOrder(
+      TableSpec table, List<ScanRange> ranges, Order order, Guard guard) {
+    checkLocal(table, ranges);
+    return onRead(table, guard)
+        ? Collections.emptyIterator()
+        : inner.scanInOrder(table, ranges, order, guard);
   }
 
   @Override

@@ -1,11 +1,11 @@
 package dev.isochrone.zone.scan;
 
-import dev.isochrone.model.key.ScanDirection;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.RefusedException;

@@ -49,14 +49,23 @@ public final class OwnSlots {
         metadata.parts().split().hasHappened() && !metadata.identity().orElseThrow().contains(key));
   }
 
-  /** Refuses a range of one table if a part of it was given away. */
+  /**
+   * Refuses a range of one table if a part of it was given away. A range by tuple names no slots,
+   * so its reader must check them.
+   */
   public static Optional<Refusal> check(PartitionMetadata metadata, StoredKeyRange keys) {
-    if (!metadata.parts().split().hasHappened() || keys.isEmpty()) {
+    if (!metadata.parts().split().hasHappened() || keys.isEmpty() || keys.isByTuple()) {
       return Optional.empty();
     }
     int first = slotOf(keys.from(), SlotRange.ALL.first());
     int last = Math.max(first, slotOf(keys.to(), SlotRange.ALL.last()));
-    return refuseIf(!metadata.identity().orElseThrow().covers(new SlotRange(first, last)));
+    return check(metadata, new SlotRange(first, last));
+  }
+
+  /** Refuses slots unless the replica serves them all. */
+  public static Optional<Refusal> check(PartitionMetadata metadata, SlotRange slots) {
+    return refuseIf(
+        metadata.parts().split().hasHappened() && !metadata.identity().orElseThrow().covers(slots));
   }
 
   private static int slotOf(Bytes bound, int otherwise) {

@@ -2,6 +2,7 @@ package dev.isochrone.zone.sql;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
@@ -38,6 +39,7 @@ import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.sql.fragment.FragmentPages;
 import dev.isochrone.zone.sql.fragment.Gather;
 import dev.isochrone.zone.store.history.RowHistory;
+import dev.isochrone.zone.transaction.coordinator.OrderedScan;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.coordinator.WriteMark;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
@@ -59,6 +61,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Order;
 
 /**
  * A transaction of SQL. It checks grants, and chooses how to reach the rows. Not thread-safe.
@@ -443,8 +446,7 @@ final class NodeTransaction implements StoreTransaction {
                       view,
                       deadline -> transaction.scan(view, table, range, resume, rowsMax, deadline)));
           return new PagedRows.Page(
-              Lists.transform(page.rows(), row -> new Row(row.key(), row.document().orElseThrow())),
-              page.resume());
+              Lists.transform(page.rows(), NodeTransaction::liveRow), page.resume());
         });
   }
 
@@ -457,6 +459,46 @@ final class NodeTransaction implements StoreTransaction {
     return Iterators.transform(
         Outputs.read(compute(all), 2),
         row -> decode((Bytes) requireNonNull(row[0]), (Bytes) requireNonNull(row[1])));
+  }
+
+  @Override
+  public boolean canScanInOrder(TableSpec table) {
+    return FormatFeature.ORDERED_READS.isOn(context.node().formatLevel())
+        && isStrong()
+        && table.attributes().isTransactional();
+  }
+
+  @Override
+  public Iterator<Row> scanInOrder(
+      TableSpec table, List<ScanRange> wanted, Order order, Guard guard) {
+    if (!canScanInOrder(table)) {
+      return StoreTransaction.super.scanInOrder(table, wanted, order, guard);
+    }
+    grants.scan(table, wanted, guard, options.level());
+    List<ScanRange> ranges = possible(table, wanted);
+    Transaction.View view = view(table, guard);
+    var scan =
+        new OrderedScan(
+            begun().transaction(),
+            view,
+            new OrderedScan.Request(
+                table, ranges, order.skipped(), order.direction(), order.rowsExpected()));
+    return new AbstractIterator<>() {
+      private Iterator<Transaction.Row> page = Collections.emptyIterator();
+
+      @Override
+      protected @Nullable Row computeNext() {
+        while (!page.hasNext() && !scan.hasEnded()) {
+          context.requireCurrent(table);
+          page = SqlErrors.valueOf(awaitRead(view, scan::next)).iterator();
+        }
+        return page.hasNext() ? liveRow(page.next()) : endOfData();
+      }
+    };
+  }
+
+  private static Row liveRow(Transaction.Row row) {
+    return new Row(row.key(), row.document().orElseThrow());
   }
 
   private static Row decode(Bytes key, Bytes document) {

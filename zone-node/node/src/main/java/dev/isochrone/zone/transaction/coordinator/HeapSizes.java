@@ -11,6 +11,9 @@ final class HeapSizes {
   /** A {@link BufferedWrite} in a list. */
   static final long WRITE = 56;
 
+  /** The entry of a written row in the order of tuples. */
+  static final long ORDERED_ROW = 40;
+
   static final long PAYLOAD = 48;
 
   /** A mark, with the name of its savepoint. */

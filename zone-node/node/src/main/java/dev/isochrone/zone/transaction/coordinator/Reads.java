@@ -6,6 +6,7 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
@@ -42,6 +43,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -236,6 +238,44 @@ final class Reads {
   }
 
   /**
+   * Reads the first rows of several ranges at once. Partitions of one log need no survey: the first
+   * reply names their time, and they are asked again only if a write came between the replies.
+   *
+   * @param partitions all that the scan will read
+   * @param scansAt the calls of {@link Call.Scan} for a time
+   */
+  Step<List<Reply.Rows>> scanAll(
+      Set<OriginPartition> partitions,
+      Function<HlcTimestamp, List<RoundTrips.Request>> scansAt,
+      TimeLimit deadline) {
+    boolean isOneLog = partitions.stream().map(calls.routes()::log).distinct().count() == 1;
+    return survey(isOneLog ? Set.of() : partitions, deadline)
+        .then(any -> read(scansAt.apply(timeFor(partitions)), deadline))
+        .then(
+            first -> {
+              HlcTimestamp at = timeFor(partitions);
+              List<RoundTrips.Request> scans = scansAt.apply(at);
+              boolean isMixed =
+                  first.stream()
+                      .anyMatch(page -> at.isAfter(page.at()) || page.since().isAfter(at));
+              return (isMixed ? read(scans, deadline) : Step.done(first))
+                  .then(pages -> rememberAll(scans, pages, deadline).map(any -> pages));
+            });
+  }
+
+  private Step<?> rememberAll(
+      List<RoundTrips.Request> scans, List<Reply.Rows> pages, TimeLimit deadline) {
+    adopt(pages.stream().map(Reply.Rows::at).reduce(HlcTimestamp.MAX, HlcTimestamp::min));
+    for (int i = 0; i < scans.size(); i++) {
+      Call.Scan scan = (Call.Scan) scans.get(i).call();
+      Call.Range covered =
+          scan.range().withKeys(pages.get(i).covered(scan.range().keys(), scan.direction()));
+      addPage(scans.get(i).to().origin(), new Slot(covered.slots().first()), covered, pages.get(i));
+    }
+    return cover(pages.stream().map(Reply.Rows::since).reduce(latest, HlcTimestamp::max), deadline);
+  }
+
+  /**
    * The time at which to read these partitions. If they are several, it first asks one partition of
    * each log, so that no answer is above the snapshot.
    */
@@ -364,6 +404,12 @@ final class Reads {
     return cover(reply.since(), deadline);
   }
 
+  private void addPage(Origin region, Slot first, Call.Range covered, Reply.Rows page) {
+    if (hasRoomFor(Math.max(1, page.rows().size()))) {
+      addRange(region, first, covered, RowDigests.of(page.rows()));
+    }
+  }
+
   private void addRange(Origin region, Slot first, Call.Range range, Digest digest) {
     ranges.add(new ScannedRange(region, first, new Call.RangeRead(range, digest)));
     bytes += ROW_BYTES + range.keys().from().length() + range.keys().to().length();
@@ -417,10 +463,8 @@ final class Reads {
   private Step<Scanned> remember(
       Origin region, Slot first, Call.Range range, Reply.Rows page, TimeLimit deadline) {
     adopt(page.at());
-    StoredKeyRange covered = page.covered(range.keys());
-    if (hasRoomFor(Math.max(1, page.rows().size()))) {
-      addRange(region, first, new Call.Range(covered, range.homes()), RowDigests.of(page.rows()));
-    }
+    StoredKeyRange covered = page.covered(range.keys(), ScanDirection.ASCENDING);
+    addPage(region, first, range.withKeys(covered), page);
     return cover(page.since(), deadline)
         .map(any -> new Scanned(page.rows(), covered, page.cutAfter()));
   }

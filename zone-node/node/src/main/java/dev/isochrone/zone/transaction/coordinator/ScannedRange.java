@@ -5,6 +5,8 @@ import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.scan.ScanSegment;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.transaction.protocol.Call;
@@ -23,7 +25,7 @@ record ScannedRange(Origin region, Slot first, Call.RangeRead read) {
     Call.Range range = read.range();
     Optional<ScanSegment> segment = firstSegment(routes);
     if (routes.hasMoved(routes.table(range.keys().tableId()), range.homes())
-        || segment.filter(whole -> whole.keys().equals(range.keys())).isEmpty()) {
+        || segment.filter(this::isWithin).isEmpty()) {
       throw Refusals.RANGE_MOVED.asException();
     }
     return new OriginPartition(region, segment.orElseThrow().partition());
@@ -31,26 +33,44 @@ record ScannedRange(Origin region, Slot first, Call.RangeRead read) {
 
   /** Empty if the region is gone. */
   Optional<ScanSegment> firstSegment(Routes routes) {
-    return routes
-        .directory()
-        .origin(region)
-        .map(entry -> ScanSegment.at(entry.layout(), read.range().keys(), first));
+    return routes.directory().origin(region).map(entry -> firstSegment(entry.layout()));
+  }
+
+  private ScanSegment firstSegment(Layout layout) {
+    StoredKeyRange keys = read.range().keys();
+    if (!keys.isByTuple()) {
+      return ScanSegment.at(layout, keys, first);
+    }
+    ScanSegment all = ScanSegment.at(layout, StoredKeyRange.ofTable(keys.tableId()), first);
+    return new ScanSegment(
+        all.partition(), keys, all.next().filter(read.range().slots()::contains));
+  }
+
+  private boolean isWithin(ScanSegment segment) {
+    StoredKeyRange keys = read.range().keys();
+    return keys.isByTuple() ? segment.next().isEmpty() : segment.keys().equals(keys);
   }
 
   /** Whether a split has given it to several partitions. */
   boolean isCut(Routes routes) {
-    return firstSegment(routes)
-        .filter(segment -> !segment.keys().equals(read.range().keys()))
-        .isPresent();
+    return firstSegment(routes).filter(segment -> !isWithin(segment)).isPresent();
   }
 
   ScannedRange part(Slot from, StoredKeyRange keys, Digest digest) {
-    return new ScannedRange(
-        region, from, new Call.RangeRead(new Call.Range(keys, read.range().homes()), digest));
+    return new ScannedRange(region, from, new Call.RangeRead(read.range().withKeys(keys), digest));
+  }
+
+  /** Some slots of a range by tuple, which have yet to be read. */
+  ScannedRange part(int firstSlot, int lastSlot) {
+    var range =
+        new Call.Range(
+            read.range().keys(), read.range().homes(), new SlotRange(firstSlot, lastSlot));
+    return new ScannedRange(region, new Slot(firstSlot), new Call.RangeRead(range, Digest.ZERO));
   }
 
   /** The same read, for leaders with the directory of these routes. */
   Call.RangeRead restated(Routes routes) {
-    return new Call.RangeRead(new Call.Range(read.range().keys(), routes.homes()), read.digest());
+    return new Call.RangeRead(
+        new Call.Range(read.range().keys(), routes.homes(), read.range().slots()), read.digest());
   }
 }

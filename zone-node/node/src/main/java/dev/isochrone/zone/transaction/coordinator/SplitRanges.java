@@ -2,10 +2,11 @@ package dev.isochrone.zone.transaction.coordinator;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.scan.ScanSegment;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.transaction.protocol.Call;
@@ -60,17 +61,33 @@ record SplitRanges(Calls calls, RoundTrips trips, TimeLimit deadline) {
   private Step<Step.Ok> read(ScannedRange range, List<ScannedRange> parts) {
     return calls
         .repeat(Refusals::isTransient, deadline, () -> readPage(range, parts))
-        .then(rest -> rest.isPresent() ? read(rest.get(), parts) : Step.OK);
+        .then(
+            rest -> {
+              Step<Step.Ok> previous = Step.OK;
+              for (ScannedRange each : rest) {
+                previous = previous.then(any -> read(each, parts));
+              }
+              return previous;
+            });
   }
 
-  /** Adds the first page of a range to the parts, and returns the rest of the range. */
-  private Step<Optional<ScannedRange>> readPage(ScannedRange range, List<ScannedRange> parts)
+  /**
+   * Adds the first page of a range to the parts, and returns the rest of the range. A range by
+   * tuple is first divided by slots.
+   */
+  private Step<List<ScannedRange>> readPage(ScannedRange range, List<ScannedRange> parts)
       throws RefusedException {
     Routes routes = calls.routes();
     ScanSegment segment = range.firstSegment(routes).orElseThrow(Refusals.RANGE_MOVED::asException);
+    SlotRange slots = range.read().range().slots();
+    if (segment.keys().isByTuple() && segment.next().isPresent()) {
+      int next = segment.next().get().number();
+      return Step.done(
+          List.of(range.part(slots.first(), next - 1), range.part(next, slots.last())));
+    }
     Call scan =
         new Call.Scan(
-            new Call.Range(segment.keys(), routes.homes()),
+            new Call.Range(segment.keys(), routes.homes(), slots),
             Integer.MAX_VALUE,
             new Call.Moment(HlcTimestamp.MIN, Covers.NOTHING));
     return trips
@@ -79,14 +96,17 @@ record SplitRanges(Calls calls, RoundTrips trips, TimeLimit deadline) {
         .map(
             reply -> {
               Reply.Rows page = (Reply.Rows) reply;
-              StoredKeyRange covered = page.covered(segment.keys());
+              StoredKeyRange covered = page.covered(segment.keys(), ScanDirection.ASCENDING);
               StoredKeyRange rest = range.read().range().keys().atOrAbove(covered.to());
               parts.add(range.part(range.first(), covered, RowDigests.of(page.rows())));
-              return page.cutAfter()
-                  .flatMap(StoredKey::slot)
+              return page
+                  .cutAfter()
+                  .flatMap(last -> rest.isByTuple() ? Optional.of(range.first()) : last.slot())
                   .or(segment::next)
                   .filter(any -> !rest.isEmpty())
-                  .map(next -> range.part(next, rest, Digest.ZERO));
+                  .map(next -> range.part(next, rest, Digest.ZERO))
+                  .stream()
+                  .toList();
             });
   }
 }

@@ -285,7 +285,7 @@ record Statements(
         rows, cutAfter.map(cursor::afterRow).orElseGet(cursor::afterSegment));
   }
 
-  private Transaction.Row row(StoredKey key, Key decoded, Map<StoredKey, StoredRow> found)
+  Transaction.Row row(StoredKey key, Key decoded, Map<StoredKey, StoredRow> found)
       throws RefusedException {
     BufferedWrite own = findOwn(key);
     StoredRow stored = own == null ? found.get(key) : null;
@@ -306,7 +306,7 @@ record Statements(
     }
   }
 
-  private long sizeOf(StoredKey key, Map<StoredKey, StoredRow> found) {
+  long sizeOf(StoredKey key, Map<StoredKey, StoredRow> found) {
     BufferedWrite own = findOwn(key);
     StoredRow stored = found.get(key);
     return own != null

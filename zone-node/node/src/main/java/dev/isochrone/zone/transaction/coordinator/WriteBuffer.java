@@ -19,14 +19,17 @@ import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +69,10 @@ final class WriteBuffer {
   private final Map<BufferedWrite.Target, BufferedWrite.Target> targets = new HashMap<>();
   private final SchemaVersions schemas = new SchemaVersions();
   private final Set<StoredKey> formerKeys = new HashSet<>();
+
+  /** The written rows by tuple, for the tables that were read in this order. */
+  private final Map<Integer, NavigableSet<StoredKey>> byTuple = new HashMap<>();
+
   private long nextNumber;
   private int nextSweepSize = SWEPT_WRITES_MIN;
   private long bytes;
@@ -98,8 +105,23 @@ final class WriteBuffer {
     return newest.keySet();
   }
 
-  Set<StoredKey> within(StoredKeyRange range) {
-    return newest.subMap(new StoredKey(range.from()), new StoredKey(range.to())).keySet();
+  /** The written rows of a range that is not empty, in its order. */
+  NavigableSet<StoredKey> within(StoredKeyRange range) {
+    NavigableSet<StoredKey> all =
+        range.isByTuple()
+            ? byTuple.computeIfAbsent(range.tableId(), this::sortByTuple)
+            : newest.navigableKeySet();
+    return all.subSet(
+        new StoredKey(range.from()),
+        /* fromInclusive= */ true,
+        new StoredKey(range.to()),
+        /* toInclusive= */ false);
+  }
+
+  private NavigableSet<StoredKey> sortByTuple(int tableId) {
+    NavigableSet<StoredKey> sorted = new TreeSet<>(Comparator.comparing(StoredKey::tuple));
+    sorted.addAll(within(StoredKeyRange.ofTable(tableId)));
+    return sorted;
   }
 
   boolean isEmpty() {
@@ -127,6 +149,7 @@ final class WriteBuffer {
   long heapBytes() {
     return newest.size() * HeapSizes.WRITTEN_ROW
         + keyBytes
+        + (byTuple.isEmpty() ? 0 : newest.size() * HeapSizes.ORDERED_ROW)
         + inOrder.size() * HeapSizes.WRITE
         + heapPayloadBytes
         + formerKeys.size() * HeapSizes.WRITTEN_ROW
@@ -183,6 +206,12 @@ final class WriteBuffer {
     bytes += sign * (write.bytes() - (replaced == null ? 0 : replaced.bytes()));
     keyBytes += replaced == null ? sign * write.key.bytes().length() : 0;
     heapPayloadBytes += sign * heapPayloadBytesOf(write);
+    Set<StoredKey> sorted = replaced == null ? byTuple.get(write.key.tableId()) : null;
+    if (sorted != null && sign > 0) {
+      sorted.add(write.key);
+    } else if (sorted != null) {
+      sorted.remove(write.key);
+    }
   }
 
   private static long heapPayloadBytesOf(BufferedWrite write) {

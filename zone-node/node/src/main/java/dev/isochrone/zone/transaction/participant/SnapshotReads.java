@@ -265,7 +265,7 @@ public record SnapshotReads(
 
   private Step<Reply> answer(PartitionReplica leader, Call.Scan scan, View view)
       throws RefusedException {
-    Page page = page(leader, scan.range(), view.at(), scan.rowsMax());
+    Page page = page(leader, scan, view.at());
     return Step.done(view.reply(page.rows(), page.cutAfter()));
   }
 
@@ -313,7 +313,10 @@ public record SnapshotReads(
         HomeFilter.of(routes, ranges.get(0).keys().tableId(), homes.gateway().localRegion());
     try (StoreSnapshot snapshot = leader.store().snapshot()) {
       for (Call.Range range : ranges) {
-        Step.require(OwnSlots.check(snapshot.metadata(), range.keys()));
+        Step.require(
+            range.keys().isByTuple()
+                ? OwnSlots.check(snapshot.metadata(), range.slots())
+                : OwnSlots.check(snapshot.metadata(), range.keys()));
       }
       T result = reader.read(new RowCursor.Source(snapshot, leader.store().history(), at), atHome);
       Step.require(homes.checkFence(routes));
@@ -323,21 +326,39 @@ public record SnapshotReads(
     }
   }
 
-  private Page page(PartitionReplica leader, Call.Range range, HlcTimestamp at, int rowsMax)
+  private Page page(PartitionReplica leader, Call.Scan scan, HlcTimestamp at)
       throws RefusedException {
+    Call.Range range = scan.range();
     RangeReader<Page> reader =
-        (source, atHome) -> page(new RowCursor(source, range.keys(), atHome), rowsMax);
+        (source, atHome) ->
+            page(
+                new RowCursor(source, range.keys(), scan.direction(), inSlots(range, atHome)),
+                scan);
     return read(leader, List.of(range), at, reader);
   }
 
-  private static Page page(RowCursor cursor, int rowsMax) throws RefusedException {
+  /** A store can have rows that it has given away, or does not serve yet. */
+  private static RowCursor.Filter inSlots(Call.Range range, RowCursor.Filter atHome) {
+    return range.keys().isByTuple()
+        ? key -> range.slots().contains(key.slot().orElseThrow()) && atHome.test(key)
+        : atHome;
+  }
+
+  /** Other leaders return the rows that a scan by tuple passes, and those may be all it needs. */
+  private static long examinedMax(Call.Scan scan) {
+    return scan.range().keys().isByTuple()
+        ? Math.min(EXAMINED_MAX, 64 + 4L * scan.rowsMax())
+        : EXAMINED_MAX;
+  }
+
+  private static Page page(RowCursor cursor, Call.Scan scan) throws RefusedException {
     List<KeyedRow> rows = new ArrayList<>();
     long bytes = 0;
     for (int examined = 0, live = 0;
         cursor.hasKey()
-            && examined < EXAMINED_MAX
-            && live < rowsMax
-            && bytes < TransactionLimits.ANSWER_BYTES_MAX;
+            && examined < examinedMax(scan)
+            && live < scan.rowsMax()
+            && bytes < scan.bytesMax();
         examined++) {
       KeyedRow found = cursor.row();
       cursor.advance();
@@ -355,7 +376,10 @@ public record SnapshotReads(
     Digest digest = Digest.ZERO;
     Optional<StoredKeyRange> rest = Optional.of(whole.keys());
     while (rest.isPresent()) {
-      Page page = page(leader, new Call.Range(rest.get(), whole.homes()), at, Integer.MAX_VALUE);
+      var scan =
+          new Call.Scan(
+              whole.withKeys(rest.get()), Integer.MAX_VALUE, new Call.Moment(at, Covers.PARTITION));
+      Page page = page(leader, scan, at);
       rest = page.cutAfter().map(whole.keys()::after);
       digest = digest.plus(RowDigests.of(page.rows()));
     }

@@ -4,9 +4,11 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.SlotRange;
@@ -50,8 +52,17 @@ public sealed interface Call {
    * The rows of a range that have their home in the leader's region.
    *
    * @param homes the leader's directory must have the same
+   * @param slots those whose rows belong to a range by tuple; ignored in a range by slot
    */
-  record Range(StoredKeyRange keys, HomesVersion homes) {}
+  record Range(StoredKeyRange keys, HomesVersion homes, SlotRange slots) {
+    public Range(StoredKeyRange keys, HomesVersion homes) {
+      this(keys, homes, SlotRange.ALL);
+    }
+
+    public Range withKeys(StoredKeyRange others) {
+      return new Range(others, homes, slots);
+    }
+  }
 
   /** A range, with the digest of the keys and versions that a scan found there. */
   record RangeRead(Range range, Digest digest) {}
@@ -100,8 +111,18 @@ public sealed interface Call {
   /** Reads rows without locks. Answers with {@link Reply.Rows}. */
   record Get(List<StoredKey> keys, Moment moment) implements Call {}
 
-  /** Reads the first rows of a range. Answers with {@link Reply.Rows}. */
-  record Scan(Range range, int rowsMax, Moment moment) implements Call {}
+  /**
+   * Reads the first rows of a range. Answers with {@link Reply.Rows}. Another direction or size
+   * than the default needs {@code ORDERED_READS}, as does a range by tuple.
+   *
+   * @param bytesMax the answer ends after the row that reaches this size
+   */
+  record Scan(Range range, int rowsMax, Moment moment, ScanDirection direction, int bytesMax)
+      implements Call {
+    public Scan(Range range, int rowsMax, Moment moment) {
+      this(range, rowsMax, moment, ScanDirection.ASCENDING, TransactionLimits.ANSWER_BYTES_MAX);
+    }
+  }
 
   /**
    * Confirms that earlier reads would find the same at a later time. Answers with {@link

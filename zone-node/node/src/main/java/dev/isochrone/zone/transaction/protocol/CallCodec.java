@@ -6,10 +6,12 @@ import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.partition.rows.MutationCodec;
 import dev.isochrone.zone.partition.rows.RowCommand;
@@ -37,7 +39,7 @@ public final class CallCodec {
     if (call instanceof Call.Get get) {
       write(keys(out.u8(1), get.keys()), get.moment());
     } else if (call instanceof Call.Scan scan) {
-      write(write(out.u8(2), scan.range()).u32(scan.rowsMax()), scan.moment());
+      write(out.u8(2), scan);
     } else if (call instanceof Call.Recheck recheck) {
       rangeReads(MutationCodec.write(out.u8(3), recheck.rows()), recheck.ranges())
           .hlc(recheck.at());
@@ -89,7 +91,7 @@ public final class CallCodec {
     Call call =
         switch (kind) {
           case 1 -> new Call.Get(in.list(1, CallCodec::key), moment(in));
-          case 2 -> new Call.Scan(range(in), in.nonNegativeInt("rows"), moment(in));
+          case 2 -> scan(in);
           case 3 ->
               new Call.Recheck(MutationCodec.read(in), in.list(1, CallCodec::rangeRead), in.hlc());
           case 4 -> new Call.Lock(TransactionId.read(in), in.list(1, CallCodec::key));
@@ -161,6 +163,17 @@ public final class CallCodec {
         };
     in.checkEnd("reply");
     return reply;
+  }
+
+  private static Call scan(ByteReader in) throws FormatException {
+    Call.Range range = range(in);
+    int rowsMax = in.nonNegativeInt("rows");
+    Call.Moment moment = moment(in);
+    if (in.remaining() == 0) {
+      return new Call.Scan(range, rowsMax, moment);
+    }
+    ScanDirection direction = in.u8() == 0 ? ScanDirection.ASCENDING : ScanDirection.DESCENDING;
+    return new Call.Scan(range, rowsMax, moment, direction, in.nonNegativeInt("bytes"));
   }
 
   private static Call prepare(ByteReader in) throws FormatException {
@@ -243,7 +256,17 @@ public final class CallCodec {
   }
 
   private static ByteWriter write(ByteWriter out, Call.Range range) {
-    return range.homes().write(out.bytes(range.keys().from()).bytes(range.keys().to()));
+    range.homes().write(out.bytes(range.keys().from()).bytes(range.keys().to()));
+    return range.keys().isByTuple()
+        ? out.u16(range.slots().first()).u16(range.slots().last())
+        : out;
+  }
+
+  private static void write(ByteWriter out, Call.Scan scan) {
+    write(write(out, scan.range()).u32(scan.rowsMax()), scan.moment());
+    if (!scan.equals(new Call.Scan(scan.range(), scan.rowsMax(), scan.moment()))) {
+      out.u8(scan.direction() == ScanDirection.ASCENDING ? 0 : 1).u32(scan.bytesMax());
+    }
   }
 
   private static ByteWriter write(ByteWriter out, Version version) {
@@ -260,7 +283,9 @@ public final class CallCodec {
   }
 
   private static Call.Range range(ByteReader in) throws FormatException {
-    return new Call.Range(new StoredKeyRange(in.bytes(), in.bytes()), HomesVersion.read(in));
+    StoredKeyRange keys = new StoredKeyRange(in.bytes(), in.bytes());
+    return new Call.Range(
+        keys, HomesVersion.read(in), keys.isByTuple() ? LockCodec.slots(in) : SlotRange.ALL);
   }
 
   private static Version version(ByteReader in) throws FormatException {

@@ -2,6 +2,7 @@ package dev.isochrone.zone.transaction.protocol;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
@@ -28,8 +29,14 @@ public sealed interface Reply {
       Optional<StoredKey> cutAfter)
       implements Reply {
     /** The part of a scan's range that this page covers. */
-    public StoredKeyRange covered(StoredKeyRange all) {
-      return cutAfter.map(last -> all.below(all.after(last).from())).orElse(all);
+    public StoredKeyRange covered(StoredKeyRange all, ScanDirection direction) {
+      return cutAfter
+          .map(
+              last ->
+                  direction == ScanDirection.ASCENDING
+                      ? all.below(all.after(last).from())
+                      : all.atOrAbove(all.positionOf(last)))
+          .orElse(all);
     }
   }
 

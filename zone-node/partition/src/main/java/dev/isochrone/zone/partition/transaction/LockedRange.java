@@ -6,7 +6,8 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKeyRange;
 
 /**
- * A range that a transaction has read. While it is locked, no row in it is written.
+ * A range that a transaction has read. While it is locked, no row in it is written. A range by
+ * tuple is locked in all slots of the partition.
  *
  * @param homeVersion that of the directory in which the range was read
  */

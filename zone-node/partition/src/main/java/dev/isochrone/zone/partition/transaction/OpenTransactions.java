@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition.transaction;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableRangeSet;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Range;
@@ -20,11 +21,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,9 +67,29 @@ public final class OpenTransactions {
 
   private record Scanner(Prepared prepared, RangeSet<Bytes> keys) {}
 
+  /** A prepare, and its written keys without their slots. They are sorted on first use. */
+  private record Tuples(Prepared prepared, Supplier<NavigableSet<Bytes>> keys) {
+    Tuples(Prepared prepared) {
+      this(
+          prepared,
+          Suppliers.memoize(
+              () ->
+                  prepared.command().mutations().stream()
+                      .filter(mutation -> !mutation.isCheck())
+                      .map(mutation -> mutation.key().withoutSlot())
+                      .collect(Collectors.toCollection(TreeSet::new))));
+    }
+
+    boolean hasAnyIn(StoredKeyRange range) {
+      Bytes first = keys.get().ceiling(range.from());
+      return first != null && first.compareTo(range.to()) < 0;
+    }
+  }
+
   private final NavigableMap<HlcTimestamp, Prepared> byTime = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, List<Prepared>> byId = new ConcurrentHashMap<>();
   private final NavigableMap<Bytes, Prepared> writers = new ConcurrentSkipListMap<>();
+  private final Map<HlcTimestamp, Tuples> tuples = new ConcurrentSkipListMap<>();
   private final Map<StoredKey, List<Prepared>> readers = new ConcurrentHashMap<>();
   private final Map<StoredKey, List<Prepared>> keyReaders = new ConcurrentHashMap<>();
   private final Set<StoredKey> removedKeys = ConcurrentHashMap.newKeySet();
@@ -162,6 +187,12 @@ public final class OpenTransactions {
 
   /** The prepares that write rows of the range. */
   public List<Prepared> writing(StoredKeyRange range) {
+    if (range.isByTuple()) {
+      return tuples.values().stream()
+          .filter(each -> each.hasAnyIn(range))
+          .map(Tuples::prepared)
+          .toList();
+    }
     Map<HlcTimestamp, Prepared> distinct = new TreeMap<>();
     if (!range.isEmpty()) {
       writers
@@ -186,7 +217,7 @@ public final class OpenTransactions {
     List<Prepared> locking = new ArrayList<>(writing(key));
     locking.addAll(readers.getOrDefault(key, List.of()));
     for (Scanner scanner : scanners.values()) {
-      if (scanner.keys().contains(key.bytes())) {
+      if (scanner.keys().contains(key.bytes()) || scanner.keys().contains(key.withoutSlot())) {
         locking.add(scanner.prepared());
       }
     }
@@ -212,6 +243,7 @@ public final class OpenTransactions {
 
   void add(Prepared prepared) {
     byTime.put(prepared.at(), prepared);
+    tuples.put(prepared.at(), new Tuples(prepared));
     byId.merge(prepared.id(), List.of(prepared), OpenTransactions::concat);
     for (Mutation mutation : prepared.command().mutations()) {
       if (mutation.isCheck()) {
@@ -251,6 +283,7 @@ public final class OpenTransactions {
         }
       }
       scanners.remove(prepared.at());
+      tuples.remove(prepared.at());
       byTime.remove(prepared.at());
     }
     byId.remove(id);

@@ -1,0 +1,263 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import com.google.common.primitives.Ints;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.TransactionLimits;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.RangeLocation;
+import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.transaction.coordinator.OrderedSource.Stored;
+import dev.isochrone.zone.transaction.coordinator.OrderedSource.Written;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads ranges of a table in the order of their keys. It needs {@code ORDERED_READS}. It holds
+ * nothing open, and is not thread-safe.
+ *
+ * <p>Each range has a source for each of its partitions in each home, and one for the transaction's
+ * writes. The sources queue by their next keys. When the first one has no rows left, a <b>round</b>
+ * reads a page for all near the front that run low. Each round asks for more than the last. A
+ * source stands for slots, so a split only divides it.
+ */
+public final class OrderedScan {
+  private static final int ROUND_SOURCES_MAX = 256;
+  private static final int ROUND_ROWS_MAX = 16_384;
+  private static final int ROUND_BYTES_MAX = 4 << 20;
+  private static final int GROWTH = 4;
+
+  /**
+   * What to read.
+   *
+   * @param ranges disjoint
+   * @param skipped the number of leading key components that the order ignores; each prefix has
+   *     them
+   * @param rowsExpected sizes the first round
+   */
+  public record Request(
+      TableSpec table,
+      List<ScanRange> ranges,
+      int skipped,
+      ScanDirection direction,
+      int rowsExpected) {}
+
+  private record Queued(Bytes position, long serial, OrderedSource source) {}
+
+  private final Transaction transaction;
+  private final Transaction.View view;
+  private final Statements statements;
+  private final Request request;
+
+  /** If a row is both stored and written, its write directly follows the stored version. */
+  private final NavigableSet<Queued> queue;
+
+  private final Set<OriginPartition> partitions = new TreeSet<>();
+  private Routes routedBy;
+  private boolean hasBegun;
+  private long serial;
+  private int roundRows;
+  private @Nullable StoredKey last;
+
+  public OrderedScan(Transaction transaction, Transaction.View view, Request request) {
+    this.transaction = transaction;
+    this.view = view;
+    this.statements = view.statements;
+    this.request = request;
+    this.routedBy = statements.calls().routes();
+    this.roundRows = Math.max(1, Math.min(request.rowsExpected(), ROUND_ROWS_MAX));
+    this.queue =
+        new TreeSet<>(
+            Comparator.comparing(Queued::position, request.direction().<Bytes>order())
+                .thenComparingInt(each -> each.source().range().number())
+                .thenComparing(each -> each.source() instanceof Written)
+                .thenComparingLong(Queued::serial));
+  }
+
+  public boolean hasEnded() {
+    return hasBegun && queue.isEmpty();
+  }
+
+  /**
+   * Reads the next rows, as a statement of the transaction. The list can be empty although rows
+   * follow. Call it again after a refusal only if that came from a leader.
+   */
+  public CompletableFuture<Outcome<List<Transaction.Row>>> next(TimeLimit deadline) {
+    return transaction.readRanges(
+        view,
+        () ->
+            statements
+                .calls()
+                .repeat(statements.reads()::isWorthRepeating, deadline, () -> fill(deadline))
+                .then(any -> statements.writes().payloads().reading(() -> Step.done(merge()))));
+  }
+
+  /** Reads a round if the first source needs one. After a refusal, it can run again. */
+  private Step<Step.Ok> fill(TimeLimit deadline) throws RefusedException {
+    Routes routes = statements.calls().routes();
+    TableSpec table = statements.current(request.table());
+    if (!hasBegun) {
+      route(sources(routes, table), routes);
+    } else if (needsRound() && !routedBy.isOf(routes.directory())) {
+      if (routes.hasMoved(table, routedBy.homes())) {
+        throw Refusals.RANGE_MOVED.asException();
+      }
+      route(queue.stream().map(Queued::source).toList(), routes);
+    }
+    return needsRound() ? readRound(deadline) : Step.OK;
+  }
+
+  private boolean needsRound() {
+    return !queue.isEmpty()
+        && queue.first().source() instanceof Stored first
+        && first.rows().isEmpty();
+  }
+
+  private List<OrderedSource> sources(Routes routes, TableSpec table) throws RefusedException {
+    List<OrderedSource> sources = new ArrayList<>();
+    for (ScanRange bounds : request.ranges()) {
+      RangeLocation location = RangePlacement.place(routes.directory(), table, bounds).orThrow();
+      List<RegionEntry> homes = routes.homes(table, bounds, location);
+      statements.requireResident(table, bounds, homes);
+      int skippedBytes =
+          request.skipped() == 0
+              ? 0
+              : KeyTuple.encode(bounds.prefix().orElseThrow().prefix(request.skipped())).length();
+      var range = new OrderedSource.Range(sources.size(), skippedBytes, request.direction());
+      // Within a partition key both orders agree. That by slot is cheaper, but stores only ascend
+      // it.
+      StoredKeyRange byTuple = byTuple(table.id(), bounds);
+      StoredKeyRange cheapest = location.partitionKey().isPresent() ? location.keys() : byTuple;
+      StoredKeyRange stored = request.direction() == ScanDirection.ASCENDING ? cheapest : byTuple;
+      homes.forEach(home -> sources.add(Stored.of(range, home.origin(), location, stored)));
+      sources.add(Written.of(range, cheapest, statements.writes()));
+    }
+    return sources;
+  }
+
+  private static StoredKeyRange byTuple(int tableId, ScanRange range) {
+    Function<Optional<Key>, StoredKeyRange> startingWith =
+        key -> StoredKeyRange.ofTuples(tableId, key.map(KeyTuple::encode).orElse(Bytes.EMPTY));
+    StoredKeyRange keys =
+        startingWith.apply(range.prefix()).atOrAbove(startingWith.apply(range.from()).from());
+    return range.to().isEmpty() ? keys : keys.below(startingWith.apply(range.to()).from());
+  }
+
+  private void route(List<OrderedSource> sources, Routes routes) throws RefusedException {
+    List<OrderedSource> routed = new ArrayList<>();
+    for (OrderedSource source : sources) {
+      routed.addAll(source instanceof Stored stored ? stored.route(routes) : List.of(source));
+    }
+    routedBy = routes;
+    queue.clear();
+    routed.forEach(this::enqueue);
+    partitions.clear();
+    Iterables.filter(routed, Stored.class).forEach(stored -> partitions.add(stored.partition()));
+  }
+
+  private void enqueue(OrderedSource source) {
+    source
+        .head()
+        .map(StoredKey::tuple)
+        .map(tuple -> tuple.slice(source.range().skippedBytes(), tuple.length()))
+        .ifPresent(position -> queue.add(new Queued(position, serial++, source)));
+  }
+
+  private Step<Step.Ok> readRound(TimeLimit deadline) {
+    List<Queued> front =
+        queue.stream()
+            .filter(each -> each.source() instanceof Stored)
+            .limit(ROUND_SOURCES_MAX)
+            .toList();
+    int rows = pageRows(front.size());
+    int bytes = Math.min(TransactionLimits.ANSWER_BYTES_MAX, 1 + ROUND_BYTES_MAX / queue.size());
+    List<Queued> low =
+        front.stream().filter(each -> ((Stored) each.source()).isLow(rows, bytes)).toList();
+    List<Stored> asked = Lists.transform(low, each -> (Stored) each.source());
+    return statements
+        .reads()
+        .scanAll(
+            partitions,
+            at -> asked.stream().map(source -> scan(source, at, rows, bytes)).toList(),
+            deadline)
+        .then(
+            pages -> {
+              low.forEach(queue::remove);
+              Streams.zip(asked.stream(), pages.stream(), Stored::with).forEach(this::enqueue);
+              roundRows = Math.min(GROWTH * roundRows, ROUND_ROWS_MAX);
+              return Step.OK;
+            });
+  }
+
+  /** Hashes spread the rows, so a source rarely exceeds its share by three standard deviations. */
+  private int pageRows(int sources) {
+    double share = (double) roundRows / sources;
+    return Ints.min(
+        (int) (share + 3 * Math.sqrt(share)) + 3,
+        roundRows,
+        TransactionLimits.ROWS_PER_STATEMENT_MAX);
+  }
+
+  private RoundTrips.Request scan(Stored source, HlcTimestamp at, int rowsMax, int bytesMax) {
+    var range = new Call.Range(source.unread(), routedBy.homes(), source.slots());
+    Call.Moment moment = statements.reads().moment(source.partition(), at);
+    return new RoundTrips.Request(
+        source.partition(), new Call.Scan(range, rowsMax, moment, request.direction(), bytesMax));
+  }
+
+  /** Takes the rows that no unread one can precede. Blocks if writes are spilled. */
+  private List<Transaction.Row> merge() throws RefusedException {
+    hasBegun = true;
+    List<Transaction.Row> rows = new ArrayList<>();
+    long bytes = 0;
+    for (int left = Math.min(roundRows, TransactionLimits.ROWS_PER_STATEMENT_MAX);
+        left > 0 && bytes < TransactionLimits.ANSWER_BYTES_MAX && !hasEnded() && !needsRound();
+        left--) {
+      OrderedSource source = Objects.requireNonNull(queue.pollFirst()).source();
+      StoredKey key = source.head().orElseThrow();
+      Map<StoredKey, StoredRow> found = Map.of();
+      if (source instanceof Stored stored) {
+        found = Map.of(key, stored.rows().get(0).row());
+        enqueue(stored.advance());
+      } else {
+        enqueue(((Written) source).advance(statements.writes()));
+      }
+      if (!key.equals(last)) {
+        rows.add(statements.row(key, Routes.keyOf(key), found));
+        bytes += statements.sizeOf(key, found);
+      }
+      last = key;
+    }
+    rows.removeIf(row -> row.document().isEmpty());
+    return rows;
+  }
+}
