@@ -37,7 +37,7 @@ public final class ScanWire {
 
   private ScanWire() {}
 
-  /** Converts a scan that requests packed rows. */
+  /** Converts a scan that requests packed rows. Its order is not a part of this message. */
   public static dev.isochrone.api.v1.ScanRequest toProto(ScanRequest request) {
     dev.isochrone.api.v1.ScanRequest.Builder scan =
         dev.isochrone.api.v1.ScanRequest.newBuilder()

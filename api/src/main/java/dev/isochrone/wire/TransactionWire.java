@@ -12,6 +12,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
@@ -43,6 +44,16 @@ public final class TransactionWire {
     range.from().map(ScanWire::components).ifPresent(scan::setFrom);
     range.to().map(ScanWire::components).ifPresent(scan::setTo);
     return Statement.newBuilder().setScan(scan).build();
+  }
+
+  /** The same scan in the order of the primary key. */
+  public static Statement inOrder(Statement scan, ScanDirection direction) {
+    return Statement.newBuilder()
+        .setScanInOrder(
+            Statement.ScanInOrder.newBuilder()
+                .setScan(scan.getScan())
+                .setDescending(direction == ScanDirection.DESCENDING))
+        .build();
   }
 
   /** The scan of the same range outside a transaction. */

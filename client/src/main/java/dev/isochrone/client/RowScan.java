@@ -48,10 +48,16 @@ import org.jspecify.annotations.Nullable;
  * partition is then read at another log position; {@link #header} and {@link #resumeCount} show
  * that.
  *
+ * <p>A scan {@linkplain ScanOptions#inOrder in order} of several partition keys reads each
+ * partition at several log positions.
+ *
  * <p>Not thread-safe; {@link #next} blocks. Close the scan, because the server keeps old versions
  * of the rows until then.
  */
 public final class RowScan implements AutoCloseable {
+  /** Takes consecutive numbers to distant slots: their count divided by the golden ratio. */
+  private static final int SLOT_STRIDE = 10_125;
+
   private final Dispatcher dispatcher;
   private final Scanned scanned;
   private final ScanOptions options;
@@ -360,9 +366,16 @@ public final class RowScan implements AutoCloseable {
             scanned.range(),
             options.level(),
             options.domain(),
-            lastResumeToken().orThrow().flatMap(ResumeToken::slot).orElse(Slot.FIRST),
+            lastResumeToken().orThrow().flatMap(ResumeToken::slot).orElseGet(this::firstSlot),
             dispatcher.rotation())
         .orThrow();
+  }
+
+  /** Any node can merge the partitions, so scans in order spread over all of them. */
+  private Slot firstSlot() {
+    return options.order().isPresent()
+        ? new Slot(Math.floorMod(requestId.hashCode() * SLOT_STRIDE, Slot.COUNT))
+        : Slot.FIRST;
   }
 
   private void open(Endpoint endpoint) throws RefusedException {
@@ -370,7 +383,7 @@ public final class RowScan implements AutoCloseable {
     isNewStream = true;
     var message = ScanWire.toProto(request(route())).toBuilder();
     message.getHeaderBuilder().setSqlColumns(scanned.isByColumn());
-    stream = ScanStream.open(dispatcher.channels().to(endpoint), message.build());
+    stream = ScanStream.open(dispatcher.channels().to(endpoint), message.build(), options.order());
   }
 
   private ScanRequest request(ScanRoute scanRoute) throws RefusedException {

@@ -1,6 +1,7 @@
 package dev.isochrone.client;
 
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.table.DomainName;
@@ -18,13 +19,16 @@ import java.util.Optional;
  *     empty: start at the beginning
  * @param domain in a table with residency by home, the only domain to read; empty: one after the
  *     other
+ * @param order the direction in which rows are ordered by primary key; empty: they ascend only
+ *     within each partition key
  */
 public record ScanOptions(
     Optional<ReadLevel> level,
     long limit,
     int pageRows,
     Bytes resume,
-    Optional<DomainName> domain) {
+    Optional<DomainName> domain,
+    Optional<ScanDirection> order) {
   /** All rows, at the table's default consistency. */
   public static final ScanOptions DEFAULT = new ScanOptions(Optional.empty(), 0, 0, Bytes.EMPTY);
 
@@ -35,14 +39,33 @@ public record ScanOptions(
     }
   }
 
+  /** Options without an order. */
+  public ScanOptions(
+      Optional<ReadLevel> level,
+      long limit,
+      int pageRows,
+      Bytes resume,
+      Optional<DomainName> domain) {
+    this(level, limit, pageRows, resume, domain, Optional.empty());
+  }
+
   /** Options for all domains. */
   public ScanOptions(Optional<ReadLevel> level, long limit, int pageRows, Bytes resume) {
     this(level, limit, pageRows, resume, Optional.empty());
   }
 
+  /**
+   * Returns a copy that orders all rows by primary key, and reads only those of the range. The
+   * range's {@code from} stays its lower bound. Beyond one partition key, a table with residency by
+   * home needs {@link #inDomain}. A cluster below format level 4 refuses the scan.
+   */
+  public ScanOptions inOrder(ScanDirection direction) {
+    return new ScanOptions(level, limit, pageRows, resume, domain, Optional.of(direction));
+  }
+
   /** Returns a copy that reads only the rows of this domain, in a table with residency by home. */
   public ScanOptions inDomain(DomainName name) {
-    return new ScanOptions(level, limit, pageRows, resume, Optional.of(name));
+    return new ScanOptions(level, limit, pageRows, resume, Optional.of(name), order);
   }
 
   /**
@@ -72,22 +95,22 @@ public record ScanOptions(
    * read at one moment, which {@link RowScan#header} states, and a resumed scan keeps.
    */
   public ScanOptions withLevel(ReadLevel readLevel) {
-    return new ScanOptions(Optional.of(readLevel), limit, pageRows, resume, domain);
+    return new ScanOptions(Optional.of(readLevel), limit, pageRows, resume, domain, order);
   }
 
   /** Returns a copy that stops after this number of rows. */
   public ScanOptions withLimit(long rows) {
-    return new ScanOptions(level, rows, pageRows, resume, domain);
+    return new ScanOptions(level, rows, pageRows, resume, domain, order);
   }
 
   /** Returns a copy with this maximum number of rows in a page. */
   public ScanOptions withPageSize(int rows) {
-    return new ScanOptions(level, limit, rows, resume, domain);
+    return new ScanOptions(level, limit, rows, resume, domain, order);
   }
 
   /** Returns a copy that continues an earlier scan; see {@link RowScan#resumeToken}. */
   public ScanOptions resumeFrom(Bytes token) {
-    return new ScanOptions(level, limit, pageRows, token, domain);
+    return new ScanOptions(level, limit, pageRows, token, domain, order);
   }
 
   /**

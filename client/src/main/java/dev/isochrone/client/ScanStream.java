@@ -1,8 +1,10 @@
 package dev.isochrone.client;
 
 import dev.isochrone.api.v1.DataGrpc;
+import dev.isochrone.api.v1.ScanInOrderRequest;
 import dev.isochrone.api.v1.ScanPage;
 import dev.isochrone.api.v1.ScanRequest;
+import dev.isochrone.model.key.ScanDirection;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Status;
@@ -11,6 +13,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -39,15 +42,27 @@ final class ScanStream {
   /** Room for one page and the end of the stream. */
   private final BlockingQueue<Event> events = new ArrayBlockingQueue<>(2);
 
-  private @Nullable ClientCallStreamObserver<ScanRequest> call;
+  private @Nullable ClientCallStreamObserver<?> call;
 
   private ScanStream() {}
 
   /** Opens a stream and requests the first page. */
-  static ScanStream open(Channel server, ScanRequest request) {
+  static ScanStream open(Channel server, ScanRequest request, Optional<ScanDirection> order) {
     ScanStream stream = new ScanStream();
-    ClientCalls.asyncServerStreamingCall(
-        server.newCall(DataGrpc.getScanMethod(), CallOptions.DEFAULT), request, stream.new Pages());
+    if (order.isPresent()) {
+      ClientCalls.asyncServerStreamingCall(
+          server.newCall(DataGrpc.getScanInOrderMethod(), CallOptions.DEFAULT),
+          ScanInOrderRequest.newBuilder()
+              .setScan(request)
+              .setDescending(order.get() == ScanDirection.DESCENDING)
+              .build(),
+          stream.new Pages<ScanInOrderRequest>());
+    } else {
+      ClientCalls.asyncServerStreamingCall(
+          server.newCall(DataGrpc.getScanMethod(), CallOptions.DEFAULT),
+          request,
+          stream.new Pages<ScanRequest>());
+    }
     return stream;
   }
 
@@ -67,9 +82,9 @@ final class ScanStream {
     }
   }
 
-  private final class Pages implements ClientResponseObserver<ScanRequest, ScanPage> {
+  private final class Pages<R> implements ClientResponseObserver<R, ScanPage> {
     @Override
-    public void beforeStart(ClientCallStreamObserver<ScanRequest> observer) {
+    public void beforeStart(ClientCallStreamObserver<R> observer) {
       observer.disableAutoRequestWithInitial(1);
       // gRPC calls this before the call starts, on the thread that opens the stream.
       call = observer;

@@ -564,6 +564,7 @@ public final class Table {
             ? options
             : options.withConsistency(Consistency.SESSION);
     if (options.domain().isPresent()
+        || options.order().isPresent()
         || spanned.filter(spec -> spec.placement().isResidentByHome()).isEmpty()) {
       return client.scan(scanned, complete);
     }

@@ -216,7 +216,7 @@ public final class Transaction implements AutoCloseable {
   }
 
   /**
-   * Scans with a limit, a page size or a resume token.
+   * Scans with a limit, a page size, an order or a resume token.
    *
    * @throws IllegalArgumentException the options have a consistency
    */
@@ -237,7 +237,13 @@ public final class Transaction implements AutoCloseable {
             gateway.route(table.name(), range);
             requireResident(table);
             Statement scan = TransactionWire.toScan(table.name(), range, resume, rowsMax);
-            return TransactionWire.page(send(scan), UNCOMMITTED);
+            return TransactionWire.page(
+                send(
+                    options
+                        .order()
+                        .map(order -> TransactionWire.inOrder(scan, order))
+                        .orElse(scan)),
+                UNCOMMITTED);
           }
 
           @Override

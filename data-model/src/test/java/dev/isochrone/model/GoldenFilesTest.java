@@ -13,6 +13,7 @@ import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.CausalContext;
@@ -212,6 +213,17 @@ class GoldenFilesTest {
             .from(Key.of(new KeyPart.Text("FR"), new KeyPart.Int64(1_000)));
     ResumeToken token = new ResumeToken(7, range, LYON);
     Bytes golden = GoldenFile.named("resume-token.hex").content();
+
+    assertThat(ResumeToken.decode(golden)).isEqualTo(token);
+    assertThat(token.encode()).isEqualTo(golden);
+  }
+
+  @Test
+  void resumeTokenAfterAKey() throws Exception {
+    ResumeToken token =
+        new ResumeToken(
+            7, ScanRange.ALL, new ResumeToken.AfterKey(ScanDirection.DESCENDING, LYON.tuple()));
+    Bytes golden = GoldenFile.named("resume-token-key.hex").content();
 
     assertThat(ResumeToken.decode(golden)).isEqualTo(token);
     assertThat(token.encode()).isEqualTo(golden);

@@ -38,12 +38,13 @@ import picocli.CommandLine.Option;
     description = {
       "Prints the rows of a key range, one per line.",
       "Rows of one partition key are sorted by key and read strongly by default. Rows of"
-          + " several partition keys are sorted by slot and read from nearby copies; to bound"
+          + " several partition keys are sorted by slot, or by key with --order, and read from nearby copies; to bound"
           + " their age, use --max-staleness or --session."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  isochrone scan cities FR --limit 10",
+      "  isochrone scan cities --order desc --limit 10",
       "  isochrone scan cities FR --from 2996944 --to 3000000",
       "  isochrone scan cities --region ap-south -o json",
       "  isochrone scan cities --count",
@@ -75,6 +76,7 @@ public final class ScanCommand extends ClientCommand {
           "Print the rows that have these values in the leading columns of an index of SQL.")
   private List<String> index = new ArrayList<>();
 
+  @Mixin private OrderOption order = new OrderOption();
   @Mixin private DomainOption domain = new DomainOption();
   @Mixin private LevelOption level = new LevelOption();
   @Mixin private SessionOption session = new SessionOption();
@@ -98,7 +100,9 @@ public final class ScanCommand extends ClientCommand {
             readLevel.isPresent() ? readLevel.get() : defaultReadLevel(client, spec, range),
             openSession);
     try (RowScan scan =
-        source.scan(range, domain.applyTo(new ScanOptions(readLevel, limit, 0, resumeToken)))) {
+        source.scan(
+            range,
+            order.applyTo(domain.applyTo(new ScanOptions(readLevel, limit, 0, resumeToken))))) {
       print(scan, new HomeCounter(client.directory(), spec), readDetails);
     }
     return ExitCode.DONE;
@@ -109,11 +113,12 @@ public final class ScanCommand extends ClientCommand {
     boolean isStrong = readLevel.stream().allMatch(ReadLevel.of(Consistency.STRONG)::equals);
     if (rows.prefix().isPresent()
         || rows.hasBounds()
+        || order.isPresent()
         || !resume.isEmpty()
         || !isStrong
         || index.size() > 1 + TableSpec.KEY_COLUMNS_MAX) {
       throw new InputException(
-          "--index reads the present, and takes up to 16 values; leave out PREFIX, --from, --to, --resume and the consistency");
+          "--index reads the present, and takes up to 16 values; leave out PREFIX, --from, --to, --order, --resume and the consistency");
     }
     Key values = Key.of(index.subList(1, index.size()).toArray());
     for (ScannedRow row : source.lookUp(index.get(0), values, Ints.saturatedCast(rows.limit()))) {

@@ -122,11 +122,11 @@ public final class TransactionCommands implements AutoCloseable {
   }
 
   @Command(name = "scan", description = "Prints the rows of a key range, one per line.")
-  void scan(@Mixin RangeParameters range, @Mixin OutputOptions output)
+  void scan(@Mixin RangeParameters range, @Mixin OrderOption order, @Mixin OutputOptions output)
       throws InputException, RefusedException {
     Begun open = open();
     Table table = open.client().table(range.table());
-    ScanOptions options = ScanOptions.DEFAULT.withLimit(range.limit());
+    ScanOptions options = order.applyTo(ScanOptions.DEFAULT.withLimit(range.limit()));
     long rows = 0;
     try (RowScan scan = open.transaction().scan(table, range.in(open.spec(table)), options)) {
       for (Optional<ScannedRow> row = scan.next(); row.isPresent(); row = scan.next(), rows++) {

@@ -9,6 +9,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.FormatException.Problem;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
@@ -26,6 +27,7 @@ public record ResumeToken(
     int tableId, ScanRange range, Position position, Optional<HlcTimestamp> moment) {
   private static final int AFTER_ROW = 1;
   private static final int AT_SLOT = 2;
+  private static final int AFTER_KEY = 3;
 
   /** Added to the format if the token has a moment. */
   private static final int HAS_MOMENT = 4;
@@ -38,6 +40,9 @@ public record ResumeToken(
 
   /** The scan continues at the start of this slot. */
   public record AtSlot(Slot first) implements Position {}
+
+  /** A scan in the order of the primary key continues after this encoded key, in all slots. */
+  public record AfterKey(ScanDirection direction, Bytes tuple) implements Position {}
 
   /** A token of a scan of the present. */
   public ResumeToken(int tableId, ScanRange range, Position position) {
@@ -57,13 +62,16 @@ public record ResumeToken(
   /** Encodes the token. */
   public Bytes encode() {
     ByteWriter out = new ByteWriter(256);
-    int format = position instanceof AfterRow ? AFTER_ROW : AT_SLOT;
+    int format =
+        position instanceof AfterRow ? AFTER_ROW : position instanceof AtSlot ? AT_SLOT : AFTER_KEY;
     out.u8(moment.isPresent() ? format | HAS_MOMENT : format).u32(tableId);
     out.bytes(tuple(range.prefix())).bytes(tuple(range.from())).bytes(tuple(range.to()));
     if (position instanceof AfterRow afterRow) {
       out.bytes(afterRow.last().bytes());
     } else if (position instanceof AtSlot atSlot) {
       out.u16(atSlot.first().number());
+    } else if (position instanceof AfterKey afterKey) {
+      out.u8(afterKey.direction() == ScanDirection.DESCENDING ? 1 : 0).bytes(afterKey.tuple());
     } else {
       throw new AssertionError(position);
     }
@@ -76,7 +84,7 @@ public record ResumeToken(
     ByteReader in = new ByteReader(token);
     int format = in.u8();
     int kind = format & ~HAS_MOMENT;
-    if (kind != AFTER_ROW && kind != AT_SLOT) {
+    if (kind != AFTER_ROW && kind != AT_SLOT && kind != AFTER_KEY) {
       throw new FormatException(
           Problem.NEWER_FORMAT, "the resume token has the unknown format " + format);
     }
@@ -85,7 +93,12 @@ public record ResumeToken(
     }
     int table = in.nonNegativeInt("table id");
     ScanRange range = new ScanRange(key(in.bytes()), key(in.bytes()), key(in.bytes()));
-    Position position = kind == AFTER_ROW ? decodeAfterRow(table, in) : decodeAtSlot(in);
+    Position position =
+        switch (kind) {
+          case AFTER_ROW -> decodeAfterRow(table, in);
+          case AT_SLOT -> decodeAtSlot(in);
+          default -> decodeAfterKey(in);
+        };
     Optional<HlcTimestamp> moment = kind == format ? Optional.empty() : Optional.of(in.hlc());
     int unused = in.u32(); // the checksum, verified above
     in.checkEnd("resume token");
@@ -108,23 +121,37 @@ public record ResumeToken(
     return new AtSlot(new Slot(slot));
   }
 
+  private static Position decodeAfterKey(ByteReader in) throws FormatException {
+    int direction = in.u8();
+    if (direction > 1) {
+      throw FormatException.malformed("the resume token has the invalid direction " + direction);
+    }
+    return new AfterKey(
+        direction == 1 ? ScanDirection.DESCENDING : ScanDirection.ASCENDING, in.bytes());
+  }
+
+  /** The position of a scan in the order of the primary key; empty for other scans. */
+  public Optional<AfterKey> afterKey() {
+    return position instanceof AfterKey afterKey ? Optional.of(afterKey) : Optional.empty();
+  }
+
   /** Whether the token belongs to a scan of this range of this table. */
   public boolean matches(int table, ScanRange scanned) {
     return tableId == table && range.equals(scanned);
   }
 
-  /** The part of the scan's keys that has not been scanned yet. */
+  /** The part of the scan's keys that has not been scanned yet. The token must have a slot. */
   public StoredKeyRange remaining(StoredKeyRange keys) {
     return position instanceof AfterRow afterRow
         ? keys.after(afterRow.last())
         : keys.intersect(StoredKeyRange.ofSlots(tableId, ((AtSlot) position).first(), Slot.LAST));
   }
 
-  /** The first slot that may contain further rows; empty if the table has no slots. */
+  /** The first slot that may contain further rows; empty if the scan does not go by slot. */
   public Optional<Slot> slot() {
     return position instanceof AfterRow afterRow
         ? afterRow.last().slot()
-        : Optional.of(((AtSlot) position).first());
+        : position instanceof AtSlot atSlot ? Optional.of(atSlot.first()) : Optional.empty();
   }
 
   private static Bytes tuple(Optional<Key> key) {

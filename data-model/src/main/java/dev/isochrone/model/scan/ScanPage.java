@@ -4,7 +4,7 @@ import dev.isochrone.model.bytes.Bytes;
 import java.util.List;
 
 /**
- * A page of a scan, in the order of the stored keys.
+ * A page of a scan, in the order that its request asks for.
  *
  * @param <R> {@link EncodedRow} on the server, {@link ScannedRow} in the client
  * @param resume the encoded {@link ResumeToken} from which the scan continues after this page;

@@ -1,6 +1,9 @@
 package dev.isochrone.model.scan;
 
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.StoredKeyRange;
 import java.util.Optional;
 
 /**
@@ -19,6 +22,17 @@ public record ScanRange(Optional<Key> prefix, Optional<Key> from, Optional<Key> 
   /** The rows whose key begins with these components. */
   public static ScanRange of(Key prefix) {
     return new ScanRange(Optional.of(prefix), Optional.empty(), Optional.empty());
+  }
+
+  /** The keys of this range in all slots of a table, ordered by tuple. */
+  public StoredKeyRange byTuple(int tableId) {
+    StoredKeyRange keys =
+        startingWith(tableId, prefix).atOrAbove(startingWith(tableId, from).from());
+    return to.isEmpty() ? keys : keys.below(startingWith(tableId, to).from());
+  }
+
+  private static StoredKeyRange startingWith(int tableId, Optional<Key> key) {
+    return StoredKeyRange.ofTuples(tableId, key.map(KeyTuple::encode).orElse(Bytes.EMPTY));
   }
 
   /** The rows of this range whose key is at or above the bound. */

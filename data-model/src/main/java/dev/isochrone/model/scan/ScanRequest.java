@@ -1,11 +1,15 @@
 package dev.isochrone.model.scan;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,6 +18,7 @@ import java.util.Optional;
  * @param level the consistency; empty for the table's default
  * @param resume the token of the last page received, to continue the same scan
  * @param domain in a table with residency by home, the domain whose rows to read
+ * @param order empty for the order of stored keys
  */
 public record ScanRequest(
     RequestHeader header,
@@ -22,7 +27,39 @@ public record ScanRequest(
     Optional<ReadLevel> level,
     Limits limits,
     Optional<ResumeToken> resume,
-    Optional<DomainName> domain) {
+    Optional<DomainName> domain,
+    Optional<Order> order) {
+
+  /** The order of the primary key. */
+  public record Order(ScanDirection direction, Optional<Part> part) {
+    public Order(ScanDirection direction) {
+      this(direction, Optional.empty());
+    }
+  }
+
+  /**
+   * Narrows a scan to one page of one partition, for the node that merges the partitions.
+   *
+   * @param keys the table's keys in the partition's slots, as that node knows them
+   */
+  public record Part(int partition, List<StoredKeyRange> keys) {
+    public boolean contains(StoredKey key) {
+      return keys.stream().anyMatch(range -> range.contains(key));
+    }
+  }
+
+  /** A scan in the order of stored keys. */
+  public ScanRequest(
+      RequestHeader header,
+      TableName table,
+      ScanRange range,
+      Optional<ReadLevel> level,
+      Limits limits,
+      Optional<ResumeToken> resume,
+      Optional<DomainName> domain) {
+    this(header, table, range, level, limits, resume, domain, Optional.empty());
+  }
+
   /** A scan that names no domain. */
   public ScanRequest(
       RequestHeader header,
@@ -50,7 +87,29 @@ public record ScanRequest(
 
   /** A copy with this consistency. */
   public ScanRequest withLevel(ReadLevel other) {
-    return new ScanRequest(header, table, range, Optional.of(other), limits, resume, domain);
+    return new ScanRequest(header, table, range, Optional.of(other), limits, resume, domain, order);
+  }
+
+  /** A copy that reads so many rows after this token. */
+  public ScanRequest withRest(Limits rest, Optional<ResumeToken> token) {
+    return new ScanRequest(header, table, range, level, rest, token, domain, order);
+  }
+
+  /** A copy in the order of the primary key. */
+  public ScanRequest inOrder(ScanDirection direction) {
+    return withOrder(Optional.of(new Order(direction)));
+  }
+
+  public ScanRequest withOrder(Optional<Order> other) {
+    return new ScanRequest(header, table, range, level, limits, resume, domain, other);
+  }
+
+  public Optional<ScanDirection> direction() {
+    return order.map(Order::direction);
+  }
+
+  public Optional<Part> part() {
+    return order.flatMap(Order::part);
   }
 
   /**

@@ -203,7 +203,8 @@ final class NodeFeatures {
   }
 
   private ScanManager scans(LocalNode local, Gateway gateway, ReplicaManager replicas) {
-    var context = new ScanManager.Context(local, gateway, replicas, node.ticker());
+    var context =
+        new ScanManager.Context(local, gateway, replicas, node.ticker(), node::formatLevel);
     return new ScanManager(context, ScanLimits.DEFAULT);
   }
 

@@ -2,7 +2,10 @@ package dev.isochrone.zone.scan;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
@@ -31,6 +34,25 @@ record LocatedScan(
   /** The partition of this region that holds the next rows. */
   int partition() {
     return segment.partition();
+  }
+
+  /** The keys that are left of a scan in the order of the primary key. */
+  StoredKeyRange keysInOrder(ScanDirection direction) {
+    // Within a partition key both orders are the same, and rows are cheaper by slot.
+    boolean isBySlot = place.partitionKey().isPresent() && direction == ScanDirection.ASCENDING;
+    StoredKeyRange keys = isBySlot ? place.keys() : request.range().byTuple(table.id());
+    return request
+        .resume()
+        .flatMap(ResumeToken::afterKey)
+        .map(last -> keys.after(StoredKey.row(table.id(), firstSlot(), last.tuple()), direction))
+        .orElse(keys);
+  }
+
+  /** Whether its rows must be merged from all partitions. */
+  boolean isMerged() {
+    return request.order().isPresent()
+        && request.part().isEmpty()
+        && place.partitionKey().isEmpty();
   }
 
   /** The slot at which the request begins to read. */

@@ -6,6 +6,7 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
@@ -23,6 +24,7 @@ import dev.isochrone.model.scan.ResumeToken;
 import dev.isochrone.model.scan.ScanHeader;
 import dev.isochrone.model.scan.ScanPage;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.zone.read.ContextTokenCodec;
 import dev.isochrone.zone.routing.RowSealer;
@@ -93,12 +95,26 @@ public final class Scan implements AutoCloseable {
       int tableId,
       boolean isHomed,
       ScanRange range,
+      Optional<ScanRequest.Order> order,
       RangeLocation place,
       Optional<HlcTimestamp> moment,
       long rowsMax,
       ScanLimits pageLimits,
       RowSealer sealer,
-      Predicate<StoredKey> isForeign) {}
+      Predicate<StoredKey> isForeign) {
+    private Optional<ScanRequest.Part> part() {
+      return order.flatMap(ScanRequest.Order::part);
+    }
+
+    private ScanDirection direction() {
+      return order.map(ScanRequest.Order::direction).orElse(ScanDirection.ASCENDING);
+    }
+
+    /** Around a split or merge, a store also has rows in the slots of other partitions. */
+    private boolean contains(StoredKey key) {
+      return place.contains(key) && part().map(part -> part.contains(key)).orElse(true);
+    }
+  }
 
   /**
    * Starts with the given segment.
@@ -156,7 +172,7 @@ public final class Scan implements AutoCloseable {
   }
 
   /** The client continues in a new stream, which confirms leadership again if necessary. */
-  static Refusal tooStale() {
+  public static Refusal tooStale() {
     return Refusal.later(
         RefusalCode.STALE,
         "the next rows on this replica are staler than requested by now; continue with the last"
@@ -197,7 +213,7 @@ public final class Scan implements AutoCloseable {
         page.add(encoded.get());
         remainingRows--;
         header = withSeen(header, encoded.get());
-      } else if (header.seen().isPresent() && params.place().contains(rows.newest().key())) {
+      } else if (header.seen().isPresent() && params.contains(rows.newest().key())) {
         // A deletion that came by a copy or a relay can be beyond the frontier of its origin.
         header = header.withSeen(rows.newest().row().version());
       }
@@ -207,9 +223,9 @@ public final class Scan implements AutoCloseable {
     isPositionReported = true;
     Optional<ResumeToken> token =
         rows.hasKey()
-            ? rows.last().map(key -> token(new ResumeToken.AfterRow(key)))
+            ? rows.last().map(key -> token(after(key)))
             : segment.segment().next().map(first -> token(new ResumeToken.AtSlot(first)));
-    isFinished = token.isEmpty() || remainingRows == 0;
+    isFinished = token.isEmpty() || remainingRows == 0 || params.part().isPresent();
     return new ScanPage<>(header, page, token.map(ResumeToken::encode).orElse(Bytes.EMPTY));
   }
 
@@ -221,6 +237,12 @@ public final class Scan implements AutoCloseable {
     return result;
   }
 
+  private ResumeToken.Position after(StoredKey key) {
+    return params.order().isPresent()
+        ? new ResumeToken.AfterKey(params.direction(), key.tuple())
+        : new ResumeToken.AfterRow(key);
+  }
+
   private ResumeToken token(ResumeToken.Position position) {
     return new ResumeToken(params.tableId(), params.range(), position, params.moment());
   }
@@ -230,7 +252,8 @@ public final class Scan implements AutoCloseable {
     return new RowCursor(
         new RowCursor.Source(open.snapshot(), open.history(), at),
         open.segment().keys(),
-        key -> params.place().contains(key) && !params.isForeign().test(key));
+        params.direction(),
+        key -> params.contains(key) && !params.isForeign().test(key));
   }
 
   /** Empty if the row is missing, deleted or erased. */

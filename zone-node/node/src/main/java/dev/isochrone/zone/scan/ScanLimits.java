@@ -41,9 +41,15 @@ public record ScanLimits(
   }
 
   /** The same limits with the page size that the client requested; 0 keeps the default. */
-  ScanLimits withPageRows(int requested) {
+  public ScanLimits withPageRows(int requested) {
     int rows = requested == 0 ? pageRowsMax : Math.min(requested, pageRowsMax);
     return new ScanLimits(openMax, threads, ageMax, rows, pageBytesMax, examinedRowsMax);
+  }
+
+  /** The limits for each of several pages that a node keeps in memory together. */
+  ScanLimits sharedBy(int pages) {
+    return new ScanLimits(
+        openMax, threads, ageMax, pageRowsMax, Math.max(1, pageBytesMax / pages), examinedRowsMax);
   }
 
   public Refusal tooMany() {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.scan;
 
+import com.google.common.collect.Sets;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Outcome;
@@ -33,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * Runs the open scans of a node on a small thread pool. Thread-safe; never blocks, except for the
@@ -58,11 +60,16 @@ public final class ScanManager implements AutoCloseable {
   private final Semaphore taskPermits = new Semaphore(OTHER_TASKS_MAX);
   private final ThreadPoolExecutor executor;
   private final Map<OpenScan, Scan> openScans = new ConcurrentHashMap<>();
+  private final Set<OpenScan> merges = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** The parts of a node that scans use. */
   public record Context(
-      LocalNode localNode, Gateway gateway, LocalReplicas replicas, Ticker ticker) {}
+      LocalNode localNode,
+      Gateway gateway,
+      LocalReplicas replicas,
+      Ticker ticker,
+      IntSupplier formatLevel) {}
 
   /** An open scan and the callback that ends it early. */
   private record OpenScan(TimeLimit deadline, Consumer<Refusal> onEnd) {}
@@ -90,6 +97,35 @@ public final class ScanManager implements AutoCloseable {
                 Threads.daemon(
                     "scan-" + context.localNode().node() + "-" + number.incrementAndGet(), task));
     executor.allowCoreThreadTimeOut(true);
+  }
+
+  /** The parts of a scan that must be merged; empty for a scan to {@link #open}. */
+  public Outcome<Optional<ScanParts>> divide(ScanRequest request) {
+    return (request.order().isEmpty() || request.part().isPresent())
+        ? Outcome.done(Optional.empty())
+        : router
+            .locate(request)
+            .flatMap(router.moments()::fix)
+            .map(
+                scan ->
+                    scan.isMerged()
+                        ? Optional.of(ScanParts.of(scan, router.layout()))
+                        : Optional.empty());
+  }
+
+  /**
+   * Registers a merge, and returns what removes it. Merges have the limits of open scans, but their
+   * own count, so that they leave room for their parts.
+   *
+   * @param onEnd called on any thread if the merge is too old, or the node stops
+   */
+  public synchronized Outcome<Runnable> admitMerge(Consumer<Refusal> onEnd) {
+    if (merges.size() >= limits.openMax()) {
+      return Outcome.refused(limits.tooMany());
+    }
+    OpenScan merge = new OpenScan(TimeLimit.in(limits.ageMax(), context.ticker()), onEnd);
+    merges.add(merge);
+    return Outcome.done(() -> merges.remove(merge));
   }
 
   /**
@@ -216,10 +252,13 @@ public final class ScanManager implements AutoCloseable {
         located.table().id(),
         located.table().placement().locality().isHomed(),
         request.range(),
+        request.order(),
         located.place(),
         located.moment(),
         request.limits().rows() == 0 ? Long.MAX_VALUE : request.limits().rows(),
-        limits.withPageRows(request.limits().pageRows()),
+        limits
+            .withPageRows(request.limits().pageRows())
+            .sharedBy(request.part().isPresent() ? router.layout().entries().size() : 1),
         context.localNode().sealer(),
         key ->
             RowRouter.isOfOtherDomain(
@@ -261,7 +300,7 @@ public final class ScanManager implements AutoCloseable {
 
   /** Ends scans that are too old. Must be called periodically. */
   public void endExpired() {
-    for (OpenScan scan : openScans.keySet()) {
+    for (OpenScan scan : Sets.union(openScans.keySet(), merges)) {
       if (scan.deadline().isExpired()) {
         end(scan, limits.tooOld());
       }
@@ -292,9 +331,13 @@ public final class ScanManager implements AutoCloseable {
   }
 
   private void end(OpenScan scan, Refusal refusal) {
-    if (openScans.remove(scan) != null) {
+    if (openScans.remove(scan) != null || merges.remove(scan)) {
       scan.onEnd().accept(refusal);
     }
+  }
+
+  public Context context() {
+    return context;
   }
 
   public ScanLimits limits() {
@@ -307,14 +350,14 @@ public final class ScanManager implements AutoCloseable {
 
   /** The number of scans that are open or being opened. */
   public int openCount() {
-    return limits.openMax() - scanPermits.availablePermits();
+    return limits.openMax() - scanPermits.availablePermits() + merges.size();
   }
 
   /** Ends all scans and rejects new ones. Waits until pages that are being read are finished. */
   @Override
   public void close() {
     closed.set(true);
-    openScans.keySet().forEach(scan -> end(scan, stopping()));
+    Sets.union(openScans.keySet(), merges).forEach(scan -> end(scan, stopping()));
     executor.shutdown();
     Threads.awaitEnd(executor, CLOSE_WAIT, () -> {});
   }

@@ -52,7 +52,7 @@ public final class ScanRedirects {
         scans
             .locate(rest)
             .fold(
-                scan -> rows.replicas(region, scan.firstSlot(), rest.header().id()),
+                scan -> rows.replicas(region, scans.firstSlot(scan), rest.header().id()),
                 unknown -> List.of());
     return Stream.concat(named.stream(), replicas.stream()).toList();
   }

@@ -2,13 +2,16 @@ package dev.isochrone.zone.scan;
 
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.scan.ResumeToken;
 import dev.isochrone.model.scan.ScanHeader;
 import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.model.table.DomainName;
@@ -18,6 +21,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.DroppedTable;
@@ -61,7 +65,7 @@ final class ScanRouter {
   }
 
   private Outcome<LocatedScan> locate(Directory directory, TableSpec table, ScanRequest request) {
-    Optional<Refusal> refusal = checkToken(table, request);
+    Optional<Refusal> refusal = checkToken(table, request).or(() -> checkOrder(table, request));
     if (refusal.isPresent()) {
       return Outcome.refused(refusal.get());
     }
@@ -74,7 +78,40 @@ final class ScanRouter {
                     request,
                     table,
                     rangeLocation,
-                    ScanSegment.first(layout(), rangeLocation, request.resume())));
+                    firstSegment(request, rangeLocation)));
+  }
+
+  private ScanSegment firstSegment(ScanRequest request, RangeLocation place) {
+    return request
+        .part()
+        .map(part -> new ScanSegment(part.partition(), place.keys(), Optional.empty()))
+        .orElseGet(
+            () ->
+                ScanSegment.first(
+                    layout(), place, request.resume().filter(any -> request.order().isEmpty())));
+  }
+
+  /** A slot of the partition that has the scan's next rows. */
+  Slot firstSlot(LocatedScan scan) {
+    return layout().entries().stream()
+        .filter(entry -> scan.request().part().isPresent() && entry.id() == scan.partition())
+        .flatMap(entry -> entry.slots().stream())
+        .findFirst()
+        .map(slots -> new Slot(slots.first()))
+        .orElseGet(scan::firstSlot);
+  }
+
+  private Optional<Refusal> checkOrder(TableSpec table, ScanRequest request) {
+    if (request.part().isPresent()) {
+      return ScanParts.exists(request.part().get(), layout(), table.id())
+          ? Optional.empty()
+          : Optional.of(OwnSlots.SPLITTING);
+    }
+    return request.order().isPresent()
+            && !FormatFeature.ORDERED_READS.isOn(context.formatLevel().getAsInt())
+        ? notSupported(
+            "a scan in the order of keys needs format level 4. Upgrade all servers, then run 'isochrone upgrade finalize'")
+        : Optional.empty();
   }
 
   /** The partitions of this region with their slots. */
@@ -85,12 +122,18 @@ final class ScanRouter {
   private static Optional<Refusal> checkToken(TableSpec table, ScanRequest request) {
     return request
         .resume()
-        .filter(token -> !token.matches(table.id(), request.range()) || token.slot().isEmpty())
+        .filter(token -> !token.matches(table.id(), request.range()) || !hasOrderOf(request, token))
         .map(
             token ->
                 Refusal.of(
                     RefusalCode.INVALID_REQUEST,
-                    "resume_token: belongs to a scan of another table or range"));
+                    "resume_token: belongs to a scan of another table or range, or in another order"));
+  }
+
+  private static boolean hasOrderOf(ScanRequest request, ResumeToken token) {
+    return request.order().isEmpty()
+        ? token.slot().isPresent()
+        : token.afterKey().map(ResumeToken.AfterKey::direction).equals(request.direction());
   }
 
   /**
@@ -389,8 +432,7 @@ final class ScanRouter {
     }
     StoreSnapshot snapshot = serving.replica().store().snapshot();
     Optional<Refusal> overtaken =
-        OwnSlots.check(snapshot.metadata(), scan.segment().keys())
-            .map(any -> OwnSlots.SPLITTING)
+        checkSlots(scan, snapshot.metadata())
             .or(
                 () ->
                     checkOwned(
@@ -406,11 +448,28 @@ final class ScanRouter {
     }
     return Outcome.done(
         new Scan.OpenSegment(
-            scan.segment(),
+            scan.request()
+                .direction()
+                .map(
+                    direction ->
+                        new ScanSegment(
+                            scan.partition(), scan.keysInOrder(direction), Optional.empty()))
+                .orElse(scan.segment()),
             header(scan, snapshot.metadata(), staleness),
             snapshot,
             serving.replica().store().history(),
             freshUntil));
+  }
+
+  private static Optional<Refusal> checkSlots(LocatedScan scan, PartitionMetadata metadata) {
+    return scan
+        .request()
+        .part()
+        .map(ScanRequest.Part::keys)
+        .orElse(List.of(scan.segment().keys()))
+        .stream()
+        .flatMap(keys -> OwnSlots.check(metadata, keys).stream())
+        .findFirst();
   }
 
   private Optional<Refusal> checkOwned(LocatedScan scan, PartitionMetadata metadata) {

@@ -200,7 +200,8 @@ public final class GatewayFixture implements AutoCloseable {
             localNode(),
             gateway,
             partition -> partition == 0 ? Optional.of(replica) : Optional.empty(),
-            () -> Duration.ofMillis(wallMillis).toNanos()),
+            () -> Duration.ofMillis(wallMillis).toNanos(),
+            () -> 1),
         ScanLimits.DEFAULT);
   }
 

@@ -69,7 +69,9 @@ class GatewayStatsTest {
       new DataService(streams, scans, GatewayFixture.unconnectedForwarder());
   private final RpcServer server =
       RpcServer.listen(
-          ListenConfig.loopback(0), List.of(data, new ForwardingService(streams, scans)));
+          ListenConfig.loopback(0),
+          List.of(
+              data, new ForwardingService(streams, scans, GatewayFixture.unconnectedForwarder())));
   private final Channels channels =
       Channels.open(ChannelConfig.DEFAULT, Ticker.system(), Optional.empty());
   private final BlockingQueue<OperationAnswers> answers = new LinkedBlockingQueue<>();

@@ -81,7 +81,7 @@ class GatewayStreamsTest {
           ListenConfig.loopback(0),
           List.of(
               new DataService(streams, scans, GatewayFixture.unconnectedForwarder()),
-              new ForwardingService(streams, scans)));
+              new ForwardingService(streams, scans, GatewayFixture.unconnectedForwarder())));
   private final Channels channels =
       Channels.open(ChannelConfig.DEFAULT, Ticker.system(), Optional.empty());
   private final ReceivedAnswers received = new ReceivedAnswers();

@@ -109,7 +109,8 @@ class GatewayWithoutReplicaTest {
             Runnable::run);
     scans =
         new ScanManager(
-            new ScanManager.Context(self, gateway, NO_REPLICAS, () -> 0), ScanLimits.DEFAULT);
+            new ScanManager.Context(self, gateway, NO_REPLICAS, () -> 0, () -> 1),
+            ScanLimits.DEFAULT);
     ConflictView view = ConflictView.of(self, gateway, node.clock(), NO_REPLICAS);
     var settler = new ConflictSettler(self, gateway, view, NO_REPLICAS, () -> FormatLevel.NEWEST);
     var conflicts = new ConflictsService(settler, scans, () -> "r-1", gateway.redirects());

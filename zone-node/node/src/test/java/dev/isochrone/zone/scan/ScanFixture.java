@@ -3,10 +3,12 @@ package dev.isochrone.zone.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.api.v1.DataGrpc;
+import dev.isochrone.api.v1.ScanInOrderRequest;
 import dev.isochrone.api.v1.ScanPage;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Stamp;
@@ -37,6 +39,7 @@ import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.server.encryption.Keyring;
+import dev.isochrone.wire.ScanOrderWire;
 import dev.isochrone.wire.ScanWire;
 import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.gateway.Gateway;
@@ -100,6 +103,7 @@ final class ScanFixture implements AutoCloseable {
   private long versions = 1L << 40;
 
   Optional<ScanForwarder> forwarder = Optional.empty();
+  int formatLevel = FormatFeature.ORDERED_READS.level();
 
   private ScanFixture(ScanLimits limits, Layout layout, Set<Integer> partitions)
       throws IOException {
@@ -123,7 +127,9 @@ final class ScanFixture implements AutoCloseable {
             MemoryBudget.DEFAULT,
             Runnable::run);
     scans =
-        new ScanManager(new ScanManager.Context(self, gateway, replicaLookup, nanos::get), limits);
+        new ScanManager(
+            new ScanManager.Context(self, gateway, replicaLookup, nanos::get, () -> formatLevel),
+            limits);
 
     String name = InProcessServerBuilder.generateName();
     server =
@@ -134,6 +140,21 @@ final class ScanFixture implements AutoCloseable {
                   @Override
                   public void scan(
                       dev.isochrone.api.v1.ScanRequest request, StreamObserver<ScanPage> observer) {
+                    serve(request, Optional.empty(), observer);
+                  }
+
+                  @Override
+                  public void scanInOrder(
+                      ScanInOrderRequest request, StreamObserver<ScanPage> observer) {
+                    var order =
+                        new ScanRequest.Order(ScanOrderWire.direction(request.getDescending()));
+                    serve(request.getScan(), Optional.of(order), observer);
+                  }
+
+                  private void serve(
+                      dev.isochrone.api.v1.ScanRequest request,
+                      Optional<ScanRequest.Order> order,
+                      StreamObserver<ScanPage> observer) {
                     String id = request.getHeader().getRequestId();
                     ScanCall.serve(
                         scans,
@@ -142,6 +163,7 @@ final class ScanFixture implements AutoCloseable {
                         stats,
                         id.isEmpty() ? "r-0" : id,
                         request,
+                        order,
                         (ServerCallStreamObserver<ScanPage>) observer);
                   }
                 })

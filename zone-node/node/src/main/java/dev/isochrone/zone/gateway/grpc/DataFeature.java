@@ -53,6 +53,8 @@ public final class DataFeature implements NodeFeature {
     permissions.needs(DataGrpc.getOpenSessionMethod(), Demand.KNOWN_CALLER);
     permissions.declare(DataGrpc.getGetMethod(), RowDemands::get);
     permissions.declare(DataGrpc.getScanMethod(), RowDemands::scan);
+    permissions.declare(
+        DataGrpc.getScanInOrderMethod(), (rows, request) -> rows.scan(request.getScan()));
     permissions.declare(DataGrpc.getPutMethod(), RowDemands::put);
     permissions.declare(DataGrpc.getMergeMethod(), RowDemands::merge);
     permissions.declare(DataGrpc.getPatchMethod(), RowDemands::patch);
@@ -63,7 +65,7 @@ public final class DataFeature implements NodeFeature {
   @Override
   public void serve(Services clients, Services servers) {
     clients.add(new DataService(streams, scans, scanForwarder));
-    servers.add(new ForwardingService(streams, scans));
+    servers.add(new ForwardingService(streams, scans, scanForwarder));
   }
 
   @Override

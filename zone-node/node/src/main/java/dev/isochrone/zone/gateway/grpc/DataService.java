@@ -13,6 +13,7 @@ import dev.isochrone.api.v1.PatchRequest;
 import dev.isochrone.api.v1.PutAnswer;
 import dev.isochrone.api.v1.PutRequest;
 import dev.isochrone.api.v1.RequestHeader;
+import dev.isochrone.api.v1.ScanInOrderRequest;
 import dev.isochrone.api.v1.ScanPage;
 import dev.isochrone.api.v1.ScanRequest;
 import dev.isochrone.hlc.TimeLimit;
@@ -23,10 +24,12 @@ import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.scan.ScanRequest.Order;
 import dev.isochrone.server.UnaryResponses;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.wire.AnswerWire;
 import dev.isochrone.wire.RequestWire;
+import dev.isochrone.wire.ScanOrderWire;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.CallDeadlines;
 import dev.isochrone.zone.health.stats.RequestKind;
@@ -206,6 +209,19 @@ public final class DataService extends DataGrpc.DataImplBase {
 
   @Override
   public void scan(ScanRequest request, StreamObserver<ScanPage> observer) {
+    serve(request, Optional.empty(), observer);
+  }
+
+  @Override
+  public void scanInOrder(ScanInOrderRequest request, StreamObserver<ScanPage> observer) {
+    serve(
+        request.getScan(),
+        Optional.of(new Order(ScanOrderWire.direction(request.getDescending()))),
+        observer);
+  }
+
+  private void serve(
+      ScanRequest request, Optional<Order> order, StreamObserver<ScanPage> observer) {
     ScanCall.serve(
         scans,
         Optional.of(scanForwarder),
@@ -213,6 +229,7 @@ public final class DataService extends DataGrpc.DataImplBase {
         stats,
         requestId(request.getHeader()),
         request,
+        order,
         (ServerCallStreamObserver<ScanPage>) observer);
   }
 

@@ -12,12 +12,14 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.server.UnaryResponses;
 import dev.isochrone.wire.EndpointWire;
+import dev.isochrone.wire.ScanOrderWire;
 import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.wire.cluster.ForwardingGatewayWire;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.scan.grpc.ScanCall;
+import dev.isochrone.zone.scan.grpc.ScanForwarder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
@@ -31,10 +33,12 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
   private final Gateway gateway;
   private final OperationStreams streams;
   private final ScanManager scans;
+  private final ScanForwarder forwarder;
 
-  public ForwardingService(OperationStreams streams, ScanManager scans) {
+  public ForwardingService(OperationStreams streams, ScanManager scans, ScanForwarder forwarder) {
     this.gateway = streams.context().gateway();
     this.scans = scans;
+    this.forwarder = forwarder;
     this.streams = streams;
   }
 
@@ -46,6 +50,9 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
   @Override
   public void scan(ForwardedScan request, StreamObserver<ScanPage> observer) {
     String id = request.getScan().getHeader().getRequestId();
+    var order = ScanOrderWire.order(request);
+    var scan = request.getScan().toBuilder();
+    scan.getHeaderBuilder().setNoForward(true); // The forwarder is only for the parts of a merge.
     try {
       ForwardingGateway from =
           ForwardingGatewayWire.fromProto(request.getHeader(), gateway.directory().cluster().id())
@@ -55,17 +62,19 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
           scans
               .redirects()
               .checkResidency(
-                  ScanWire.fromProto(request.getScan(), () -> "scan").orThrow(), from.region());
+                  ScanWire.fromProto(request.getScan(), () -> "scan").orThrow().withOrder(order),
+                  from.region());
       if (outside.isPresent()) {
         throw outside.get().asException();
       }
       ScanCall.serve(
           scans,
-          /* forwarder= */ Optional.empty(),
+          Optional.of(forwarder),
           /* views= */ Optional.empty(),
           streams.context().stats().gateways(),
           id,
-          request.getScan(),
+          scan.build(),
+          order,
           (ServerCallStreamObserver<ScanPage>) observer);
     } catch (RefusedException e) {
       UnaryResponses.refuse(observer, e.refusal(), id);

@@ -17,8 +17,10 @@ import dev.isochrone.zone.routing.RowViews;
 import dev.isochrone.zone.routing.ShownRows;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.scan.ScanManager;
+import dev.isochrone.zone.scan.ScanParts;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,8 +53,7 @@ public final class ScanCall {
   /**
    * Serves a scan. Returns immediately; pages are read on other threads.
    *
-   * @param forwarder gets what this node can't read, if the request allows that; empty for a scan
-   *     that was forwarded already
+   * @param forwarder gets what this node can't read, if the request allows that
    * @param views empty if the caller is a server, which gets stored documents
    */
   public static void serve(
@@ -62,10 +63,11 @@ public final class ScanCall {
       RequestStats stats,
       String requestId,
       dev.isochrone.api.v1.ScanRequest message,
+      Optional<ScanRequest.Order> order,
       ServerCallStreamObserver<ScanPage> observer) {
     ScanRequest asked;
     try {
-      asked = ScanWire.fromProto(message, () -> requestId).orThrow();
+      asked = ScanWire.fromProto(message, () -> requestId).orThrow().withOrder(order);
     } catch (RefusedException e) {
       stats.record(RequestKind.SCAN, RequestOutcome.of(e.refusal().code()), stats.nanos());
       UnaryResponses.refuse(observer, e.refusal(), requestId);
@@ -79,22 +81,33 @@ public final class ScanCall {
     var pages =
         new ScanPages(request, message.getPacked(), shown, scans.redirects(), stats, observer);
     var call = new ScanCall(scans, forwarder.filter(any -> !request.header().noForward()), pages);
+    Outcome<Optional<ScanParts>> divided = scans.divide(request);
+    Optional<ScanParts> parts = divided.toOptional().flatMap(Function.identity());
+    if (parts.isPresent()) {
+      var merge =
+          new MergeCall(
+              scans,
+              parts.get(),
+              pages,
+              part -> ScanChunk.readPart(scans, forwarder, stats, part, pages),
+              call::forwardOrRefuse);
+      observer.setOnCancelHandler(merge::cancel);
+      merge.start();
+      return;
+    }
     pages.onReady(call::readIfReady);
     observer.setOnCancelHandler(call::cancel);
-    var unused = scans.open(request, call::end).whenComplete(call::onOpened);
+    if (divided instanceof Outcome.Refused<?> refused) {
+      call.end(refused.refusal());
+    } else {
+      var unused = scans.open(request, call::end).whenComplete(call::onOpened);
+    }
   }
 
   private static ScanRequest withPageRows(ScanRequest asked, ShownRows shown) {
     var limits =
         new ScanRequest.Limits(asked.limits().rows(), shown.pageRows(asked.limits().pageRows()));
-    return new ScanRequest(
-        asked.header(),
-        asked.table(),
-        asked.range(),
-        asked.level(),
-        limits,
-        asked.resume(),
-        asked.domain());
+    return asked.withRest(limits, asked.resume());
   }
 
   private void onOpened(@Nullable Outcome<Scan> outcome, @Nullable Throwable failure) {

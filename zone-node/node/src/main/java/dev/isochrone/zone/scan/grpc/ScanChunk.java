@@ -23,7 +23,8 @@ public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.
   /** The chunk ends after the page that exceeds this size. */
   private static final int BYTES_MAX = 2 << 20;
 
-  private final CompletableFuture<Outcome<ScanPage<ScannedRow>>> result = new CompletableFuture<>();
+  private final CompletableFuture<Outcome<dev.isochrone.api.v1.ScanPage>> result =
+      new CompletableFuture<>();
 
   @GuardedBy("this") private final dev.isochrone.api.v1.ScanPage.Builder pages =
       dev.isochrone.api.v1.ScanPage.newBuilder();
@@ -40,17 +41,49 @@ public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.
    */
   public static CompletableFuture<Outcome<ScanPage<ScannedRow>>> read(
       ScanManager scans, ScanForwarder forwarder, RequestStats stats, ScanRequest request) {
+    return collect(
+            scans,
+            Optional.of(forwarder),
+            stats,
+            ScanWire.toProto(request),
+            request.order(),
+            Context.ROOT)
+        .thenApply(outcome -> outcome.flatMap(ScanWire::fromProto));
+  }
+
+  /**
+   * Reads a part of a merge at any node of this region, in the form that the merge's caller wants.
+   */
+  static CompletableFuture<Outcome<dev.isochrone.api.v1.ScanPage>> readPart(
+      ScanManager scans,
+      Optional<ScanForwarder> forwarder,
+      RequestStats stats,
+      ScanRequest part,
+      ScanPages caller) {
+    var message = ScanWire.toProto(part).toBuilder();
+    message.setPacked(caller.isPacked()).getHeaderBuilder().setNoForward(false);
+    return collect(scans, forwarder, stats, message.build(), part.order(), caller.context());
+  }
+
+  private static CompletableFuture<Outcome<dev.isochrone.api.v1.ScanPage>> collect(
+      ScanManager scans,
+      Optional<ScanForwarder> forwarder,
+      RequestStats stats,
+      dev.isochrone.api.v1.ScanRequest message,
+      Optional<ScanRequest.Order> order,
+      Context parent) {
     ScanChunk chunk = new ScanChunk();
-    Context.CancellableContext context = Context.ROOT.withCancellation();
+    Context.CancellableContext context = parent.withCancellation();
     context.run(
         () ->
             ScanCall.serve(
                 scans,
-                Optional.of(forwarder),
+                forwarder,
                 /* views= */ Optional.empty(),
                 stats,
-                request.header().requestId(),
-                ScanWire.toProto(request),
+                message.getHeader().getRequestId(),
+                message,
+                order,
                 chunk));
     return chunk.result.whenComplete(
         (page, failure) -> {
@@ -81,7 +114,7 @@ public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.
 
   @Override
   public void onCompleted() {
-    result.complete(ScanWire.fromProto(joined()));
+    result.complete(Outcome.done(joined()));
   }
 
   @Override

@@ -25,8 +25,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The caller's stream of one scan. It takes pages from one source after the other, first from a
- * {@link ScanCall}, then from a {@link ScanRelay}, and knows how far the scan has come. It counts
- * the scan once, at its first end. Thread-safe, but only one source may use it at a time.
+ * {@link ScanCall} or {@link MergeCall}, then from a {@link ScanRelay}, and knows how far the scan
+ * has come. It counts the scan once, at its first end. Thread-safe, but only one source may use it
+ * at a time.
  */
 final class ScanPages {
   private final ScanRequest request;
@@ -133,14 +134,8 @@ final class ScanPages {
   /** The request for the rows after the last page. */
   synchronized ScanRequest rest() {
     ScanRequest.Limits limits = request.limits();
-    return new ScanRequest(
-        request.header(),
-        request.table(),
-        request.range(),
-        request.level(),
-        new ScanRequest.Limits(Math.max(0, limits.rows() - rows), limits.pageRows()),
-        resume,
-        request.domain());
+    return request.withRest(
+        new ScanRequest.Limits(Math.max(0, limits.rows() - rows), limits.pageRows()), resume);
   }
 
   void complete() {
@@ -172,7 +167,7 @@ final class ScanPages {
 
   private boolean end(RequestOutcome outcome) {
     boolean isFirst = isEnded.compareAndSet(false, true);
-    if (isFirst) {
+    if (isFirst && request.part().isEmpty()) { // A merge counts for its parts.
       stats.record(RequestKind.SCAN, outcome, startNanos);
     }
     return isFirst;

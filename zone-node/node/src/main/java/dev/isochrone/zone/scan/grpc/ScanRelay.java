@@ -12,6 +12,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.wire.ScanOrderWire;
 import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.cluster.ForwardingGatewayWire;
 import dev.isochrone.wire.grpc.GrpcRefusals;
@@ -35,8 +36,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *   <li>The next page is requested only when the caller can take it.
  *   <li>The caller's deadline and cancellation reach the other node through gRPC's context.
  *   <li>The node changes only between partitions, so each partition is read at one log position.
- *   <li>There are no loops: other nodes never forward, each node is asked at most once between two
- *       pages, and each page advances the scan.
+ *   <li>There are no loops: other nodes forward only the parts of a merge, each node is asked at
+ *       most once between two pages, and each page advances the scan.
  * </ul>
  *
  * <p>Calls to other nodes follow one another, so only one thread at a time changes a relay.
@@ -84,6 +85,9 @@ final class ScanRelay {
   }
 
   private boolean canOtherNodeHelp(Refusal refusal) {
+    if (pages.rest().part().isPresent() && !region.equals(forwarder.self().region())) {
+      return false; // That region has other partitions, so the whole scan goes there.
+    }
     return switch (refusal.code()) {
       case NOT_LEADER, NOT_HOME, NOT_CAUGHT_UP -> true;
       case NO_LEADER, NOT_READY, NOT_CONFIRMED, HOME_UNREACHABLE, NOT_TRUSTED -> true;
@@ -128,7 +132,9 @@ final class ScanRelay {
   private ForwardedScan request() {
     ScanRequest.Builder scan = ScanWire.toProto(pages.rest()).toBuilder();
     scan.setPacked(pages.isPacked()).getHeaderBuilder().setNoForward(true);
-    return ForwardedScan.newBuilder()
+    ForwardedScan.Builder forwarded = ForwardedScan.newBuilder();
+    pages.rest().order().map(ScanOrderWire::toProto).ifPresent(forwarded::setOrder);
+    return forwarded
         .setHeader(ForwardingGatewayWire.toProto(forwarder.self()))
         .setScan(scan)
         .build();

@@ -195,6 +195,9 @@ final class StatementRunner {
           case BEGIN -> begin(statement.getBegin());
           case GET -> get(statement.getGet());
           case SCAN -> scan(statement.getScan());
+          case SCAN_IN_ORDER ->
+              throw Refusal.of(RefusalCode.NOT_SUPPORTED, "a transaction can't scan in order")
+                  .asException();
           case LOOKUP -> lookUp(statement.getLookup());
           case PUT -> put(statement.getPut());
           case DELETE -> delete(statement.getDelete());
@@ -222,6 +225,10 @@ final class StatementRunner {
         case GET -> admit("Data/Get", rows.get(statement.getGet()));
         case SCAN ->
             admit("Data/Scan", rows.scan(TransactionWire.toPlainScan(statement.getScan())));
+        case SCAN_IN_ORDER ->
+            admit(
+                "Data/ScanInOrder",
+                rows.scan(TransactionWire.toPlainScan(statement.getScanInOrder().getScan())));
         case PUT -> admit("Data/Put", rows.put(statement.getPut()));
         case DELETE -> admit("Data/Delete", rows.delete(statement.getDelete()));
         case LOOKUP -> admit("Data/Scan", rows.toSee(statement.getLookup().getTable()));

@@ -1,0 +1,204 @@
+package dev.isochrone.zone.scan.grpc;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import dev.isochrone.api.v1.AnswerHeader;
+import dev.isochrone.api.v1.ScanPage;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.scan.ResumeToken;
+import dev.isochrone.model.scan.ScanRequest;
+import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.ScanOrderWire;
+import dev.isochrone.wire.ScanWire;
+import dev.isochrone.zone.scan.KeyMerge;
+import dev.isochrone.zone.scan.Scan;
+import dev.isochrone.zone.scan.ScanManager;
+import dev.isochrone.zone.scan.ScanParts;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Serves a scan in the order of the primary key from all partitions of this region. It reads pages
+ * of the partitions while the caller can take rows, and holds no snapshot between them. A refusal
+ * of one partition, as in a split, ends the stream.
+ *
+ * <p>Thread-safe; never blocks. Its steps run one at a time, on the threads that cause them.
+ */
+final class MergeCall {
+  /**
+   * Each read is an open scan of its node, so only a quarter of the partitions, and at most so
+   * many, are read at once.
+   */
+  private static final int READS_MAX = 8;
+
+  /** A partition is asked for so many rows beyond its even share of a page. */
+  private static final int SPARE_ROWS = 20;
+
+  private interface Step {
+    void run() throws RefusedException, FormatException;
+  }
+
+  private final Executor steps = MoreExecutors.newSequentialExecutor(Runnable::run);
+  private final ScanManager scans;
+  private final ScanParts scan;
+  private final ScanPages pages;
+  private final Function<ScanRequest, CompletableFuture<Outcome<ScanPage>>> reader;
+  private final Consumer<Refusal> onRefused;
+  private final KeyMerge<ScanRequest.Part, ScanPage.Row> merge;
+
+  /**
+   * Has the latest time and the greatest staleness of all pages so far, and what the session has
+   * seen in them.
+   */
+  private AnswerHeader header = AnswerHeader.newBuilder().setStalenessKnown(true).build();
+
+  private Optional<TimeLimit> freshUntil = Optional.empty();
+  private Runnable release = () -> {};
+  private int reads;
+  private boolean isEnded;
+
+  MergeCall(
+      ScanManager scans,
+      ScanParts scan,
+      ScanPages pages,
+      Function<ScanRequest, CompletableFuture<Outcome<ScanPage>>> reader,
+      Consumer<Refusal> onRefused) {
+    this.scans = scans;
+    this.scan = scan;
+    this.pages = pages;
+    this.reader = reader;
+    this.onRefused = onRefused;
+    this.merge = new KeyMerge<>(scan.parts(), scan.direction());
+  }
+
+  void start() {
+    pages.onReady(() -> run(this::advance));
+    run(
+        () -> {
+          release =
+              scans.admitMerge(refusal -> run(() -> end(() -> pages.refuse(refusal)))).orThrow();
+          advance();
+        });
+  }
+
+  void cancel() {
+    steps.execute(() -> end(pages::onCancel));
+  }
+
+  private void run(Step step) {
+    steps.execute(
+        () -> {
+          try {
+            if (!isEnded) {
+              step.run();
+            }
+          } catch (RefusedException e) {
+            end(() -> onRefused.accept(e.refusal()));
+          } catch (FormatException | RuntimeException e) {
+            end(() -> pages.fail(e));
+          }
+        });
+  }
+
+  private void advance() throws RefusedException, FormatException {
+    while (!isEnded && reads == 0 && pages.isReady()) {
+      List<ScanRequest.Part> due = merge.due();
+      if (due.isEmpty()) {
+        send();
+      } else {
+        due.stream().limit(Math.min(READS_MAX, (scan.parts().size() + 3) / 4)).forEach(this::read);
+      }
+    }
+  }
+
+  private void read(ScanRequest.Part part) {
+    int rowsMax = Math.min(pageRows(), pageRows() / scan.parts().size() + SPARE_ROWS);
+    reads++;
+    CompletableFuture<Outcome<ScanPage>> answer =
+        reader.apply(scan.request(part, merge.position(), rowsMax));
+    var unused =
+        answer.whenComplete((page, failure) -> run(() -> onPage(part, answer.join().orThrow())));
+  }
+
+  private void onPage(ScanRequest.Part part, ScanPage page)
+      throws RefusedException, FormatException {
+    Map<Bytes, ScanPage.Row> rows = new HashMap<>();
+    for (ScanPage.Row row : page.getRowList()) {
+      rows.put(ScanOrderWire.tuple(row), row);
+    }
+    Bytes token = ProtoBytes.fromProto(page.getResumeToken());
+    merge.add(
+        part,
+        rows,
+        token.isEmpty()
+            ? Optional.empty()
+            : Optional.of(ResumeToken.decode(token).afterKey().orElseThrow().tuple()));
+    addHeader(ScanWire.joinSessionToken(page, header.getSessionToken()).getHeader());
+    reads--;
+    advance();
+  }
+
+  private void addHeader(AnswerHeader next) {
+    header =
+        next.toBuilder()
+            .setNode(scans.context().localNode().node().name())
+            .setHlc(Math.max(header.getHlc(), next.getHlc()))
+            .setStalenessKnown(header.getStalenessKnown() && next.getStalenessKnown())
+            .setStalenessMillis(Math.max(header.getStalenessMillis(), next.getStalenessMillis()))
+            .build();
+    scan.whole()
+        .level()
+        .flatMap(ReadLevel::stalenessMax)
+        .map(
+            bound ->
+                TimeLimit.in(
+                    bound.minusMillis(next.getStalenessMillis()), scans.context().ticker()))
+        .filter(
+            limit ->
+                freshUntil.isEmpty() || limit.remainingNanos() < freshUntil.get().remainingNanos())
+        .ifPresent(limit -> freshUntil = Optional.of(limit));
+  }
+
+  private void send() throws RefusedException, FormatException {
+    if (pages.hasPages() && freshUntil.filter(TimeLimit::isExpired).isPresent()) {
+      throw Scan.tooStale().asException();
+    }
+    ScanPage.Builder page =
+        ScanPage.newBuilder()
+            .setHeader(header)
+            .addAllRow(
+                merge.take(
+                    pageRows(), scans.limits().pageBytesMax(), ScanPage.Row::getSerializedSize));
+    merge
+        .position()
+        .ifPresent(key -> page.setResumeToken(ProtoBytes.toProto(scan.token(key).encode())));
+    pages.send(page.build());
+    if (pages.hasLastPage()) {
+      end(pages::complete);
+    }
+  }
+
+  /** The most rows of the next page. */
+  private int pageRows() {
+    ScanRequest.Limits rest = pages.rest().limits();
+    int rowsMax = scans.limits().withPageRows(rest.pageRows()).pageRowsMax();
+    return rest.rows() == 0 ? rowsMax : (int) Math.min(rowsMax, rest.rows());
+  }
+
+  private void end(Runnable answer) {
+    isEnded = true;
+    release.run();
+    answer.run();
+  }
+}
