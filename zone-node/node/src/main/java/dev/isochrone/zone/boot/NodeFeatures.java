@@ -57,6 +57,7 @@ import dev.isochrone.zone.read.HistoryThreads;
 import dev.isochrone.zone.replicas.HistoryUpkeep;
 import dev.isochrone.zone.replicas.ReplicaManager;
 import dev.isochrone.zone.replicas.ReplicasFeature;
+import dev.isochrone.zone.replicas.StoreMonitor;
 import dev.isochrone.zone.residency.grpc.ResidencyFeature;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.RowSealer;
@@ -136,6 +137,7 @@ final class NodeFeatures {
             new ClocksFeature(node),
             gossip,
             new ReplicasFeature(node, replicas, gossip::takeAnswering),
+            storeMonitor(node, replicas, metrics),
             historyUpkeep,
             expiry,
             new IdleFeature(
@@ -340,5 +342,12 @@ final class NodeFeatures {
 
   Permissions permissions() {
     return permissions;
+  }
+
+  private static StoreMonitor storeMonitor(
+      NodeParts node, ReplicaManager replicas, NodeMetrics metrics) {
+    StoreMonitor monitor = new StoreMonitor(node, replicas);
+    monitor.bind(metrics.registry());
+    return monitor;
   }
 }

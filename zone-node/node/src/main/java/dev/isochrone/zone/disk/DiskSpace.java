@@ -1,5 +1,6 @@
 package dev.isochrone.zone.disk;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -23,5 +24,13 @@ public interface DiskSpace {
       // A file store without a size has no known limit.
       return available <= 0 ? 0 : (double) used / available;
     };
+  }
+
+  /** What the file store of a path can take until this fraction is used; unlimited if unknown. */
+  static long bytesBelow(Path path, double fraction) {
+    File disk = path.toFile();
+    long used = disk.getTotalSpace() - disk.getFreeSpace();
+    long available = used + disk.getUsableSpace();
+    return available <= 0 ? Long.MAX_VALUE : (long) (fraction * available) - used;
   }
 }

@@ -27,6 +27,7 @@ public final class DiskUsageMonitor {
   private boolean isUnreadable;
 
   private volatile double usedFraction;
+  private volatile double mergeFraction;
   private volatile boolean isFull;
   private volatile long fullSinceNanos;
 
@@ -51,7 +52,16 @@ public final class DiskUsageMonitor {
       isUnreadable = true;
       return;
     }
-    update(usedFraction);
+    update(usedFraction + Math.max(0, mergeFraction - (1 - watermarks.refuse()) / 2));
+  }
+
+  /**
+   * Sets the fraction of the disk that the largest merge needs. Without that room, deletions could
+   * free nothing. Half of the space above the limit of writes is for merges; the rest of a larger
+   * merge counts as used.
+   */
+  public void reserveForMerge(double fraction) {
+    mergeFraction = fraction;
   }
 
   private void update(double fraction) {

@@ -16,6 +16,7 @@ import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.runs.MaintenanceBudget;
 import dev.isochrone.zone.store.runs.OpenFiles;
 import dev.isochrone.zone.store.runs.RunEngines;
 import dev.isochrone.zone.store.xodus.XodusEngines;
@@ -61,7 +62,15 @@ public final class OfflineState implements AutoCloseable {
     CheckpointManager files =
         CheckpointManager.open(
             new ReplicaFiles(
-                copy, DISK, new RunEngines(ENGINES, DISK, OpenFiles.OF_PROCESS, keys, () -> false)),
+                copy,
+                DISK,
+                new RunEngines(
+                    ENGINES,
+                    DISK,
+                    OpenFiles.OF_PROCESS,
+                    keys,
+                    () -> false,
+                    MaintenanceBudget.offline())),
             new CheckpointManager.Config(Long.MAX_VALUE, BootId.ofThisMachine()),
             OfflineState::ignoreFailure);
     try {

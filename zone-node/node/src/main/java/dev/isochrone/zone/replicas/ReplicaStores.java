@@ -5,10 +5,12 @@ import dev.isochrone.consensus.ratis.LogRewrite;
 import dev.isochrone.consensus.shared.SharedEntryCodec;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.config.ZoneNodeConfig;
+import dev.isochrone.zone.disk.DiskSpace;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.partition.state.LogEntryCodec;
 import dev.isochrone.zone.store.PartitionStore;
@@ -23,6 +25,7 @@ import dev.isochrone.zone.store.history.HistoryCopy;
 import dev.isochrone.zone.store.history.IndexCache;
 import dev.isochrone.zone.store.history.TableWindows;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.runs.MaintenanceBudget;
 import dev.isochrone.zone.store.runs.OpenFiles;
 import dev.isochrone.zone.store.runs.RunEngines;
 import dev.isochrone.zone.store.transfer.FetchedStates;
@@ -41,12 +44,19 @@ public final class ReplicaStores {
   private final NodeParts context;
   private final TableWindows windows;
   private final IndexCache historyIndexes;
+  private final MaintenanceBudget budget;
   private final AtomicLong historyFailures = new AtomicLong();
 
   ReplicaStores(NodeParts context) {
     this.context = context;
     this.windows = new TableWindows(context.directory());
     this.historyIndexes = new IndexCache(context.config().memory().historyIndexBytes());
+    this.budget =
+        new MaintenanceBudget(
+            context.physicalClock(),
+            () -> DiskSpace.bytesBelow(context.config().dataDir(), 1),
+            () ->
+                DiskSpace.bytesBelow(context.config().dataDir(), context.config().disk().resume()));
   }
 
   /**
@@ -116,7 +126,8 @@ public final class ReplicaStores {
             FileOperations.ofThisMachine(),
             OpenFiles.OF_PROCESS,
             keys(),
-            this::mayHaveRuns));
+            this::mayHaveRuns,
+            budget));
   }
 
   private HistoryConfig history(Path replicaDirectory) {
@@ -140,7 +151,9 @@ public final class ReplicaStores {
         CheckpointManager.open(
             files(replicaDirectory),
             new CheckpointManager.Config(
-                config.store().checkpointEveryBytes(), BootId.ofThisMachine()),
+                config.store().checkpointEveryBytes(),
+                BootId.ofThisMachine(),
+                this::hasOtherReplicas),
             context.onFailure());
     try {
       return PartitionStore.open(
@@ -156,5 +169,11 @@ public final class ReplicaStores {
       checkpoints.onClosed(/* cleanly= */ false);
       throw e;
     }
+  }
+
+  private boolean hasOtherReplicas() {
+    RegionEntry region =
+        context.directory().get().region(context.config().region()).orElse(context.region());
+    return region.layout().partitions().stream().allMatch(each -> each.replicas().size() > 1);
   }
 }

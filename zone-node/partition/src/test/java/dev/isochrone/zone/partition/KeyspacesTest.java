@@ -34,8 +34,7 @@ import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.RecordKeyspace;
 import dev.isochrone.zone.store.record.StoredRecord;
-import dev.isochrone.zone.store.xodus.XodusConfig;
-import dev.isochrone.zone.store.xodus.XodusEngines;
+import dev.isochrone.zone.store.runs.TestEngines;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -233,7 +232,7 @@ class KeyspacesTest {
             new ReplicaFiles(
                 directory.resolve("partition-0"),
                 FileOperations.ofThisMachine(),
-                new XodusEngines(XodusConfig.CACHE_BYTES_MIN, /* allowRamDisk= */ true)),
+                TestEngines.on(FileOperations.ofThisMachine())),
             new CheckpointManager.Config(1 << 20, () -> boot),
             KeyspacesTest::fail);
     return PartitionStore.open(

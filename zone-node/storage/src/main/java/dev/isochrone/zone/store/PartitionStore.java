@@ -10,6 +10,7 @@ import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.RunStatus;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.ConflictLog;
 import dev.isochrone.zone.store.memory.Flusher;
@@ -126,6 +127,11 @@ public final class PartitionStore implements AutoCloseable {
     @Override
     public void onFlushed(PartitionMetadata metadata) {
       recoveryPoints.onFlushed(metadata, loggedBytes.get());
+    }
+
+    @Override
+    public void onMaintained(PartitionMetadata metadata) {
+      recoveryPoints.onMaintained(metadata);
     }
 
     /**
@@ -467,6 +473,11 @@ public final class PartitionStore implements AutoCloseable {
   /** The approximate size of the content on disk. */
   public long storedBytes() {
     return engine.storedBytes();
+  }
+
+  /** The state of merges, scrub and conversion. */
+  public RunStatus runStatus() {
+    return engine.runStatus();
   }
 
   /** The estimated size of all memtables. */

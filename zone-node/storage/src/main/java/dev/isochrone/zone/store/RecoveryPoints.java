@@ -35,6 +35,9 @@ public interface RecoveryPoints {
    */
   void onFlushed(PartitionMetadata metadata, long logBytes);
 
+  /** Like {@link #onFlushed}, but only the engine's files may have changed. */
+  default void onMaintained(PartitionMetadata metadata) {}
+
   /**
    * The engine's content was replaced, and the log before it may be gone. On return there is a
    * checkpoint of the new content and none of the old. Called by the apply thread.

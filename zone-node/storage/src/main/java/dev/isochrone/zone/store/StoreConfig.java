@@ -13,8 +13,8 @@ import java.time.Duration;
  *     whole interval, however small, so that a restart replays little
  * @param cacheBytesMax size of the row cache, which has blocks of runs; 0 disables it
  * @param checkpointEveryBytes a checkpoint is made each time the log has grown by this much for
- *     each 2 GiB of the store. A start after a power loss replays about this much, and a purged log
- *     keeps about twice as much
+ *     each 2 GiB outside of runs. A start after a power loss replays about this much, and a purged
+ *     log keeps about twice as much
  */
 public record StoreConfig(
     long memtableBytesMax,

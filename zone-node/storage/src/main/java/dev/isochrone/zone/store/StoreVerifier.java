@@ -15,9 +15,11 @@ import dev.isochrone.zone.store.record.Keyspace;
 import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PartitionMetadataCodec;
+import dev.isochrone.zone.store.record.RecordsDigest;
 import dev.isochrone.zone.store.record.RowCountKey;
 import dev.isochrone.zone.store.record.SessionCodec;
 import java.util.Iterator;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
@@ -50,17 +52,35 @@ public final class StoreVerifier {
    * @throws CancellationException if it was cancelled
    */
   public static PartitionMetadata verify(KvSnapshot snapshot, BooleanSupplier shouldContinue) {
+    return check(snapshot, Keyspaces.ALL, shouldContinue);
+  }
+
+  /** Like {@link #verify}, but leaves what is in runs to their scrub. */
+  public static PartitionMetadata verifyOutsideRuns(
+      KvSnapshot snapshot, BooleanSupplier shouldContinue) {
+    return check(
+        snapshot,
+        Keyspaces.ALL.stream().filter(keyspace -> !snapshot.isInRuns(keyspace.family())).toList(),
+        shouldContinue);
+  }
+
+  private static PartitionMetadata check(
+      KvSnapshot snapshot, List<Keyspace> keyspaces, BooleanSupplier shouldContinue) {
     if (PartitionMetadataCodec.isInstalling(snapshot)) {
       throw StoreException.damaged(ColumnFamily.META, "an install was interrupted");
     }
     PartitionMetadata metadata = PartitionMetadataCodec.read(snapshot);
     StoreVerifier verifier = new StoreVerifier(shouldContinue, metadata.outbox().trimmed());
-    Keyspaces.ALL.forEach(keyspace -> verifier.verifyEntries(snapshot, keyspace));
+    keyspaces.forEach(keyspace -> verifier.verifyEntries(snapshot, keyspace));
     if (verifier.lastChange != metadata.outbox().last()) {
       throw StoreException.damaged(ColumnFamily.OUTBOX, "it does not end where the metadata says");
     }
     SessionCodec.verify(snapshot, metadata.applied());
-    if (!verifier.digest.equals(metadata.digest())
+    if (!keyspaces.contains(Keyspaces.ROWS)) {
+      if (!RecordsDigest.read(snapshot).orElse(verifier.digest).equals(verifier.digest)) {
+        throw StoreException.damaged(ColumnFamily.LOCKS, "the records do not match their digest");
+      }
+    } else if (!verifier.digest.equals(metadata.digest())
         || !verifier.rowCounts.equals(metadata.parts().rowCounts())) {
       throw StoreException.damaged(
           ColumnFamily.ROWS,

@@ -22,9 +22,8 @@ import dev.isochrone.zone.store.record.OutboxRecord;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PartitionMetadataCodec;
 import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.store.runs.TestEngines;
 import dev.isochrone.zone.store.session.SessionChanges;
-import dev.isochrone.zone.store.xodus.XodusConfig;
-import dev.isochrone.zone.store.xodus.XodusEngine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -61,8 +60,8 @@ class PartitionStoreModelTest {
   }
 
   @ForSeeds(12)
-  void randomHistoryOnXodus_matchesModel(long seed, @TempDir Path directory) throws Exception {
-    run(new StoreHarness(seed, new XodusDisk(directory.resolve("0"))), 80);
+  void randomHistoryOnDisk_matchesModel(long seed, @TempDir Path directory) throws Exception {
+    run(new StoreHarness(seed, new RealDisk(directory.resolve("0"))), 80);
   }
 
   private static void run(StoreHarness harness, int steps) throws Exception {
@@ -98,22 +97,20 @@ class PartitionStoreModelTest {
     }
   }
 
-  private record XodusDisk(Path directory, KvEngine engine) implements Disk {
-    XodusDisk(Path directory) {
-      this(
-          directory,
-          XodusEngine.open(new XodusConfig(directory, XodusConfig.CACHE_BYTES_MIN, true)));
+  private record RealDisk(Path directory, KvEngine engine) implements Disk {
+    RealDisk(Path directory) {
+      this(directory, TestEngines.open(directory));
     }
 
     @Override
     public Disk afterCrash(Runnable dying) {
       dying.run();
-      return new XodusDisk(directory);
+      return new RealDisk(directory);
     }
 
     @Override
     public Disk newDisk() {
-      return new XodusDisk(directory.resolveSibling(directory.getFileName() + "-another"));
+      return new RealDisk(directory.resolveSibling(directory.getFileName() + "-another"));
     }
   }
 

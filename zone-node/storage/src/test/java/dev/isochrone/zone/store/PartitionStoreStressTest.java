@@ -10,9 +10,8 @@ import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.store.runs.TestEngines;
 import dev.isochrone.zone.store.session.SessionChanges;
-import dev.isochrone.zone.store.xodus.XodusConfig;
-import dev.isochrone.zone.store.xodus.XodusEngine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,9 +48,9 @@ class PartitionStoreStressTest {
   }
 
   @Test
-  void read_concurrentFlushesOnXodus_neverReturnsOlderVersion(@TempDir Path directory)
+  void read_concurrentFlushesOnDisk_neverReturnsOlderVersion(@TempDir Path directory)
       throws Exception {
-    run(XodusEngine.open(new XodusConfig(directory, XodusConfig.CACHE_BYTES_MIN, true)));
+    run(TestEngines.open(directory));
   }
 
   private void run(KvEngine engine) throws Exception {

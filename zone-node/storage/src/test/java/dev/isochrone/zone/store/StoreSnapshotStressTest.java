@@ -11,9 +11,8 @@ import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.store.runs.TestEngines;
 import dev.isochrone.zone.store.session.SessionChanges;
-import dev.isochrone.zone.store.xodus.XodusConfig;
-import dev.isochrone.zone.store.xodus.XodusEngine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -49,12 +48,9 @@ class StoreSnapshotStressTest {
   }
 
   @Test
-  void snapshot_concurrentWritesOnXodus_matchesItsPosition(@TempDir Path directory)
+  void snapshot_concurrentWritesOnDisk_matchesItsPosition(@TempDir Path directory)
       throws Exception {
-    run(
-        XodusEngine.open(new XodusConfig(directory, XodusConfig.CACHE_BYTES_MIN, true)),
-        7,
-        Duration.ofSeconds(1));
+    run(TestEngines.open(directory), 7, Duration.ofSeconds(1));
   }
 
   private void run(KvEngine engine, long seed, Duration length) throws Exception {

@@ -14,6 +14,7 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingCodec;
 import dev.isochrone.model.row.SiblingSet;
 import dev.isochrone.zone.store.PartitionStore;
+import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.StoredConflict;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
@@ -44,14 +45,14 @@ public record RecordReader(PartitionStore store) {
   }
 
   private <T> Outcome<Optional<T>> read(StoredKey key, RowDecoder<T> decoder) {
-    Optional<StoredRow> newest = store.newest(key);
     try {
+      Optional<StoredRow> newest = store.newest(key);
       return Outcome.done(
           newest.isEmpty()
               ? Optional.empty()
               : Optional.of(decoder.decode(key, newest.get().record())));
-    } catch (FormatException e) {
-      return Outcome.refused(CORRUPT);
+    } catch (FormatException | StoreException e) {
+      return corrupt(e);
     }
   }
 
@@ -87,21 +88,28 @@ public record RecordReader(PartitionStore store) {
         }
       }
       return Outcome.done(records);
-    } catch (FormatException e) {
-      return Outcome.refused(CORRUPT);
+    } catch (FormatException | StoreException e) {
+      return corrupt(e);
     }
   }
 
   public Outcome<Optional<ConflictRecord>> conflict(ConflictId id) {
-    Optional<StoredConflict> stored = store.conflicts().find(id);
     try {
+      Optional<StoredConflict> stored = store.conflicts().find(id);
       return Outcome.done(
           stored.isEmpty()
               ? Optional.empty()
               : Optional.of(ConflictCodec.decode(id.key(), stored.get().record()))
                   .filter(ConflictRecord::isDecided));
-    } catch (FormatException e) {
-      return Outcome.refused(CORRUPT);
+    } catch (FormatException | StoreException e) {
+      return corrupt(e);
     }
+  }
+
+  private static <T> Outcome<T> corrupt(Exception cause) {
+    if (cause instanceof StoreException failure && !failure.isDamage()) {
+      throw failure;
+    }
+    return Outcome.refused(CORRUPT);
   }
 }

@@ -39,6 +39,13 @@ final class CheckpointFiles {
   private static final String NEW = "new";
   private static final String PUBLISHED_NAME = "[0-9]{20}";
 
+  /** How much of a checkpoint a verification reads. */
+  enum Depth {
+    /** Leaves out the runs, which were read back when they were written. */
+    RECORDS,
+    EVERYTHING
+  }
+
   private final Path directory;
   private final FileOperations disk;
   private final EngineOpener engines;
@@ -116,6 +123,12 @@ final class CheckpointFiles {
     return new TreeMap<>();
   }
 
+  /** Whether any checkpoint has a file of the live store. Needs no lock. */
+  boolean links(Path file) throws IOException {
+    return Files.exists(directory.resolve(NEW).resolve(file.getFileName()))
+        || newestFirst().stream().anyMatch(each -> Files.exists(each.resolve(file.getFileName())));
+  }
+
   /** Deletes an unfinished checkpoint. */
   void deleteIncomplete() throws IOException {
     disk.delete(directory.resolve(NEW));
@@ -152,33 +165,24 @@ final class CheckpointFiles {
   }
 
   /** Verifies the result of {@link #copy}; see {@link #verify}. */
-  CheckpointManifest verifyCopy(BooleanSupplier shouldContinue) throws IOException {
-    return verify(directory.resolve(NEW), shouldContinue);
-  }
-
-  /** Like {@link #publish}, also if there is a checkpoint at the same position. */
-  void replaceAll(CheckpointManifest verified) throws IOException {
-    Path name = name(verified.position().index());
-    if (Files.exists(name)) { // It stays valid under a lower name, until the new one is durable.
-      disk.delete(name(0));
-      disk.move(name, name(0));
-      disk.sync(directory);
-    }
-    publish(verified);
-    disk.sync(directory);
+  CheckpointManifest verifyCopy(Depth depth, BooleanSupplier shouldContinue) throws IOException {
+    return verify(directory.resolve(NEW), depth, shouldContinue);
   }
 
   private Path name(long index) {
     return directory.resolve(String.format(Locale.ROOT, "%020d", index));
   }
 
-  /** Publishes the result of {@link #copy} and deletes the older checkpoints. */
+  /** Publishes the result of {@link #copy} and deletes the others, also one at its position. */
   void publish(CheckpointManifest verified) throws IOException {
     Path name = name(verified.position().index());
-    List<Path> older = newestFirst();
-    if (older.contains(name)) {
-      throw new IOException("a checkpoint at " + verified.position() + " already exists");
+    if (Files.exists(name)) { // It stays valid under another name, until the new one is durable.
+      Path other = name(verified.position().index() == 0 ? 1 : 0);
+      disk.delete(other);
+      disk.move(name, other);
+      disk.sync(directory);
     }
+    List<Path> older = newestFirst();
     disk.move(directory.resolve(NEW), name);
     disk.sync(directory);
     for (Path old : older) {
@@ -187,12 +191,13 @@ final class CheckpointFiles {
   }
 
   /**
-   * Reads a complete checkpoint and verifies it against its metadata and its manifest.
+   * Reads a checkpoint and verifies it against its metadata and its manifest.
    *
    * @param shouldContinue called regularly; false cancels the verification
    * @throws StoreException if the content is not what was written
    */
-  CheckpointManifest verify(Path checkpoint, BooleanSupplier shouldContinue) throws IOException {
+  CheckpointManifest verify(Path checkpoint, Depth depth, BooleanSupplier shouldContinue)
+      throws IOException {
     CheckpointManifest manifest = readManifest(checkpoint);
     if (!manifest.files().equals(fileLengths(checkpoint))) {
       throw new StoreException(
@@ -200,7 +205,13 @@ final class CheckpointFiles {
     }
     KvEngine engine = engines.openReadOnly(checkpoint);
     try (KvSnapshot snapshot = engine.snapshot()) {
-      PartitionMetadata metadata = StoreVerifier.verify(snapshot, shouldContinue);
+      if (depth == Depth.EVERYTHING) {
+        engine.verifyRuns(() -> {});
+      }
+      PartitionMetadata metadata =
+          depth == Depth.EVERYTHING
+              ? StoreVerifier.verify(snapshot, shouldContinue)
+              : StoreVerifier.verifyOutsideRuns(snapshot, shouldContinue);
       if (!metadata.applied().equals(manifest.position())) {
         throw new StoreException(
             Problem.DAMAGED,

@@ -7,6 +7,7 @@ import dev.isochrone.server.Threads;
 import dev.isochrone.zone.store.RecoveryPoints;
 import dev.isochrone.zone.store.kv.FileEngine;
 import dev.isochrone.zone.store.kv.Pace;
+import dev.isochrone.zone.store.kv.RunStatus;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.IOException;
@@ -14,7 +15,9 @@ import java.io.SyncFailedException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,11 +28,11 @@ import org.slf4j.LoggerFactory;
  * and maintains its shutdown marker.
  *
  * <p>Between two flushes, the flusher copies the engine's files: hard links, and one file of at
- * most 8 MiB. A background thread then reads the whole copy and verifies it against its metadata,
- * which may take long. Only then does the new checkpoint replace the previous one. If the copy is
- * damaged, the engine is too: the replica stops, and its next start rebuilds the engine. If a copy
- * fails for any reason except a failed sync, for instance because the disk is full, it is repeated
- * after the log has grown by an eighth of the usual amount.
+ * most 8 MiB. A background thread then verifies all that is not in runs against the metadata. Only
+ * then does the new checkpoint replace the previous one. If the copy is damaged, the engine is too:
+ * the replica stops, and its next start rebuilds the engine. If a copy fails for any reason except
+ * a failed sync, for instance because the disk is full, it is repeated after the log has grown by
+ * an eighth of the usual amount.
  */
 public final class CheckpointManager implements RecoveryPoints {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointManager.class);
@@ -42,11 +45,14 @@ public final class CheckpointManager implements RecoveryPoints {
   static final long EVERY_ENTRIES = 65_536;
 
   /**
-   * Between two checkpoints the log grows by {@code everyBytes} for each 2 GiB of the store, and by
-   * at least {@code everyBytes}. Each checkpoint reads the whole store, so a fixed interval would
-   * make the cost per write grow with the store.
+   * Between two checkpoints the log grows by {@code everyBytes} for each 2 GiB in Xodus, and by at
+   * least {@code everyBytes}. Each checkpoint reads all of Xodus, which is large before a
+   * conversion, or with a long outbox.
    */
   private static final long STORED_BYTES_PER_INTERVAL = 2L << 30;
+
+  /** The flusher itself verifies this much, so that merges can't outrun the freeing of files. */
+  private static final long INLINE_BYTES_MAX = 16L << 20;
 
   private static final int RETRIES_PER_INTERVAL = 8;
 
@@ -62,6 +68,7 @@ public final class CheckpointManager implements RecoveryPoints {
   private final FileEngine engine;
   private final BootId boot;
   private final long everyBytes;
+  private final BooleanSupplier hasOtherReplicas;
   private final Consumer<Throwable> onFailure;
 
   private volatile LogPosition lastCheckpoint;
@@ -82,6 +89,9 @@ public final class CheckpointManager implements RecoveryPoints {
   /** Index of the last applied entry at that attempt. Only the flusher uses it. */
   private long lastCopyIndex;
 
+  /** The end of the last scrub before the last copy. Only the flusher uses it. */
+  private OptionalLong lastCopyScrub = OptionalLong.empty();
+
   private final Object verifierLock = new Object();
 
   @GuardedBy("verifierLock") private @Nullable Thread verifier;
@@ -101,6 +111,7 @@ public final class CheckpointManager implements RecoveryPoints {
     this.engine = recovered.engine();
     this.boot = config.boot();
     this.everyBytes = config.everyBytes();
+    this.hasOtherReplicas = config.hasOtherReplicas();
     this.lastCheckpoint = checkpointFiles.newestPosition();
     this.lastCopyIndex = lastCheckpoint.index();
     boolean isNew = recovered.metadata().applied().equals(LogPosition.START);
@@ -112,8 +123,13 @@ public final class CheckpointManager implements RecoveryPoints {
    * Settings of checkpoints.
    *
    * @param everyBytes growth of the log after which a checkpoint is made
+   * @param hasOtherReplicas whether another node can replace a damaged checkpoint; thread-safe
    */
-  public record Config(long everyBytes, BootId boot) {
+  public record Config(long everyBytes, BootId boot, BooleanSupplier hasOtherReplicas) {
+    public Config(long everyBytes, BootId boot) {
+      this(everyBytes, boot, () -> true);
+    }
+
     public Config {
       if (everyBytes < 1) {
         throw new IllegalArgumentException("everyBytes must be positive, not " + everyBytes);
@@ -139,6 +155,7 @@ public final class CheckpointManager implements RecoveryPoints {
       StoreRecovery.RecoveredStore recovered = StoreRecovery.open(replica, config.boot());
       CheckpointManager manager =
           new CheckpointManager(replica, lock, recovered, config, onFailure);
+      manager.engine.onDamage(manager::arrangeRepair);
       opened = true;
       return manager;
     } finally {
@@ -166,7 +183,7 @@ public final class CheckpointManager implements RecoveryPoints {
         .replace(replicaDirectory.resolve(ReplicaFiles.REBUILD_REQUEST), new byte[0]);
   }
 
-  /** The growth of the log after which a store of this size gets its next checkpoint. */
+  /** The growth of the log after which a store with this much in Xodus gets its next checkpoint. */
   public static long intervalBytes(long everyBytes, long storedBytes) {
     return LongMath.saturatedMultiply(
         everyBytes, Math.max(1, storedBytes / STORED_BYTES_PER_INTERVAL));
@@ -184,21 +201,43 @@ public final class CheckpointManager implements RecoveryPoints {
 
   @Override
   public void onFlushed(PartitionMetadata metadata, long logBytes) {
-    if (invalidated
-        || !metadata.applied().isAfter(lastCheckpoint)
-        || isVerifying()
-        || !(hasLogGrown(metadata, logBytes) || keepsTooManyDeletedFiles())) {
-      return;
+    if (canCopy()
+        && metadata.applied().isAfter(lastCheckpoint)
+        && hasLogGrown(metadata, logBytes)) {
+      lastCopyLogBytes = logBytes;
+      lastCopyIndex = metadata.applied().index();
+      copy(metadata.applied(), this::verifyInBackground);
+    } else if (!failing) {
+      onMaintained(metadata);
     }
-    lastCopyLogBytes = logBytes;
-    lastCopyIndex = metadata.applied().index();
+  }
+
+  @Override
+  public void onMaintained(PartitionMetadata metadata) {
+    RunStatus runs = engine.runStatus();
+    if (canCopy()
+        && !lastCheckpoint.isAfter(metadata.applied())
+        && keepsTooManyDeletedFiles(runs)) {
+      boolean isQuick = runs.isConverted() && runs.recordBytes() <= INLINE_BYTES_MAX;
+      copy(
+          metadata.applied(),
+          isQuick ? position -> verify(position, () -> {}) : this::verifyInBackground);
+    }
+  }
+
+  private boolean canCopy() {
+    return !invalidated && !isVerifying();
+  }
+
+  private void copy(LogPosition position, Consumer<LogPosition> verification) {
     try {
-      checkpointFiles.copy(engine, metadata.applied());
-      verifyInBackground(metadata.applied());
+      checkpointFiles.copy(engine, position);
+      lastCopyScrub = engine.runStatus().scrubbedMillis();
+      verification.accept(position);
     } catch (SyncFailedException e) {
       throw new UncheckedIOException(e);
     } catch (IOException e) {
-      onFailed(metadata.applied(), e);
+      onFailed(position, e);
     }
   }
 
@@ -210,22 +249,24 @@ public final class CheckpointManager implements RecoveryPoints {
 
   private boolean hasLogGrown(PartitionMetadata metadata, long logBytes) {
     int parts = isDiskFull ? FULL_DISK_FACTOR : failing ? RETRIES_PER_INTERVAL : 1;
-    return logBytes - lastCopyLogBytes >= intervalBytes(everyBytes, engine.storedBytes()) / parts
+    return logBytes - lastCopyLogBytes
+            >= intervalBytes(everyBytes, engine.runStatus().recordBytes()) / parts
         || metadata.applied().index() - lastCopyIndex >= entriesMax / parts;
   }
 
   /**
    * Whether to make a checkpoint early, to free files that the engine has deleted but the newest
-   * checkpoint still links to. They must exceed both a third of the store and a quarter of {@code
-   * everyBytes}. The cleaner has already read that much, so the cost per write still does not grow
-   * with the store.
+   * checkpoint still links to. They must exceed a third of Xodus: its cleaner has then read that
+   * much, so the cost per write does not grow with the store. After a scrub or a start, one file is
+   * enough, because it may have erased rows.
    */
-  private boolean keepsTooManyDeletedFiles() {
+  private boolean keepsTooManyDeletedFiles(RunStatus runs) {
+    long floor =
+        runs.isConverted() ? Math.max(engine.storedBytes() / 6, everyBytes / 16) : everyBytes / 4;
+    long bytesMax = Math.max(runs.recordBytes() / 3, floor) / (isDiskFull ? FULL_DISK_FACTOR : 1);
     try {
-      return !failing
-          && checkpointFiles.bytesOnlyInNewest(replica.liveStore())
-              > Math.max(engine.storedBytes() / 3, everyBytes / 4)
-                  / (isDiskFull ? FULL_DISK_FACTOR : 1);
+      return checkpointFiles.bytesOnlyInNewest(replica.liveStore())
+          > (runs.scrubbedMillis().equals(lastCopyScrub) ? bytesMax : 0);
     } catch (IOException | UncheckedIOException e) {
       LOG.debug("{}: the checkpoint's files were not counted", replica.root(), e);
       return false;
@@ -234,6 +275,11 @@ public final class CheckpointManager implements RecoveryPoints {
 
   private void onFailed(LogPosition position, Exception cause) {
     failing = true;
+    try {
+      checkpointFiles.deleteIncomplete(); // Its links would keep merged files.
+    } catch (IOException e) {
+      cause.addSuppressed(e);
+    }
     LOG.warn(
         "{}: could not create a checkpoint at {}; trying again when the log has grown",
         replica.root(),
@@ -261,16 +307,18 @@ public final class CheckpointManager implements RecoveryPoints {
   private void verifyInBackground(LogPosition position) {
     synchronized (verifierLock) {
       Thread thread =
-          Threads.daemon("checkpoint-" + replica.root().getFileName(), () -> verify(position));
+          Threads.daemon(
+              "checkpoint-" + replica.root().getFileName(),
+              () -> verify(position, new Pace(DELAY_MAX, this::isVerifierAwaited)::step));
       verifier = thread;
       isVerifierAwaited = false;
       thread.start();
     }
   }
 
-  private void verify(LogPosition position) {
+  private void verify(LogPosition position, Runnable step) {
     try {
-      verifyAndPublish(new Pace(DELAY_MAX, this::isVerifierAwaited)::step);
+      verifyAndPublish(CheckpointFiles.Depth.RECORDS, step);
     } catch (CancellationException e) {
       LOG.debug("{}: checkpoint at {} cancelled", replica.root(), position);
     } catch (StoreException | SyncFailedException e) {
@@ -292,9 +340,10 @@ public final class CheckpointManager implements RecoveryPoints {
     }
   }
 
-  private void verifyAndPublish(Runnable step) throws IOException {
+  private void verifyAndPublish(CheckpointFiles.Depth depth, Runnable step) throws IOException {
     CheckpointManifest verified =
         checkpointFiles.verifyCopy(
+            depth,
             () -> {
               step.run();
               return !closing;
@@ -311,7 +360,25 @@ public final class CheckpointManager implements RecoveryPoints {
   public void onInstalled(PartitionMetadata metadata) throws IOException {
     awaitVerifier(); // The verifier reads a copy of the old content.
     checkpointFiles.copy(engine, metadata.applied());
-    verifyAndPublish(() -> {});
+    verifyAndPublish(CheckpointFiles.Depth.EVERYTHING, () -> {});
+  }
+
+  /**
+   * Lets the next start rebuild the store. It runs on the thread that met the damage, because that
+   * thread's failure may end the process. The only replica keeps a file that its checkpoint shares:
+   * a rebuild would lose the intact rows too.
+   */
+  private boolean arrangeRepair(Path damaged) {
+    try {
+      if (!hasOtherReplicas.getAsBoolean() && checkpointFiles.links(damaged)) {
+        return false;
+      }
+    } catch (IOException e) {
+      LOG.warn("{}: the checkpoints were not listed", replica.root(), e);
+      return false;
+    }
+    invalidate();
+    return true;
   }
 
   @Override

@@ -191,7 +191,7 @@ public final class StoreRecovery {
   private Optional<Path> findValidCheckpoint() throws IOException {
     for (Path checkpoint : checkpointFiles.newestFirst()) {
       try {
-        checkpointFiles.verify(checkpoint, () -> true);
+        checkpointFiles.verify(checkpoint, CheckpointFiles.Depth.EVERYTHING, () -> true);
         return Optional.of(checkpoint);
       } catch (StoreException e) {
         if (!e.isDamage()) {

@@ -39,7 +39,8 @@ public final class StoreRewrite {
       try (FileEngine engine = store.engine()) {
         if (position.isAfter(LogPosition.START)) {
           checkpoints.build(position, target -> copy(engine, target));
-          checkpoints.replaceAll(checkpoints.verifyCopy(() -> true));
+          checkpoints.publish(checkpoints.verifyCopy(CheckpointFiles.Depth.EVERYTHING, () -> true));
+          disk.sync(replica.checkpoints());
         } else if (Files.exists(replica.untrustedStore())
             || Files.exists(replica.damagedCheckpoint())) {
           throw new IOException(

@@ -7,7 +7,6 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.Keyring;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -27,19 +26,6 @@ public final class EncryptedEngine implements FileEngine {
   public EncryptedEngine(KvEngine engine, Keyring keys) {
     this.engine = engine;
     this.keys = keys;
-  }
-
-  /** Opens engines that encrypt. */
-  public record Opener(EngineOpener plain, Keyring keys) implements EngineOpener {
-    @Override
-    public FileEngine open(Path directory) {
-      return new EncryptedEngine(plain.open(directory), keys);
-    }
-
-    @Override
-    public KvEngine openReadOnly(Path directory) {
-      return new EncryptedEngine(plain.openReadOnly(directory), keys);
-    }
   }
 
   @Override

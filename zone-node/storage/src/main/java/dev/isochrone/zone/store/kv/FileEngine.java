@@ -3,6 +3,7 @@ package dev.isochrone.zone.store.kv;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** An engine whose content is files that can be copied. */
 public interface FileEngine extends KvEngine {
@@ -29,4 +30,12 @@ public interface FileEngine extends KvEngine {
    *     batch
    */
   void withFrozenFiles(FilesCopy copier) throws IOException;
+
+  /**
+   * Sets what happens when any thread meets a damaged run, before that thread gets its exception.
+   *
+   * @param arrangeRepair gets the file. If it returns true, the engine accepts no further write.
+   *     Otherwise only the reads of the damaged block fail
+   */
+  default void onDamage(Predicate<Path> arrangeRepair) {}
 }

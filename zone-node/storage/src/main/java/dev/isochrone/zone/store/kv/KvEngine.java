@@ -3,6 +3,7 @@ package dev.isochrone.zone.store.kv;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Ordered key-value stores, on disk or in memory. {@code KvEngineContract} tests the contract for
@@ -67,6 +68,24 @@ public interface KvEngine extends AutoCloseable {
    */
   default boolean maintain(Runnable step) {
     return false;
+  }
+
+  /** Does a merge for which the next batch would wait; false if there is none. */
+  default boolean mergeOverdue(Runnable step) {
+    return false;
+  }
+
+  /**
+   * Reads and checks every block of all runs.
+   *
+   * @throws StoreException if one is damaged
+   */
+  default void verifyRuns(Runnable step) {}
+
+  /** Describes the runs. Thread-safe. */
+  default RunStatus runStatus() {
+    long bytes = storedBytes();
+    return new RunStatus(Math.max(1, bytes), bytes, 0, OptionalLong.empty(), Optional.empty());
   }
 
   /** Sets the size of the cache of rows, which is 0 at first. */

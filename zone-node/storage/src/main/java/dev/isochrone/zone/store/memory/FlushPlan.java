@@ -6,11 +6,14 @@ import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
+import dev.isochrone.zone.store.kv.KvEngine;
+import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.OutboxCodec;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PartitionMetadataCodec;
 import dev.isochrone.zone.store.record.RecordKeyspace;
+import dev.isochrone.zone.store.record.RecordsDigest;
 import dev.isochrone.zone.store.record.SessionCodec;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
@@ -25,7 +28,7 @@ final class FlushPlan {
    *
    * @param current the engine's current metadata, which is that of the previous memtable
    */
-  static KvBatch batch(PartitionMetadata current, Memtable frozen) {
+  static KvBatch batch(PartitionMetadata current, Memtable frozen, KvEngine engine) {
     PartitionMetadata target = frozen.metadata();
     List<KvChange> changes = new ArrayList<>();
 
@@ -40,6 +43,11 @@ final class FlushPlan {
     changes.add(SessionCodec.digest(target.applied(), target.sessionDigest()));
     for (RecordKeyspace keyspace : Keyspaces.OF_RECORDS) {
       frozen.records(keyspace).values().forEach(record -> changes.add(record.change()));
+    }
+    if (engine.runStatus().isConverted()) {
+      try (KvSnapshot stored = engine.snapshot()) {
+        changes.add(RecordsDigest.after(stored, keyspace -> frozen.records(keyspace).values()));
+      }
     }
     return KvBatch.of(changes); // Most changes are already in order, so sorting takes one pass.
   }

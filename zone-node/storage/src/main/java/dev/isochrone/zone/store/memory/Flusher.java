@@ -55,6 +55,9 @@ public final class Flusher {
      */
     void onFlushed(PartitionMetadata metadata);
 
+    /** Like {@link #onFlushed}, but only the engine's files may have changed. */
+    void onMaintained(PartitionMetadata metadata);
+
     /** A flush has failed, and no other follows. */
     void onFailed(Throwable cause);
   }
@@ -68,6 +71,9 @@ public final class Flusher {
   /** How often an idle engine can delete what its readers have left, and report damage. */
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
 
+  /** Readers and Xodus' cleaner free files unnoticed, so the listener hears of idle rounds too. */
+  private static final int IDLE_ROUNDS_PER_NOTICE = 10;
+
   private final KvEngine engine;
   private final FlushListener listener;
 
@@ -75,6 +81,7 @@ public final class Flusher {
   private volatile MemtableView view;
   private volatile PartitionMetadata flushedMetadata;
   private volatile @Nullable Throwable failure;
+  private int idleRounds; // Only the thread uses it.
 
   @GuardedBy("this") private boolean writing;
 
@@ -103,7 +110,9 @@ public final class Flusher {
 
   private void flushUntilStopped() {
     while (isRunning()) {
-      if (!flushNext() && !maintain()) {
+      // In turns, or a stream of flushes would starve scrubs and conversions.
+      boolean hasFlushed = flushNext();
+      if (!maintain() && !hasFlushed) {
         awaitWork();
       }
     }
@@ -122,6 +131,9 @@ public final class Flusher {
       boolean hasMore =
           engine.maintain(
               new Pace(MERGE_DELAY_MAX, () -> !isRunning() || !view.frozen().isEmpty())::step);
+      if (hasMore || ++idleRounds % IDLE_ROUNDS_PER_NOTICE == 0) {
+        listener.onMaintained(flushedMetadata);
+      }
       finishWriting();
       return hasMore;
     } catch (Throwable e) { // As for a flush.
@@ -275,7 +287,10 @@ public final class Flusher {
     try {
       listener.onFlushing();
       Pace pace = new Pace(DELAY_MAX, this::isUrgent);
-      KvBatch batch = FlushPlan.batch(flushedMetadata, frozen);
+      while (engine.mergeOverdue(pace::step)) {
+        listener.onMaintained(flushedMetadata);
+      }
+      KvBatch batch = FlushPlan.batch(flushedMetadata, frozen, engine);
       Iterable<KvChange> rows = FlushPlan.rows(frozen, pace::step);
       engine.write(batch, rows, pace::step);
       listener.onWritten(Iterables.concat(rows, batch.changes()));

@@ -160,7 +160,8 @@ final class Commits {
                 .map(Run::number)
                 .collect(Collectors.toSet()));
       } catch (IOException e) {
-        LOG.warn("could not delete unused runs; trying again after the next commit", e);
+        mayHaveUnusedFiles = true;
+        LOG.warn("could not delete unused runs; trying again", e);
       }
     }
   }

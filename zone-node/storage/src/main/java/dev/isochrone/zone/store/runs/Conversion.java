@@ -21,6 +21,7 @@ import java.util.Optional;
  *   state        list         reads   writes   left by
  *   former       none         Xodus   Xodus    the first step, once the format level allows it
  *   converting   incomplete   Xodus   both     the step that reaches the end
+ *   copied       incomplete   Xodus   both     a scrub that finds the digest in the runs
  *   converted    complete     runs    runs     never; the next step empties Xodus' families
  * </pre>
  */
@@ -33,6 +34,16 @@ final class Conversion {
       return RunKeys.FAMILIES.stream()
           .anyMatch(family -> snapshot.from(family, Bytes.EMPTY).hasNext());
     }
+  }
+
+  static boolean isCopied(RunList list) {
+    return list.unconverted().equals(Optional.of(RunKeys.END));
+  }
+
+  /** The room for the rest of the copy. Tuple entries and replaced rows can add half its size. */
+  static long bytesNeeded(KvEngine records, RunList list) {
+    long former = records.storedBytes();
+    return Math.max(former * 3 / 2 - list.bytes(), former / 8);
   }
 
   /** Copies the next entries, and returns the list that has them. */
@@ -71,6 +82,6 @@ final class Conversion {
         editor.step().run();
       }
     }
-    return Optional.empty();
+    return Optional.of(RunKeys.END);
   }
 }

@@ -34,13 +34,26 @@ record MergePolicy(long fileBytesMin) {
   private static final int RUNS_MAX = 12;
 
   /** A merge, with positions in {@link RunList#stacks}. */
-  sealed interface Merge {}
+  sealed interface Merge {
+    /** The size of the runs that it reads. */
+    long bytesIn(RunList list);
+  }
 
   /** Merges all runs of neighbouring stacks, and cuts the result into new stacks. */
-  record Complete(int first, int count) implements Merge {}
+  record Complete(int first, int count) implements Merge {
+    @Override
+    public long bytesIn(RunList list) {
+      return list.stacks().subList(first, first + count).stream().mapToLong(RunStack::bytes).sum();
+    }
+  }
 
   /** Merges the newest runs of a stack, but not its oldest. */
-  record Newest(int stack, int runs) implements Merge {}
+  record Newest(int stack, int runs) implements Merge {
+    @Override
+    public long bytesIn(RunList list) {
+      return list.stacks().get(stack).newest(runs).bytes();
+    }
+  }
 
   /** The size at which a complete merge begins the next stack. */
   long fileBytes(RunList list) {

@@ -104,6 +104,7 @@ final class Run {
 
   /** Reads and checks all blocks. */
   void verify(Runnable step) {
+    Block unusedRoot = read(description.root());
     long found = 0;
     for (int section = 0; section < root.size(); section++) {
       Block index = readSection(section).index();

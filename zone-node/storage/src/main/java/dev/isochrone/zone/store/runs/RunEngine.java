@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.runs;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
@@ -12,58 +13,54 @@ import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.RunStatus;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An engine with rows and conflict records in runs, and all other records in a second engine. A row
  * has one version: a batch that puts another one must delete the former.
  */
 final class RunEngine implements FileEngine {
-  private static final Logger LOG = LoggerFactory.getLogger(RunEngine.class);
-
   private final KvEngine records;
   private final RunFiles files;
   private final MergePolicy policy;
   private final BooleanSupplier mayConvert;
   private final Commits commits;
+  private final Maintenance maintenance;
 
   /** Whether the engine is closed, or a write is running or has failed. */
   @GuardedBy("this") private boolean refusesWrites;
 
-  /** Whether the disk has refused a merge since the last batch. */
-  @GuardedBy("this") private boolean isResting;
-
-  @GuardedBy("this") private boolean mayHaveFormerEntries = true;
-
-  /** Writes runs, and returns the list that names them. */
-  @FunctionalInterface
-  private interface Edit {
-    RunList apply(ListEditor editor) throws IOException;
-  }
-
   /**
-   * Opens the runs that the records name. It changes no file before the first write.
+   * What the engines of a node have in common.
    *
    * @param mayConvert whether a store of an earlier release may get runs
    */
-  RunEngine(KvEngine records, RunFiles files, MergePolicy policy, BooleanSupplier mayConvert) {
+  record Config(
+      MergePolicy policy,
+      BooleanSupplier mayConvert,
+      MaintenanceBudget budget,
+      ContentDigest digest) {}
+
+  /** Opens the runs that the records name. It changes no file before the first write. */
+  RunEngine(KvEngine records, RunFiles files, Config config) {
     this.records = records;
     this.files = files;
-    this.policy = policy;
-    this.mayConvert = mayConvert;
+    this.policy = config.policy();
+    this.mayConvert = config.mayConvert();
     this.commits = new Commits(records, files);
+    this.maintenance = new Maintenance(records, files, commits, config);
   }
 
   @Override
@@ -98,9 +95,11 @@ final class RunEngine implements FileEngine {
       throw new IllegalArgumentException("only all of " + RunKeys.FAMILIES + " can be emptied");
     }
     beginWrite();
-    isResting = false;
+    if (empties) {
+      maintenance.reset();
+    }
     if (!commits.list().equals(RunList.NONE)) {
-      while (!empties && merge(policy.overdue(commits.list()), step)) {}
+      while (!empties && maintenance.mergeOverdue(step)) {}
       add(empties ? RunList.EMPTY : commits.list(), batch, rows, step);
     } else if (mayConvert.getAsBoolean() && (empties || !Conversion.hasEntries(records))) {
       add(RunList.EMPTY, batch, rows, step);
@@ -125,12 +124,18 @@ final class RunEngine implements FileEngine {
         .changes()
         .forEach(
             change -> (RunKeys.FAMILIES.contains(change.family()) ? forRuns : others).add(change));
+    Iterator<KvEntry> entries =
+        Iterators.transform(
+            RunKeys.entriesOf(Iterables.concat(rows, forRuns).iterator()),
+            entry -> {
+              maintenance.onAdding(entry);
+              return entry;
+            });
     try {
-      RunList next =
-          new ListEditor(files, policy, step)
-              .add(list, RunKeys.entriesOf(Iterables.concat(rows, forRuns).iterator()));
-      commits.commit(
-          next, next.isComplete() ? new KvBatch(batch.emptied(), others) : batch.with(rows), step);
+      RunList next = new ListEditor(files, policy, step).add(list, entries);
+      KvBatch forXodus =
+          next.isComplete() ? new KvBatch(batch.emptied(), others) : batch.with(rows);
+      commits.commit(next, forXodus.with(maintenance.changes()), step);
     } catch (IOException e) {
       commits.abort();
       throw new StoreException(Problem.IO, "could not write and sync a run", e);
@@ -141,44 +146,32 @@ final class RunEngine implements FileEngine {
   public synchronized boolean maintain(Runnable step) {
     beginWrite();
     commits.deleteUnusedFiles();
-    boolean hasWorked = merge(policy.due(commits.list()), step) || convert(step);
+    boolean hasWorked = maintenance.next(step);
     refusesWrites = false;
     return hasWorked;
   }
 
-  @GuardedBy("this") private boolean merge(Optional<MergePolicy.Merge> merge, Runnable step) {
-    return merge.isPresent() && attempt(editor -> editor.merge(commits.list(), merge.get()), step);
+  @Override
+  public synchronized boolean mergeOverdue(Runnable step) {
+    beginWrite();
+    boolean hasMerged = maintenance.mergeOverdue(step);
+    refusesWrites = false;
+    return hasMerged;
   }
 
-  @GuardedBy("this") private boolean convert(Runnable step) {
-    RunList list = commits.list();
-    if (!list.isComplete()) {
-      return mayConvert.getAsBoolean()
-          && attempt(editor -> Conversion.step(records, list, editor), step);
-    }
-    // In a commit of its own, because a snapshot that is taken during it may find the families
-    // empty.
-    if (mayHaveFormerEntries && Conversion.hasEntries(records)) {
-      records.write(new KvBatch(Set.copyOf(RunKeys.FAMILIES), List.of()));
-    }
-    mayHaveFormerEntries = false;
-    return false;
+  @Override
+  public synchronized void verifyRuns(Runnable step) {
+    maintenance.verify(step);
   }
 
-  /** Commits an edit that changes no content. So the store can go on if the disk refuses it. */
-  @GuardedBy("this") private boolean attempt(Edit edit, Runnable step) {
-    if (isResting) {
-      return false;
-    }
-    try {
-      commits.commit(edit.apply(new ListEditor(files, policy, step)), KvBatch.of(List.of()), step);
-      return true;
-    } catch (IOException e) {
-      LOG.warn("a store could not rewrite its rows; trying again at its next flush", e);
-      isResting = true;
-      commits.abort();
-      return false;
-    }
+  @Override
+  public RunStatus runStatus() {
+    return maintenance.status();
+  }
+
+  @Override
+  public void onDamage(Predicate<Path> arrangeRepair) {
+    files.onDamage(arrangeRepair);
   }
 
   @Override
@@ -211,6 +204,7 @@ final class RunEngine implements FileEngine {
   @Override
   public synchronized void close() {
     refusesWrites = true;
+    maintenance.reset();
     try {
       records.close();
     } finally {

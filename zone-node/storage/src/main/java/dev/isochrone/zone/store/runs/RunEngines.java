@@ -20,7 +20,8 @@ public record RunEngines(
     FileOperations disk,
     OpenFiles openFiles,
     Keyring keys,
-    BooleanSupplier mayConvert)
+    BooleanSupplier mayConvert,
+    MaintenanceBudget budget)
     implements EngineOpener {
   @Override
   public FileEngine open(Path directory) {
@@ -36,7 +37,10 @@ public record RunEngines(
     RunFiles files = new RunFiles(directory, disk, openFiles, keys);
     try {
       return new RunEngine(
-          new EncryptedEngine(plain, keys), files, MergePolicy.DEFAULT, mayConvert);
+          new EncryptedEngine(plain, keys),
+          files,
+          new RunEngine.Config(
+              MergePolicy.DEFAULT, mayConvert, budget, ContentDigest.OF_PARTITION));
     } catch (RuntimeException e) {
       files.close();
       plain.close();

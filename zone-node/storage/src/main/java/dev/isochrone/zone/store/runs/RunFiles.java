@@ -9,14 +9,16 @@ import dev.isochrone.zone.store.checkpoint.FileOperations;
 import dev.isochrone.zone.store.kv.FileEngine;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
-import java.io.EOFException;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +29,13 @@ final class RunFiles {
   private final OpenFiles open;
   private final Keyring keys;
   private final BlockCache cache = new BlockCache();
+
+  /** The files that may be read. A reader asks for another one only after its snapshot's close. */
+  private final Set<Path> inUse = ConcurrentHashMap.newKeySet();
+
+  private volatile Predicate<Path> arrangeRepair = file -> true;
   private volatile @Nullable StoreException damage;
-  private volatile boolean isClosed;
+  private volatile Optional<String> unrepairedDamage = Optional.empty();
   private long lastNumber;
 
   RunFiles(Path directory, FileOperations disk, OpenFiles open, Keyring keys) {
@@ -56,6 +63,7 @@ final class RunFiles {
           path(run.number()) + " is encrypted with key " + run.keyId() + ", which is missing");
     }
     lastNumber = Math.max(lastNumber, run.number());
+    inUse.add(path(run.number()));
     return new Run(this, run, new BlockEnvelope(run.number(), key));
   }
 
@@ -90,23 +98,66 @@ final class RunFiles {
     T decode(Bytes bytes) throws FormatException;
   }
 
-  <T> T read(Path file, BlockHandle block, Decoder<T> decoder) {
-    if (isClosed) {
-      throw new StoreException(Problem.CLOSED, "engine");
-    }
-    try {
-      return decoder.decode(open.read(file, block));
-    } catch (FormatException | EOFException | NoSuchFileException e) {
-      throw damaged(new StoreException(Problem.DAMAGED, file + " at byte " + block.offset(), e));
-    } catch (IOException e) {
-      throw new StoreException(Problem.IO, "cannot read " + file, e);
+  /** The cause of each failed read. */
+  private static final class ReadFailure extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    ReadFailure(Exception cause) {
+      super(cause);
     }
   }
 
-  /** Notes damage for {@link #requireIntact}, and returns it. */
+  <T> T read(Path file, BlockHandle block, Decoder<T> decoder) {
+    try {
+      Bytes stored = open.read(file, block);
+      requireInUse(file);
+      return decoder.decode(stored);
+    } catch (FormatException | IOException e) {
+      requireInUse(file);
+      // A file that can't be opened, as without descriptors, may be intact. A bad sector is damage.
+      if (e instanceof FileSystemException && !(e instanceof NoSuchFileException)) {
+        throw new StoreException(Problem.IO, "cannot open " + file, new ReadFailure(e));
+      }
+      throw damaged(
+          file,
+          new StoreException(
+              Problem.DAMAGED, file + " at byte " + block.offset(), new ReadFailure(e)));
+    }
+  }
+
+  private void requireInUse(Path file) {
+    if (!inUse.contains(file)) {
+      open.close(file); // A later store in this directory must not inherit the channel.
+      throw new StoreException(Problem.CLOSED, "snapshot or engine");
+    }
+  }
+
+  /** See {@link FileEngine#onDamage}. */
+  void onDamage(Predicate<Path> listener) {
+    arrangeRepair = listener;
+  }
+
+  /** Reports entries that contradict each other, and returns the exception. */
   StoreException damaged(StoreException found) {
-    damage = found;
+    return damaged(directory, found);
+  }
+
+  private synchronized StoreException damaged(Path file, StoreException found) {
+    if (damage != null || arrangeRepair.test(file)) {
+      damage = found;
+    } else {
+      unrepairedDamage = Optional.of(file + " is damaged, and no other replica has its rows");
+    }
     return found;
+  }
+
+  Optional<String> unrepairedDamage() {
+    return unrepairedDamage;
+  }
+
+  /** Whether the store can go on after this failure, because only a read of a run has failed. */
+  boolean isPassable(StoreException failure) {
+    return damage == null && failure.getCause() instanceof ReadFailure;
   }
 
   /** Throws if any reader has met damage, so that the store stops and is repaired. */
@@ -120,6 +171,7 @@ final class RunFiles {
   /** Deletes the files of all other runs. */
   void retain(Set<Long> runs) throws IOException {
     Set<Path> kept = runs.stream().map(this::path).collect(Collectors.toSet());
+    inUse.retainAll(kept);
     for (Path file : MoreFiles.listFiles(directory)) {
       if (file.toString().endsWith(FileEngine.RUN_SUFFIX) && !kept.contains(file)) {
         open.close(file);
@@ -130,7 +182,12 @@ final class RunFiles {
   }
 
   void close() {
-    isClosed = true;
+    inUse.clear();
     open.close(directory);
+  }
+
+  @Override
+  public String toString() {
+    return directory.toString();
   }
 }

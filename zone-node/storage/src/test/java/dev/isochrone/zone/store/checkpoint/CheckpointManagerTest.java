@@ -145,6 +145,7 @@ class CheckpointManagerTest extends CheckpointedReplica {
 
   @Test
   void flushed_cleanerDeletedFilesOfCheckpoint_replacesCheckpoint() throws IOException {
+    hasRuns = false;
     long everyBytes = 16 << 20;
     CheckpointManager first = open(everyBytes);
     fill(first, 40, /* rowBytes= */ 500_000); // three files
@@ -174,7 +175,7 @@ class CheckpointManagerTest extends CheckpointedReplica {
     stop(second);
   }
 
-  /** A checkpoint reads the complete store, so a restart alone must not cause one. */
+  /** A checkpoint reads all of Xodus, so a restart alone must not cause one. */
   @Test
   void flushed_storeHardlyGrewBeforeRestart_makesNoCheckpoint() throws IOException {
     long everyBytes = 1 << 30;
@@ -260,7 +261,7 @@ class CheckpointManagerTest extends CheckpointedReplica {
     crash(first);
     copy(backup, older);
     Path newest = root.resolve("checkpoints/00000000000000000020");
-    damage(newest.resolve("00000000000.xd"));
+    damage(newest.resolve("000000000002.run"));
     boot = "second";
 
     assertThat(reopenedAt()).isEqualTo(10);
@@ -269,8 +270,9 @@ class CheckpointManagerTest extends CheckpointedReplica {
 
   @Test
   void open_onlyCheckpointDamaged_startsEmpty() throws IOException {
-    for (String file : List.of("00000000000.xd", CheckpointManifest.NAME)) {
+    for (String file : List.of("00000000000.xd", "000000000001.run", CheckpointManifest.NAME)) {
       root = directory.resolve("with-damaged-" + file);
+      hasRuns = !file.endsWith(".xd");
       metadata = PartitionMetadata.EMPTY;
       CheckpointManager first = open();
       checkpoint(first, 10);
@@ -338,7 +340,8 @@ class CheckpointManagerTest extends CheckpointedReplica {
 
   /** Only the digest in the metadata reveals that a row is missing; no checksum can. */
   @Test
-  void flushed_rowMissing_stopsReplicaAndRebuilds() throws IOException {
+  void flushed_rowMissingInXodus_stopsReplicaAndRebuilds() throws IOException {
+    hasRuns = false;
     CheckpointManager first = open();
     checkpoint(first, 10);
     fill(first, 20);

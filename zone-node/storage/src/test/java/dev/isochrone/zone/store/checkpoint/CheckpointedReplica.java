@@ -22,8 +22,7 @@ import dev.isochrone.zone.store.record.PartitionMetadataCodec;
 import dev.isochrone.zone.store.record.RowCountKey;
 import dev.isochrone.zone.store.record.SplitProgress;
 import dev.isochrone.zone.store.record.StoredRow;
-import dev.isochrone.zone.store.xodus.XodusConfig;
-import dev.isochrone.zone.store.xodus.XodusEngines;
+import dev.isochrone.zone.store.runs.TestEngines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +44,7 @@ abstract class CheckpointedReplica {
   @TempDir Path directory;
   Path root = Path.of("");
   String boot = "first";
+  boolean hasRuns = true;
   PartitionMetadata metadata = PartitionMetadata.EMPTY;
   final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
@@ -67,7 +67,7 @@ abstract class CheckpointedReplica {
 
   CheckpointManager open(FileOperations disk, long everyBytes) throws IOException {
     return CheckpointManager.open(
-        new ReplicaFiles(root, disk, new XodusEngines(XodusConfig.CACHE_BYTES_MIN, true)),
+        new ReplicaFiles(root, disk, hasRuns ? TestEngines.on(disk) : TestEngines.XODUS),
         new CheckpointManager.Config(everyBytes, () -> boot),
         failures::add);
   }

@@ -17,9 +17,8 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.RowCountKey;
 import dev.isochrone.zone.store.record.SplitProgress;
 import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.store.runs.TestEngines;
 import dev.isochrone.zone.store.session.SessionChanges;
-import dev.isochrone.zone.store.xodus.XodusConfig;
-import dev.isochrone.zone.store.xodus.XodusEngines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +61,7 @@ final class RunningStore {
     this.reported = reported;
     CheckpointManager checkpoints =
         CheckpointManager.open(
-            new ReplicaFiles(root, disk, new XodusEngines(XodusConfig.CACHE_BYTES_MIN, true)),
+            new ReplicaFiles(root, disk, TestEngines.on(FileOperations.ofThisMachine())),
             new CheckpointManager.Config(EVERY_BYTES, () -> boot),
             reported::add);
     store =

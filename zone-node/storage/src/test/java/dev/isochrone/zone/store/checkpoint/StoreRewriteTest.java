@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.zone.store.record.PartitionMetadata;
-import dev.isochrone.zone.store.xodus.XodusConfig;
-import dev.isochrone.zone.store.xodus.XodusEngines;
+import dev.isochrone.zone.store.runs.TestEngines;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +27,7 @@ class StoreRewriteTest extends CheckpointedReplica {
       StoppingDisk disk = new StoppingDisk(step);
       try {
         StoreRewrite.run(
-            new ReplicaFiles(root, disk, new XodusEngines(XodusConfig.CACHE_BYTES_MIN, true)),
+            new ReplicaFiles(root, disk, TestEngines.on(FileOperations.ofThisMachine())),
             () -> boot);
       } catch (StoppingDisk.Stopped e) {
         // The power is gone.
@@ -47,9 +46,7 @@ class StoreRewriteTest extends CheckpointedReplica {
     crash(checkpoints);
     ReplicaFiles files =
         new ReplicaFiles(
-            root,
-            FileOperations.ofThisMachine(),
-            new XodusEngines(XodusConfig.CACHE_BYTES_MIN, true));
+            root, FileOperations.ofThisMachine(), TestEngines.on(FileOperations.ofThisMachine()));
 
     assertThatThrownBy(() -> StoreRewrite.run(files, () -> "after"))
         .hasMessageContaining("only copy");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import com.google.common.io.MoreFiles;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -25,6 +26,7 @@ import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.MemoryEngine;
+import dev.isochrone.zone.store.record.Digest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,6 +51,9 @@ class RunEngineTest {
   private MemoryEngine records = new MemoryEngine();
   private Keyring keys = Keyring.of();
   private boolean mayConvert;
+  private long millis;
+  private final MaintenanceBudget budget =
+      new MaintenanceBudget(() -> millis, () -> Long.MAX_VALUE, () -> Long.MAX_VALUE);
 
   @ForSeeds(10)
   void randomBatches_throughConversionMergesAndRestarts_matchTheModel(long seed)
@@ -58,6 +63,7 @@ class RunEngineTest {
     RunEngine engine = open();
     for (int round = 0; round < 40; round++) {
       mayConvert = round >= seed % 5;
+      millis += Scrub.PAUSE.toMillis() / 4;
       try (KvSnapshot before = engine.snapshot();
           KvSnapshot expected = model.snapshot()) {
         KvBatch batch = batch(random);
@@ -131,7 +137,35 @@ class RunEngineTest {
 
   private RunEngine open() {
     records = records.reopened();
-    return new RunEngine(records, files(), new MergePolicy(32 << 10), () -> mayConvert);
+    return new RunEngine(
+        records,
+        files(),
+        new RunEngine.Config(
+            new MergePolicy(32 << 10), () -> mayConvert, budget, new ModelDigest()));
+  }
+
+  /** The model knows what the runs must contain. */
+  private final class ModelDigest implements ContentDigest {
+    private long askedMillis = -1;
+
+    @Override
+    public Digest of(ColumnFamily family, KvEntry entry) {
+      return Digest.of(entry.key(), entry.value());
+    }
+
+    @Override
+    public Digest expected(KvSnapshot store) {
+      assertThat(millis)
+          .as("a scrub asks twice only if its sum is wrong")
+          .isNotEqualTo(askedMillis);
+      askedMillis = millis;
+      return RunKeys.FAMILIES.stream()
+          .flatMap(
+              family ->
+                  Streams.stream(model.snapshot().from(family, Bytes.EMPTY))
+                      .map(entry -> of(family, entry)))
+          .reduce(Digest.ZERO, Digest::plus);
+    }
   }
 
   private long bytesOnDisk() throws IOException {
@@ -176,7 +210,7 @@ class RunEngineTest {
   private static void compare(KvSnapshot actual, KvSnapshot expected, RandomGenerator random) {
     Consumer<Function<KvSnapshot, Object>> same =
         read -> assertThat(read.apply(actual)).isEqualTo(read.apply(expected));
-    for (ColumnFamily family : ColumnFamily.values()) {
+    for (ColumnFamily family : EnumSet.complementOf(EnumSet.of(ColumnFamily.DIGESTS))) {
       same.accept(snapshot -> first(ROWS, snapshot.from(family, Bytes.EMPTY)));
     }
     for (int i = 0; i < 6; i++) {

@@ -1,0 +1,83 @@
+package dev.isochrone.zone.replicas;
+
+import dev.isochrone.server.Stalls;
+import dev.isochrone.zone.feature.NodeFeature;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.feature.NodeTasks;
+import dev.isochrone.zone.store.kv.RunStatus;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reports the merges, scrubs and conversions of a node's stores to metrics, status and the disk's
+ * monitor.
+ */
+public final class StoreMonitor implements NodeFeature {
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private final NodeParts node;
+  private final ReplicaManager replicas;
+  private volatile List<RunStatus> stores = List.of();
+
+  public StoreMonitor(NodeParts node, ReplicaManager replicas) {
+    this.node = node;
+    this.replicas = replicas;
+  }
+
+  @Override
+  public void schedule(NodeTasks tasks) {
+    tasks.every(PAUSE, () -> node.stalls().run("the check of the stores", this::check));
+  }
+
+  /** Registers the metrics of the stores. */
+  public void bind(MeterRegistry registry) {
+    Gauge.builder(
+            "isochrone_store_unconverted_bytes",
+            () -> stores.stream().mapToLong(RunStatus::unconvertedBytes).sum())
+        .description("Estimated size of the rows that are not in sorted files yet")
+        .register(registry);
+    Gauge.builder("isochrone_store_scrub_age_seconds", this::scrubAgeSeconds)
+        .description("The longest time since a store's scrub has ended")
+        .register(registry);
+  }
+
+  private long scrubAgeSeconds() {
+    long now = node.physicalClock().millis();
+    return Duration.ofMillis(
+            now
+                - stores.stream()
+                    .mapToLong(store -> store.scrubbedMillis().orElse(now))
+                    .reduce(now, Math::min))
+        .toSeconds();
+  }
+
+  private void check() {
+    List<RunStatus> all = new ArrayList<>();
+    replicas
+        .byPartition()
+        .forEach(
+            (partition, replica) -> {
+              RunStatus store = replica.store().runStatus();
+              all.add(store);
+              report("the upkeep of the store of partition " + partition, store.obstacle());
+            });
+    stores = all;
+    double mergeBytes = (double) all.stream().mapToLong(RunStatus::mergeBytesMax).max().orElse(0);
+    long diskBytes = node.config().dataDir().toFile().getTotalSpace();
+    replicas.disk().reserveForMerge(diskBytes > 0 ? mergeBytes / diskBytes : 0);
+  }
+
+  private void report(String work, Optional<String> obstacle) {
+    if (obstacle.isEmpty()) {
+      node.stalls().clear(work);
+    } else {
+      String next =
+          "make room on that disk, or see 'A damaged replica' in docs/operating/failures.md";
+      node.stalls().onFailure(work, new Stalls.Cause(obstacle.get(), next, /* isFailure= */ true));
+    }
+  }
+}

@@ -1,0 +1,273 @@
+package dev.isochrone.zone.store.runs;
+
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.zone.store.StoreVerifier;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvBatch;
+import dev.isochrone.zone.store.kv.KvChange;
+import dev.isochrone.zone.store.kv.KvEngine;
+import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.RunStatus;
+import dev.isochrone.zone.store.kv.StoreException;
+import dev.isochrone.zone.store.record.Digest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does an engine's work that changes no content: merges, the {@link Scrub} and the {@link
+ * Conversion}. So the store goes on if the disk refuses such work. Only the engine's writer may
+ * call it, except for {@link #status}.
+ */
+final class Maintenance {
+  private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(10);
+  private static final KvBatch NO_RECORDS = KvBatch.of(List.of());
+
+  private final KvEngine records;
+  private final RunFiles files;
+  private final Commits commits;
+  private final RunEngine.Config config;
+  private final MaintenanceBudget budget;
+
+  private volatile Optional<Scrub> scrub;
+  private volatile Optional<String> obstacle = Optional.empty();
+  private OptionalLong failedMillis = OptionalLong.empty();
+  private boolean mayHaveFormerEntries = true;
+
+  /** What flushes have added ahead of the conversion since its last step. */
+  private long addedBytes;
+
+  @FunctionalInterface
+  private interface Work {
+    /** False if there was nothing to do. */
+    boolean run(ListEditor editor) throws IOException;
+  }
+
+  Maintenance(KvEngine records, RunFiles files, Commits commits, RunEngine.Config config) {
+    this.records = records;
+    this.files = files;
+    this.commits = commits;
+    this.config = config;
+    this.budget = config.budget();
+    this.scrub = Scrub.read(records);
+  }
+
+  /** Takes note of an entry that a flush adds to the committed list. */
+  void onAdding(KvEntry entry) {
+    RunList list = commits.list();
+    if (isScrubbing()) {
+      scrub = Optional.of(scrub.orElseThrow().follow(list, entry, config.digest()));
+    } else if (!list.isComplete() && entry.key().compareTo(list.unconverted().orElseThrow()) >= 0) {
+      addedBytes += entry.key().length() + entry.value().length();
+    }
+  }
+
+  /** What a flush must commit with its entries. */
+  List<KvChange> changes() {
+    return isScrubbing() ? List.of(scrub.orElseThrow().change()) : List.of();
+  }
+
+  /** The content is being replaced, or the engine closes. */
+  void reset() {
+    scrub = Optional.empty();
+    budget.endTurn(this);
+  }
+
+  boolean mergeOverdue(Runnable step) {
+    return attempt(editor -> merge(config.policy().overdue(commits.list()), editor), step);
+  }
+
+  /** Does a merge, and a step of scrub or conversion, so that neither starves the other. */
+  boolean next(Runnable step) {
+    return attempt(
+        editor -> {
+          obstacle = Optional.empty();
+          boolean hasMerged = merge(config.policy().due(commits.list()), editor);
+          boolean hasAdvanced =
+              commits.list().isComplete() ? (emptyXodus() || scrubIfDue(editor)) : convert(editor);
+          return hasMerged || hasAdvanced;
+        },
+        step);
+  }
+
+  private boolean attempt(Work work, Runnable step) {
+    if (failedMillis.isPresent() && !budget.hasPassed(RETRY_AFTER, failedMillis.getAsLong())) {
+      return false;
+    }
+    try {
+      return work.run(new ListEditor(files, config.policy(), step));
+    } catch (IOException e) {
+      return rest(e);
+    } catch (StoreException e) {
+      if (!files.isPassable(e)) {
+        throw e;
+      }
+      return rest(e);
+    }
+  }
+
+  private boolean rest(Exception cause) {
+    LOG.warn("{} could not rewrite or scrub its rows; trying again soon", files, cause);
+    obstacle = Optional.of(String.valueOf(cause.getMessage()));
+    failedMillis = OptionalLong.of(budget.millis());
+    budget.endTurn(this);
+    commits.abort();
+    return false;
+  }
+
+  private boolean merge(Optional<MergePolicy.Merge> merge, ListEditor editor) throws IOException {
+    if (merge.isEmpty()) {
+      return false;
+    }
+    long bytes = merge.get().bytesIn(commits.list());
+    if (!budget.reserve(bytes)) {
+      return lacksRoom("a merge", bytes);
+    }
+    try {
+      commits.commit(editor.merge(commits.list(), merge.get()), NO_RECORDS, editor.step());
+      return true;
+    } finally {
+      budget.release(bytes);
+    }
+  }
+
+  private boolean lacksRoom(String work, long bytes) {
+    obstacle =
+        Optional.of("%s needs %s MiB of room on the disk".formatted(work, 1 + (bytes >> 20)));
+    return false;
+  }
+
+  private boolean convert(ListEditor editor) throws IOException {
+    long owed = 2 * addedBytes; // So the conversion overtakes any load.
+    addedBytes = 0;
+    if (!config.mayConvert().getAsBoolean() || !budget.tryConvert(this)) {
+      return false;
+    }
+    if (Conversion.isCopied(commits.list())) {
+      scrubStack(editor);
+      return true;
+    }
+    long needed = Conversion.bytesNeeded(records, commits.list());
+    if (needed > budget.spareBytes()) {
+      budget.endTurn(this); // A smaller store may fit, and free space.
+      return lacksRoom("the conversion", needed);
+    }
+    for (;
+        owed >= 0 && !Conversion.isCopied(commits.list());
+        owed -= config.policy().fileBytesMin()) {
+      while (merge(config.policy().overdue(commits.list()), editor)) {}
+      commits.commit(Conversion.step(records, commits.list(), editor), NO_RECORDS, editor.step());
+    }
+    return true;
+  }
+
+  /**
+   * In a commit of its own, because a snapshot that is taken during it may find no rows in Xodus.
+   */
+  private boolean emptyXodus() {
+    boolean hasEntries = mayHaveFormerEntries && Conversion.hasEntries(records);
+    if (hasEntries) {
+      records.write(new KvBatch(Set.copyOf(RunKeys.FAMILIES), List.of()));
+      LOG.info("{} is converted: its rows are in sorted files", files);
+    }
+    mayHaveFormerEntries = false;
+    budget.endTurn(this);
+    return hasEntries;
+  }
+
+  private boolean isScrubbing() {
+    return scrub.isPresent() && scrub.get().isUnderWay();
+  }
+
+  private boolean scrubIfDue(ListEditor editor) throws IOException {
+    RunList list = commits.list();
+    if (scrub.isEmpty()) {
+      commit(list, Scrub.endedAt(budget.millis()));
+      return false;
+    }
+    Scrub last = scrub.get();
+    boolean isDue =
+        (last.isUnderWay() || budget.hasPassed(Scrub.PAUSE, last.endedMillis()))
+            && budget.tryScrub(
+                list.stacks().isEmpty()
+                    ? 0
+                    : list.stacks().get(list.positionOf(last.next())).bytes());
+    if (isDue) {
+      scrubStack(editor);
+    }
+    return isDue;
+  }
+
+  /** Merges the stack first, so that replaced versions leave the files of an idle store too. */
+  private void scrubStack(ListEditor editor) throws IOException {
+    Scrub before = scrub.orElseGet(() -> Scrub.endedAt(budget.millis()));
+    List<RunStack> stacks = commits.list().stacks();
+    int position = commits.list().positionOf(before.next());
+    Bytes end = position + 1 < stacks.size() ? stacks.get(position + 1).from() : RunKeys.END;
+    if (!stacks.isEmpty() && stacks.get(position).runs().size() > 1) {
+      boolean unused = merge(Optional.of(new MergePolicy.Complete(position, 1)), editor);
+    }
+    Scrub after = before.advance(commits.list(), end, config.digest(), editor.step());
+    if (end.equals(RunKeys.END)) {
+      endScrub(after.sum(), editor.step());
+    } else {
+      commit(commits.list(), after);
+    }
+  }
+
+  private void endScrub(Digest sum, Runnable step) throws IOException {
+    RunList list = commits.list();
+    if (!isExpected(sum)) {
+      // A verdict costs the replica its store, so it rests on the check that the next start
+      // repeats.
+      LOG.warn("{} does not match its digest; reading all of it again", files);
+      verify(step);
+      if (!list.isComplete()) {
+        try (KvSnapshot former = commits.snapshot()) {
+          StoreVerifier.verify(former, () -> true);
+        }
+        commit(RunList.NONE, Scrub.endedAt(budget.millis()));
+        throw new IOException("the converted rows differ from the former ones");
+      }
+    }
+    commit(new RunList(list.stacks(), Optional.empty()), Scrub.endedAt(budget.millis()));
+  }
+
+  /** Does a whole pass at once, and changes nothing. */
+  void verify(Runnable step) {
+    RunList list = commits.list();
+    Digest sum = Scrub.endedAt(0).advance(list, RunKeys.END, config.digest(), step).sum();
+    if (list.isComplete() && !isExpected(sum)) {
+      throw StoreException.damaged(ColumnFamily.ROWS, "the runs do not match the digest");
+    }
+  }
+
+  private boolean isExpected(Digest sum) {
+    try (KvSnapshot store = commits.snapshot()) {
+      return sum.equals(config.digest().expected(store));
+    }
+  }
+
+  private void commit(RunList list, Scrub progress) {
+    commits.commit(list, KvBatch.of(List.of(progress.change())), () -> {});
+    scrub = Optional.of(progress);
+  }
+
+  RunStatus status() {
+    RunList list = commits.list();
+    long recordBytes = records.storedBytes();
+    return new RunStatus(
+        list.isComplete() ? 0 : Math.max(1, recordBytes - list.bytes()),
+        recordBytes,
+        list.stacks().stream().mapToLong(RunStack::bytes).max().orElse(0),
+        scrub.stream().mapToLong(Scrub::endedMillis).findAny(),
+        files.unrepairedDamage().or(() -> obstacle));
+  }
+}

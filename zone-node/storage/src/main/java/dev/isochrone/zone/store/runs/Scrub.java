@@ -1,0 +1,106 @@
+package dev.isochrone.zone.store.runs;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.ChecksummedFormat;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvChange;
+import dev.isochrone.zone.store.kv.KvEngine;
+import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.StoreException;
+import dev.isochrone.zone.store.record.Digest;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.Optional;
+
+/**
+ * The progress of a pass that reads all runs, stack by stack, and adds up their digest. It holds no
+ * snapshot. Instead, each flush corrects the sum for the keys that the pass has left behind, and
+ * commits it. So a pass also continues after a restart.
+ *
+ * @param endedMillis Unix time at which the last pass ended
+ * @param next the key at which the pass continues; empty between passes
+ * @param sum of the entries below that key
+ */
+record Scrub(long endedMillis, Bytes next, Digest sum) {
+  /** The time between passes. */
+  static final Duration PAUSE = Duration.ofDays(1);
+
+  private static final Bytes KEY = Bytes.wrap(new byte[] {1});
+  private static final ChecksummedFormat FORMAT = new ChecksummedFormat("scrub", 1);
+
+  static Scrub endedAt(long millis) {
+    return new Scrub(millis, Bytes.EMPTY, Digest.ZERO);
+  }
+
+  boolean isUnderWay() {
+    return !next.isEmpty();
+  }
+
+  /** Checks all blocks of the stacks up to a key, and adds their entries. */
+  Scrub advance(RunList list, Bytes end, ContentDigest digest, Runnable step) {
+    int first = list.positionOf(next);
+    for (int i = first;
+        i < list.stacks().size() && (i == first || list.stacks().get(i).from().compareTo(end) < 0);
+        i++) {
+      list.stacks().get(i).runs().forEach(run -> run.verify(step));
+    }
+    Digest total = sum;
+    for (Iterator<KvEntry> entries = list.scan(next, end, ScanDirection.ASCENDING);
+        entries.hasNext();
+        step.run()) {
+      total = total.plus(contribution(entries.next(), digest));
+    }
+    return new Scrub(endedMillis, end, total);
+  }
+
+  /** Follows an entry that a flush adds to a list. Costs a get if the pass has left it behind. */
+  Scrub follow(RunList list, KvEntry added, ContentDigest digest) {
+    if (added.key().compareTo(next) >= 0) {
+      return this;
+    }
+    KvEntry replaced = new KvEntry(added.key(), list.get(added.key()).orElse(Bytes.EMPTY));
+    return new Scrub(
+        endedMillis,
+        next,
+        sum.plus(contribution(added, digest)).minus(contribution(replaced, digest)));
+  }
+
+  /** A row also adds the hash of its key, which its tuple entry takes away again. */
+  private static Digest contribution(KvEntry entry, ContentDigest digest) {
+    Bytes key = entry.key();
+    if (entry.value().isEmpty()) {
+      return Digest.ZERO;
+    } else if (key.at(0) == ColumnFamily.ROWS.number()) {
+      return digest
+          .of(ColumnFamily.ROWS, RunKeys.toEngine(key, entry.value()))
+          .plus(Digest.of(key, Bytes.EMPTY));
+    } else if (key.at(0) == ColumnFamily.CONFLICTS.number()) {
+      return digest.of(ColumnFamily.CONFLICTS, RunKeys.toEngine(key, entry.value()));
+    }
+    return Digest.ZERO.minus(Digest.of(RunKeys.rowOf(entry), Bytes.EMPTY));
+  }
+
+  KvChange.Put change() {
+    return new KvChange.Put(
+        ColumnFamily.DIGESTS,
+        KEY,
+        FORMAT.encode(out -> out.u64(endedMillis).bytes(next).u64(sum.high()).u64(sum.low())));
+  }
+
+  static Optional<Scrub> read(KvEngine records) {
+    try (KvSnapshot snapshot = records.snapshot()) {
+      Optional<Bytes> stored = snapshot.get(ColumnFamily.DIGESTS, KEY);
+      if (stored.isEmpty()) {
+        return Optional.empty();
+      }
+      ByteReader in = FORMAT.decode(stored.get());
+      return Optional.of(new Scrub(in.u64(), in.bytes(), new Digest(in.u64(), in.u64())));
+    } catch (FormatException e) {
+      throw StoreException.damaged(ColumnFamily.DIGESTS, e);
+    }
+  }
+}
