@@ -151,7 +151,12 @@ final class TableCalls {
     Table table = index.table();
     return new IndexLine(
         index.name(),
-        index.columns().stream().map(position -> table.columns().get(position).name()).toList(),
+        index.shape().keys().stream()
+            .map(
+                key ->
+                    key.expression()
+                        .orElseGet(() -> table.columns().get(table.position(key.column())).name()))
+            .toList(),
         index.isUnique(),
         index.isValid());
   }

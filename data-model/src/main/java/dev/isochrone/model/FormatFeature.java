@@ -94,6 +94,9 @@ public enum FormatFeature {
   NAMED_LOCKS(4),
   /** Row locks have modes, can be given back one by one, and outlast elections and splits. */
   LOCK_MODES(4),
+
+  /** Indexes store nulls and directions, and can be partial, covering or on expressions. */
+  INDEX_SHAPES(4),
   /** Stores keep rows and conflict records in sorted files. */
   RUNS(4),
   /** Leaders read rows in the order of their primary keys, in both directions. */

@@ -1,16 +1,46 @@
 package dev.isochrone.sql.bind;
 
+import dev.isochrone.sql.schema.IndexShape;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.Query;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
 
 /** The names that PostgreSQL gives to columns without an alias. */
-final class ColumnNames {
+public final class ColumnNames {
   private ColumnNames() {}
 
   static String of(Expr expr) {
     return strong(expr).or(() -> weak(expr)).orElse("?column?");
+  }
+
+  /** The distinct names of the columns of an index with these keys and included columns. */
+  public static List<String> ofIndex(Table table, IndexShape shape) {
+    IntFunction<String> column = number -> table.columns().get(table.position(number)).name();
+    List<String> wanted = new ArrayList<>();
+    for (IndexShape.Term key : shape.keys()) {
+      wanted.add(
+          key.expression()
+              .map(Parser::expression)
+              .map(expr -> strong(expr).or(() -> weak(expr)).orElse("expr"))
+              .orElseGet(() -> column.apply(key.column())));
+    }
+    shape.included().forEach(number -> wanted.add(column.apply(number)));
+    Set<String> names = new LinkedHashSet<>();
+    for (String name : wanted) {
+      String free = name;
+      for (int n = 1; !names.add(free); n++) {
+        free = name + n;
+      }
+    }
+    return List.copyOf(names);
   }
 
   /** A name that survives a cast. */

@@ -4,20 +4,25 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Binds the expressions in definitions: checks, defaults and {@code USING}. */
+/** Binds the expressions in definitions: checks, defaults, indexes and {@code USING}. */
 public final class Expressions {
   private Expressions() {}
 
-  /** Binds an expression over the columns of one row, and converts it as for an assignment. */
+  /**
+   * Binds an expression over the columns of one row, and converts it as for an assignment. If the
+   * wanted type is unknown, it keeps its own.
+   */
   public static RowExpression over(
       Library library,
       Context context,
@@ -40,7 +45,12 @@ public final class Expressions {
             /* isOpen= */ true);
     Scalar scalar =
         new ExprBinder(binding, Scope.EMPTY.with(List.of(row)), clause)
-            .bind(expr, value -> binding.coercions().argument(value, wanted, clause));
+            .bind(
+                expr,
+                value ->
+                    wanted.is(Types.UNKNOWN)
+                        ? binding.coercions().typed(value)
+                        : binding.coercions().argument(value, wanted, clause));
     if (Scalars.hasSubquery(scalar)) {
       throw SqlException.notSupported("a subquery in " + clause).at(expr.at());
     } else if (Scalars.parts(scalar).anyMatch(Scalar.Let.class::isInstance)) {

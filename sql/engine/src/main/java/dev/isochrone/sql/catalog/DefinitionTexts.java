@@ -8,6 +8,7 @@ import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.IndexShape;
 import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
@@ -20,6 +21,7 @@ import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import dev.isochrone.sql.write.StoredContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -30,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * each space counts. The pretty forms omit needless parentheses and schemas.
  */
 final class DefinitionTexts {
-  private static final int DESCENDING = 1;
-  private static final int NULLS_FIRST = 2;
 
   private final Library library;
 
@@ -60,6 +60,13 @@ final class DefinitionTexts {
     if (table.isEmpty() || !call.<Boolean>get(2)) {
       return text;
     }
+    for (Index index : table.get().allIndexes()) {
+      if (expressions(index).equals(Optional.of(text))) {
+        return index.shape().expressions().stream()
+            .map(each -> index.formula(each).text(/* isPretty= */ true))
+            .collect(joining(", "));
+      }
+    }
     Type type =
         table.get().columns().stream()
             .filter(column -> column.defaultText().equals(Optional.of(text)))
@@ -67,6 +74,11 @@ final class DefinitionTexts {
             .findFirst()
             .orElse(Types.BOOL);
     return pretty(visible, table.get(), text, type);
+  }
+
+  /** The value of {@code pg_index.indexprs}. */
+  static Optional<String> expressions(Index index) {
+    return index.shape().expressions().stream().reduce((left, right) -> left + ", " + right);
   }
 
   private String pretty(Visible visible, Table table, String text, Type type) {
@@ -153,14 +165,19 @@ final class DefinitionTexts {
     } else if (column == 0) {
       return index(visible, index, isPretty);
     }
-    return column < 0 || column > index.columns().size()
-        ? ""
-        : indexColumn(index, (int) column - 1);
+    List<String> texts = new ArrayList<>(index.keyTexts(isPretty));
+    index
+        .shape()
+        .included()
+        .forEach(number -> texts.add(Names.quote(columnName(index.table(), number))));
+    return (column < 0 || column > texts.size()) ? "" : texts.get((int) column - 1);
   }
 
   static String index(Visible visible, Index index, boolean isPretty) {
     Table table = index.table();
-    return "CREATE %sINDEX %s ON %s USING btree (%s)"
+    IndexShape shape = index.shape();
+    List<String> keys = index.keyTexts(isPretty);
+    return "CREATE %sINDEX %s ON %s USING btree (%s)%s%s"
         .formatted(
             index.isUnique() ? "UNIQUE " : "",
             Names.quote(index.name()),
@@ -168,19 +185,21 @@ final class DefinitionTexts {
                 ? new ObjectNames(visible).relationName(table.schema(), table.name())
                 : ObjectNames.qualified(table.schema(), table.name()),
             IntStream.range(0, index.columns().size())
-                .mapToObj(i -> indexColumn(index, i) + order(index.definition().orders().get(i)))
-                .collect(joining(", ")));
-  }
-
-  private static String indexColumn(Index index, int position) {
-    return Names.quote(columnName(index.table(), index.definition().columns().get(position)));
+                .mapToObj(
+                    i ->
+                        keys.get(i)
+                            + shape.keys().get(i).operatorClass().map(name -> " " + name).orElse("")
+                            + order(index.definition().orders().get(i)))
+                .collect(joining(", ")),
+            shape.included().isEmpty() ? "" : " INCLUDE " + columns(table, shape.included()),
+            index.predicate().map(predicate -> " WHERE " + predicate.text(isPretty)).orElse(""));
   }
 
   private static String order(int option) {
     return switch (option) {
-      case DESCENDING -> " DESC NULLS LAST";
-      case NULLS_FIRST -> " NULLS FIRST";
-      case DESCENDING | NULLS_FIRST -> " DESC";
+      case Part.Indexed.DESCENDING -> " DESC NULLS LAST";
+      case Part.Indexed.NULLS_FIRST -> " NULLS FIRST";
+      case Part.Indexed.DESCENDING | Part.Indexed.NULLS_FIRST -> " DESC";
       default -> "";
     };
   }

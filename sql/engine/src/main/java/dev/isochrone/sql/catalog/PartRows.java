@@ -1,14 +1,17 @@
 package dev.isochrone.sql.catalog;
 
+import com.google.common.collect.Streams;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.IndexShape;
+import dev.isochrone.sql.schema.OperatorClasses;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
-import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The rows of {@code pg_catalog} about indexes and constraints. */
 final class PartRows {
@@ -16,19 +19,31 @@ final class PartRows {
 
   static void indexes(Visible visible, Rows rows) {
     for (Index index : visible.relations(Index.class)) {
-      List<Type> types = RelationEntry.of(index).columns().stream().map(SqlColumn::type).toList();
+      List<Type> types = index.keys().stream().map(Index.KeyPart::type).toList();
+      IndexShape shape = index.shape();
+      List<Integer> columns =
+          Stream.concat(
+                  shape.keys().stream().map(IndexShape.Term::column), shape.included().stream())
+              .toList();
+      Stream<String> classes =
+          Streams.zip(
+              shape.keys().stream(),
+              types.stream(),
+              (key, type) -> key.operatorClass().orElse(OperatorClasses.defaultOf(type)));
       rows.add()
           .set("indexrelid", index.oid())
           .set("indrelid", index.table().oid())
-          .set("indnatts", types.size())
+          .set("indnatts", columns.size())
           .set("indnkeyatts", types.size())
           .set("indisunique", index.isUnique())
           .set("indisprimary", index.kind() == Index.Kind.PRIMARY)
           .set("indimmediate", !index.isDeferrable())
           .set("indisvalid", index.isValid())
-          .set("indkey", index.definition().columns())
+          .set("indkey", columns)
+          .set("indexprs", DefinitionTexts.expressions(index))
+          .set("indpred", shape.predicate())
           .set("indcollation", types.stream().map(TypeRows::collation).toList())
-          .set("indclass", types.stream().map(TypeRows::operatorClass).toList())
+          .set("indclass", classes.map(TypeRows::operatorClass).toList())
           .set("indoption", index.definition().orders());
     }
   }

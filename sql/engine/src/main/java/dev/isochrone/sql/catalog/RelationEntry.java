@@ -1,11 +1,14 @@
 package dev.isochrone.sql.catalog;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Lists;
+import dev.isochrone.sql.bind.ColumnNames;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,9 +47,13 @@ record RelationEntry(
       return of(view, 'v', view.columns());
     } else if (relation instanceof Index index) {
       List<SqlColumn> columns = new ArrayList<>();
-      for (int position : index.columns()) {
-        SqlColumn column = index.table().columns().get(position);
-        columns.add(SqlColumn.of(column.name(), column.type(), columns.size() + 1, ""));
+      Table table = index.table();
+      List<Type> types = new ArrayList<>(Lists.transform(index.keys(), Index.KeyPart::type));
+      table
+          .positions(index.shape().included())
+          .forEach(at -> types.add(table.columns().get(at).type()));
+      for (String name : ColumnNames.ofIndex(table, index.shape())) {
+        columns.add(SqlColumn.of(name, types.get(columns.size()), columns.size() + 1, ""));
       }
       return of(index, 'i', columns);
     }

@@ -119,9 +119,7 @@ final class TypeRows {
   }
 
   /** The OID in {@code pg_opclass} for an index on this type. */
-  static Object operatorClass(Type type) {
-    String name = isArray(type) ? "array" : type.category() == 'E' ? "enum" : type.name();
-    String wanted = (type.is(Types.VARCHAR) ? "text" : name) + "_ops";
+  static Object operatorClass(String wanted) {
     return Declaration.named("pg_opclass").constants().stream()
         .filter(row -> wanted.equals(row.get("opcname")))
         .map(row -> requireNonNull(row.get("oid")))

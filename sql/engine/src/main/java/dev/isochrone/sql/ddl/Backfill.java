@@ -14,6 +14,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.write.IndexFormulas;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.SessionTransaction;
 import dev.isochrone.sql.write.StoredContext;
@@ -52,7 +53,7 @@ public record Backfill(Library library, Store store, Function<StoreTransaction, 
           "an undrop of rows or columns before 'isochrone upgrade finalize'");
     }
     Table table =
-        Schema.of(store.tables()).tables().stream()
+        Schema.of(store.tables(), IndexFormulas::bind).tables().stream()
             .filter(each -> each.spec().id() == tableId)
             .findAny()
             .orElseThrow(

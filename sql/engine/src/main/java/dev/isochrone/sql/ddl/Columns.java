@@ -2,10 +2,10 @@ package dev.isochrone.sql.ddl;
 
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.bind.Expressions;
-import dev.isochrone.sql.bind.RowExpression;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Relation;
@@ -245,7 +245,8 @@ final class Columns {
             && keepsValues(old.type(), type, cast.get());
     checkRetypable(edit, table, old, type, isKept);
     SqlColumn column = old.withType(type);
-    if (isKept) {
+    // An expression of an index may give other results for the same value in another type.
+    if (isKept && (old.type().is(type) || !IndexShapes.isRead(edit, table, old))) {
       edit.change(table, each -> each.with(column));
     } else {
       int at = table.position(old.number());
@@ -261,6 +262,7 @@ final class Columns {
           row -> row[at] = value.evaluate(row, context));
     }
     StoredTexts.rebind(edit, edit.current(table), column);
+    IndexShapes.rebind(edit, edit.current(table), column);
   }
 
   /** Whether a cast between such types prints a value and parses the text, as a restore can. */
@@ -317,7 +319,7 @@ final class Columns {
       SequenceSettings.checkType(type, "identity column");
     }
     if (table.parts(Part.Indexed.class).stream()
-        .anyMatch(index -> index.columns().contains(number))) {
+        .anyMatch(index -> index.shape().plainKeys().contains(number))) {
       Indexes.checkIndexable(type);
     }
   }

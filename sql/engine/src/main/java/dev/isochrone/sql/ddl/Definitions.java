@@ -42,6 +42,9 @@ public final class Definitions {
     } else if (statement instanceof Definition.CreateIndex create) {
       editor.run(edit -> Indexes.create(edit, create));
       return "CREATE INDEX";
+    } else if (statement instanceof Definition.Reindex reindex) {
+      Reindexing.run(editor, reindex);
+      return "REINDEX";
     } else if (statement instanceof Definition.CreateView create) {
       editor.run(edit -> Views.create(edit, create));
       return "CREATE VIEW";

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -9,6 +10,7 @@ import dev.isochrone.sql.schema.Draft;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.write.IndexFormulas;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,15 +20,17 @@ import java.util.function.Predicate;
 record Editor(Library library, Context context) {
   /** An edit of the newest schema that is only read. */
   Edit view() {
-    return new Edit(this, new Draft(Schema.of(context.store().tables())));
+    return new Edit(this, new Draft(Schema.of(context.store().tables(), IndexFormulas::bind)));
   }
 
   /** Runs one step with its work. If it fails, the schema is as before. */
-  void run(Consumer<Edit> step) {
+  @CanIgnoreReturnValue
+  Edit run(Consumer<Edit> step) {
     Edit edit = store(step, each -> each.rewrite().isEmpty());
     edit.rewrite().ifPresent(rewrite -> rewrite.run(edit));
     edit.notices().forEach(context::notice);
     edit.validation().ifPresent(validation -> validation.run(this));
+    return edit;
   }
 
   /**
@@ -44,7 +48,7 @@ record Editor(Library library, Context context) {
   /** Takes back the first part of a statement that has failed or was cancelled. */
   void undo(RuntimeException failure, Consumer<Edit> step) {
     try {
-      Draft.apply(context.store(), () -> {}, draft -> edit(draft, step));
+      Draft.apply(context.store(), IndexFormulas::bind, () -> {}, draft -> edit(draft, step));
     } catch (SqlException e) {
       context.notice(
           SqlState.WARNING.error(
@@ -57,6 +61,7 @@ record Editor(Library library, Context context) {
   private Edit store(Consumer<Edit> step, Predicate<Edit> isStored) {
     return Draft.apply(
         context.store(),
+        IndexFormulas::bind,
         context::checkCancelled,
         draft -> {
           Edit edit = edit(draft, step);

@@ -1,24 +1,29 @@
 package dev.isochrone.sql.ddl;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.TableSpec.Placement;
+import dev.isochrone.sql.bind.ColumnNames;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.IndexShape;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Type;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -29,41 +34,43 @@ import java.util.Set;
 /** Adds indexes, primary keys and unique constraints. */
 final class Indexes {
   private static final int COLUMNS_MAX = 32;
-  private static final int DESCENDING = 1;
-  private static final int NULLS_FIRST = 2;
 
   private Indexes() {}
 
   static void create(Edit edit, Definition.CreateIndex create) {
-    Table table =
-        edit.resolver().relation(create.table()) instanceof Table found
-            ? found
-            : edit.table(create.table());
+    Table table = tableOrView(edit, create.table());
     boolean allowsPlainKeys =
         TableOptions.ofIndex(create.options(), edit.context()).allowsPlainKeys();
-    List<String> names = create.columns().stream().map(Definition.IndexColumn::name).toList();
-    List<Integer> columns = names.stream().map(name -> number(table, name, "")).toList();
+    IndexShape shape = IndexShapes.of(edit, table, create);
+    checkWidth(shape.keys().size() + shape.included().size());
+    List<String> names = ColumnNames.ofIndex(table, shape);
     String name =
         create.name().orElseGet(() -> DefaultNames.ofRelation(edit.schema(), table, names, "idx"));
     if (edit.isFree(table.schema(), name, create.ifNotExists())) {
       List<Integer> orders =
-          create.columns().stream()
+          create.keys().stream()
               .map(
                   each ->
-                      (each.isDescending() ? DESCENDING : 0)
-                          | (each.areNullsFirst() ? NULLS_FIRST : 0))
+                      (each.isDescending() ? Part.Indexed.DESCENDING : 0)
+                          | (each.areNullsFirst() ? Part.Indexed.NULLS_FIRST : 0))
               .toList();
       add(
           edit,
           table,
           part(
-              table,
-              name,
-              columns,
-              create.isUnique() ? Index.Kind.UNIQUE : Index.Kind.PLAIN,
-              orders),
+                  table,
+                  name,
+                  IndexShapes.columnsOf(edit, table, shape),
+                  create.isUnique() ? Index.Kind.UNIQUE : Index.Kind.PLAIN,
+                  orders)
+              .withEntries(0, Optional.of(shape)),
           allowsPlainKeys);
     }
+  }
+
+  /** A table or materialized view. */
+  static Table tableOrView(Edit edit, QualifiedName name) {
+    return edit.resolver().relation(name) instanceof Table found ? found : edit.table(name);
   }
 
   static Optional<Part.Indexed> primaryKey(Table table) {
@@ -89,7 +96,7 @@ final class Indexes {
     return List.copyOf(numbers);
   }
 
-  private static int number(Table table, String name, String where) {
+  static int number(Table table, String name, String where) {
     return table
         .column(name)
         .orElseThrow(
@@ -108,6 +115,7 @@ final class Indexes {
       int partitionKeyColumns,
       boolean allowsPlainKeys) {
     List<Integer> columns = columnsOf(table, key);
+    checkWidth(columns.size());
     if (key.isPrimary() && primaryKey(table).isPresent()) {
       throw secondPrimaryKey(table.name());
     } else if (key.isPrimary() && key.deferral().isDeferrable()) {
@@ -145,12 +153,15 @@ final class Indexes {
     }
   }
 
-  private static Part.Indexed part(
-      Table table, String name, List<Integer> columns, Index.Kind kind, List<Integer> orders) {
-    if (columns.size() > COLUMNS_MAX) {
+  private static void checkWidth(int columns) {
+    if (columns > COLUMNS_MAX) {
       throw SqlState.TOO_MANY_COLUMNS.error(
           "cannot use more than %s columns in an index", COLUMNS_MAX);
     }
+  }
+
+  static Part.Indexed part(
+      Table table, String name, List<Integer> columns, Index.Kind kind, List<Integer> orders) {
     return new Part.Indexed(
         table.definition().freePartNumber(), name, columns, true, kind, orders, 0);
   }
@@ -159,7 +170,7 @@ final class Indexes {
     if (!type.isOrdered()) {
       throw SqlState.UNDEFINED_OBJECT.error(
           "data type %s has no default operator class for access method \"btree\"", type);
-    } else if (!KeyValues.canIndex(type)) {
+    } else if (!KeyValues.canIndex(type) || StoredValues.valueType(type).isEmpty()) {
       throw SqlException.notSupported("indexes on columns of type " + type);
     }
   }
@@ -175,10 +186,12 @@ final class Indexes {
     }
   }
 
-  /** Adds an index with its hidden table. */
-  private static void add(Edit edit, Table before, Part.Indexed part, boolean allowsPlainKeys) {
+  /** Adds an index with its hidden table, in the newest format that all nodes know. */
+  static void add(Edit edit, Table before, Part.Indexed part, boolean allowsPlainKeys) {
     List<Integer> positions = before.positions(part.columns());
-    positions.forEach(at -> checkIndexable(before.columns().get(at).type()));
+    before
+        .positions(part.shape().plainKeys())
+        .forEach(at -> checkIndexable(before.columns().get(at).type()));
     Constraints.checkLinkable(edit, before);
     if (!before.codec().keyColumns().containsAll(positions)) {
       checkPlainKeys(edit, allowsPlainKeys, "index \"" + part.name() + "\" would store its values");
@@ -201,15 +214,10 @@ final class Indexes {
             new ObjectDefinition.Entries(table.id(), edit.draft().isNew(table.spec())));
     edit.add(
         table,
-        new Part.Indexed(
-            part.number(),
-            part.name(),
-            part.columns(),
-            true,
-            part.kind(),
-            part.orders(),
+        part.withEntries(
             entries.definition().id(),
-            part.deferral()));
+            Optional.of(part.shape())
+                .filter(any -> edit.store().isOn(FormatFeature.INDEX_SHAPES))));
   }
 
   /**
@@ -217,7 +225,7 @@ final class Indexes {
    */
   static Placement placement(Edit edit, Table table, Part.Indexed index) {
     Placement rows = table.spec().placement();
-    if (Layouts.decidesHome(table, index.columns())) {
+    if (Layouts.decidesHome(table, index.shape().plainKeys())) {
       return rows.with(FollowUsers.OFF);
     } else if (rows.isResidentByHome()) {
       throw SqlState.INSUFFICIENT_PRIVILEGE

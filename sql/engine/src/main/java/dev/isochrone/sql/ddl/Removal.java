@@ -144,6 +144,10 @@ final class Removal {
   private void dropUse(Relation user, Dependency edge, String cause) {
     if (edge.kind() == Dependency.Kind.OWNED) {
       dropRelation(user.oid());
+    } else if (edge.kind() == Dependency.Kind.INDEX) {
+      edit.schema()
+          .relation(user.oid() + edge.number())
+          .ifPresent(index -> dropDependent(index, cause));
     } else if (!(user instanceof Table table) || table.materialization().isPresent()) {
       dropDependent(user, cause);
     } else if (edge.kind() == Dependency.Kind.COLUMN) {

@@ -1,10 +1,10 @@
 package dev.isochrone.sql.ddl;
 
 import dev.isochrone.sql.bind.Expressions;
-import dev.isochrone.sql.bind.RowExpression;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Schema;
@@ -59,7 +59,7 @@ final class StoredTexts {
   }
 
   /** Binds with the session's search path, and makes sure that the printed text binds, too. */
-  private static RowExpression bind(
+  static RowExpression bind(
       Edit edit, Table table, List<Type.Field> columns, Expr expr, Type type, String clause) {
     RowExpression bound =
         Expressions.over(edit.library(), edit.context(), table.name(), columns, expr, type, clause);
@@ -90,7 +90,7 @@ final class StoredTexts {
     for (Part.Check check : table.parts(Part.Check.class)) {
       String text =
           RowChecks.bind(edit.library(), edit.context(), table, check).text(/* isPretty= */ false);
-      edit.change(table, each -> each.with(check.withText(text)));
+      edit.change(table, each -> each.with(check.withTexts(old -> text)));
     }
   }
 

@@ -24,6 +24,7 @@ import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.view.Refresh;
+import dev.isochrone.sql.write.IndexFormulas;
 import dev.isochrone.sql.write.StoredContext;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -81,6 +82,7 @@ public final class Undrop {
     Editor editor = new Editor(library, context);
     return Draft.apply(
         context.store(),
+        IndexFormulas::bind,
         context::checkCancelled,
         draft -> {
           Undrop undrop = new Undrop(new Edit(editor, draft), dropped);
@@ -224,9 +226,12 @@ public final class Undrop {
   /** The tables of a view may have other columns by now. */
   private void checkViews(Collection<TableSpec> tables) {
     Schema after =
-        Schema.of(
-            new StoredTables(
-                0, Stream.concat(edit.schema().stored().all().stream(), tables.stream()).toList()));
+        edit.schema()
+            .with(
+                new StoredTables(
+                    0,
+                    Stream.concat(edit.schema().stored().all().stream(), tables.stream())
+                        .toList()));
     for (TableSpec table : tables) {
       Optional<View> view = after.object(table.name()).flatMap(after.dependencies()::queryOf);
       if (view.isPresent()

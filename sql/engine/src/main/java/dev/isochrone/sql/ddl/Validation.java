@@ -3,10 +3,10 @@ package dev.isochrone.sql.ddl;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.WriteConcern;
-import dev.isochrone.sql.bind.RowExpression;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.ObjectDefinition;
@@ -192,7 +192,11 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   private Optional<Part> find(Edit edit) {
     return edit.schema().table(table.id()).stream()
         .flatMap(current -> current.definition().parts().stream())
-        .filter(each -> each.with(part.name(), part.isValid()).equals(part))
+        .filter(
+            each ->
+                (each instanceof Part.Indexed index && part instanceof Part.Indexed own)
+                    ? index.entries() == own.entries()
+                    : each.with(part.name(), part.isValid()).equals(part))
         .findFirst();
   }
 

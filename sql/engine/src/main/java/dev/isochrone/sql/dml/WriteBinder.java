@@ -1,5 +1,6 @@
 package dev.isochrone.sql.dml;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.bind.Binding;
@@ -17,6 +18,8 @@ import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.operator.Scans;
 import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Implication;
+import dev.isochrone.sql.plan.IndexScalars;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
@@ -32,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -247,7 +251,7 @@ final class WriteBinder {
                               "constraint \"%s\" for table \"%s\" does not exist",
                               name, target.table().name())
                           .at(clause.at())));
-    } else if (clause.columns().isEmpty()) {
+    } else if (clause.keys().isEmpty()) {
       if (!clause.assignments().isEmpty()) {
         throw SqlState.SYNTAX_ERROR
             .error("ON CONFLICT DO UPDATE requires inference specification or constraint name")
@@ -255,10 +259,7 @@ final class WriteBinder {
       }
       return unique;
     }
-    Set<Integer> columns =
-        clause.columns().stream().map(target::position).collect(Collectors.toSet());
-    List<Index> matching =
-        unique.stream().filter(index -> Set.copyOf(index.columns()).equals(columns)).toList();
+    List<Index> matching = unique.stream().filter(inference(clause)).toList();
     if (matching.isEmpty()) {
       throw SqlState.INVALID_COLUMN_REFERENCE
           .error(
@@ -266,5 +267,29 @@ final class WriteBinder {
           .at(clause.at());
     }
     return matching;
+  }
+
+  /**
+   * Accepts the indexes with exactly the keys of the clause, whose predicates follow from its own.
+   */
+  private Predicate<Index> inference(Write.OnConflict clause) {
+    if (clause.keys().stream().anyMatch(key -> key.isDescending() || key.areNullsFirst())) {
+      throw SqlState.INVALID_COLUMN_REFERENCE
+          .error("an order is not allowed in ON CONFLICT clause")
+          .at(clause.at());
+    }
+    Scope scope = outer.with(target.source().ranges());
+    ExprBinder exprs = new ExprBinder(binding, scope, "index expressions");
+    Set<Scalar> keys =
+        clause.keys().stream()
+            .map(key -> Scalars.withoutRelabels(exprs.bind(key.expr(), value -> value)))
+            .collect(Collectors.toSet());
+    List<Scalar> known = conditions(clause.predicate(), scope);
+    List<ValueSlot> slots = target.scan().outputs();
+    return index ->
+        keys.equals(
+                Set.copyOf(
+                    Lists.transform(IndexScalars.keys(index, slots), Scalars::withoutRelabels)))
+            && Implication.holds(known, IndexScalars.predicate(index, slots));
   }
 }

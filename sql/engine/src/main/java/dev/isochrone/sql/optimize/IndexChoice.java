@@ -61,6 +61,7 @@ final class IndexChoice {
         Comparator.<IndexPath, Reach>comparing(path -> reach(scan.table(), path))
             .thenComparing(path -> path.equalities().size());
     return scan.table().indexes().stream()
+        .filter(Index::isPlain)
         .flatMap(index -> path(scan, index, usable).stream())
         .reduce(BinaryOperator.maxBy(worth));
   }

@@ -229,7 +229,14 @@ public final class TableReader {
     }
     List<ScanRange> ranges =
         lookup.prefixes().stream()
-            .flatMap(prefix -> codec.ranges(prefix, lookup.from(), lookup.to()).stream())
+            .flatMap(
+                prefix ->
+                    codec
+                        .ranges(
+                            prefix,
+                            lookup.from().map(TableReader::inclusive),
+                            lookup.to().map(TableReader::inclusive))
+                        .stream())
             .filter(range -> range.prefix().filter(KeyValues::fits).isPresent())
             .distinct()
             .toList();
@@ -293,6 +300,10 @@ public final class TableReader {
   }
 
   private static Type type(Index index, int position) {
-    return index.table().columns().get(index.columns().get(position)).type();
+    return index.keys().get(position).type();
+  }
+
+  private static EntryCodec.Bound inclusive(Object value) {
+    return new EntryCodec.Bound(List.of(value), /* isInclusive= */ true);
   }
 }

@@ -63,9 +63,25 @@ public final class Arrivals {
   private List<SqlObject> needsOf(SqlObject object) {
     Dependencies graph = saved.dependencies();
     return Stream.concat(
-            graph.ownedBy(object).stream().filter(owned -> hasColumn(object, owned)),
+            graph.ownedBy(object).stream()
+                .filter(owned -> hasColumn(object, owned) && !lacksType(object, owned)),
             graph.of(object).stream().map(Dependency::target).filter(target -> !isLive(target)))
         .toList();
+  }
+
+  /** Whether an object has the entries of an index whose texts name a type that is gone. */
+  private boolean lacksType(SqlObject owner, SqlObject owned) {
+    Dependencies graph = saved.dependencies();
+    return graph.namesIn(owner).stream()
+        .filter(
+            name ->
+                name.kind() == Dependency.Kind.INDEX
+                    && !isBuiltIn(owner, name)
+                    && graph.meaningOf(owner, name).isEmpty())
+        .anyMatch(
+            name ->
+                saved.relation(owner.oid() + name.number()).orElse(null) instanceof Index index
+                    && index.definition().entries() == owned.id());
   }
 
   /** An earlier form of a table lacks the columns of later sequences. */
@@ -97,7 +113,7 @@ public final class Arrivals {
 
   /**
    * Fits objects of the saved schema. A foreign key to a live table arrives as not valid. A
-   * default, check or foreign key that lacks its target is left out.
+   * default, check, index or foreign key that lacks its target is left out.
    *
    * @throws SqlException the name of a table or view is in use, or a name in a view has another
    *     meaning now
@@ -266,10 +282,11 @@ public final class Arrivals {
           next =
               next.with(column.withDefault(Optional.empty()).withIdentity(SqlColumn.Identity.NONE));
           noteLoss(object, "the default of " + column.name());
-        } else if (name.kind() == Dependency.Kind.CHECK) {
-          Part check = body.part(name.number()).orElseThrow();
-          next = next.without(check);
-          noteLoss(object, "the check " + check.name());
+        } else if (name.kind() == Dependency.Kind.CHECK || name.kind() == Dependency.Kind.INDEX) {
+          Part part = body.part(name.number()).orElseThrow();
+          next = next.without(part);
+          noteLoss(
+              object, (part instanceof Part.Check ? "the check " : "the index ") + part.name());
         }
       }
       return next.respelled(

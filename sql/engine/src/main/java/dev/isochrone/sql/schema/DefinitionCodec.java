@@ -45,6 +45,7 @@ final class DefinitionCodec {
   private static final int CHECK = 2;
   private static final int FOREIGN_KEY = 3;
   private static final int DEFERRABLE = 4;
+  private static final int SHAPED_INDEX = 5;
 
   // A constant's position in its list is its stored number.
   private static final List<SqlColumn.Identity> IDENTITIES =
@@ -252,9 +253,11 @@ final class DefinitionCodec {
         flag(part.deferral().isInitiallyDeferred());
       }
       if (part instanceof Part.Indexed index) {
-        out.u8(INDEX).u8(KINDS.indexOf(index.kind()));
+        out.u8(index.storedShape().isPresent() ? SHAPED_INDEX : INDEX)
+            .u8(KINDS.indexOf(index.kind()));
         list(index.orders(), out::u8);
         out.u64(id(index.entries()));
+        index.storedShape().ifPresent(this::shape);
       } else if (part instanceof Part.Check check) {
         out.u8(CHECK).string(check.text());
       } else if (part instanceof Part.ForeignKey key) {
@@ -263,6 +266,17 @@ final class DefinitionCodec {
         flag(key.isMatchFull());
         out.u8(ACTIONS.indexOf(key.onDelete())).u8(ACTIONS.indexOf(key.onUpdate()));
       }
+    }
+
+    private void shape(IndexShape shape) {
+      list(
+          shape.keys(),
+          key ->
+              out.u16(key.column())
+                  .string(key.expression().orElse(""))
+                  .string(key.operatorClass().orElse("")));
+      list(shape.included(), out::u16);
+      out.string(shape.predicate().orElse(""));
     }
 
     private <T> void list(Collection<T> elements, Consumer<T> write) {
@@ -284,10 +298,7 @@ final class DefinitionCodec {
         case VIEW -> view();
         case MATERIALIZED ->
             new ObjectDefinition.Materialized(
-                in.u64(),
-                view(),
-                Optional.of(in.string()).filter(zone -> !zone.isEmpty()).map(ZoneId::of),
-                oneOf(FLAGS));
+                in.u64(), view(), text().map(ZoneId::of), oneOf(FLAGS));
         case ENUM -> new ObjectDefinition.Labels(in.list(1, ByteReader::string));
         case SCHEMA -> new ObjectDefinition.Namespace();
         default -> throw unknown(kind);
@@ -362,7 +373,7 @@ final class DefinitionCodec {
           type(),
           in.u16(),
           oneOf(FLAGS),
-          Optional.of(in.string()).filter(text -> !text.isEmpty()),
+          text(),
           oneOf(IDENTITIES),
           in.string(),
           DocumentCodec.decodeValue(in));
@@ -389,7 +400,7 @@ final class DefinitionCodec {
         kind = in.u8();
       }
       return switch (kind) {
-        case INDEX ->
+        case INDEX, SHAPED_INDEX ->
             new Part.Indexed(
                 number,
                 name,
@@ -398,7 +409,8 @@ final class DefinitionCodec {
                 oneOf(KINDS),
                 in.list(1, ByteReader::u8),
                 in.u64(),
-                deferral);
+                deferral,
+                kind == INDEX ? Optional.empty() : Optional.of(shape(columns)));
         case CHECK -> new Part.Check(number, name, columns, isValid, in.string());
         case FOREIGN_KEY ->
             new Part.ForeignKey(
@@ -414,6 +426,22 @@ final class DefinitionCodec {
                 deferral);
         default -> throw unknown(kind);
       };
+    }
+
+    private IndexShape shape(List<Integer> columns) throws FormatException {
+      IndexShape shape =
+          new IndexShape(
+              in.list(1, same -> new IndexShape.Term(in.u16(), text(), text())),
+              in.list(2, ByteReader::u16),
+              text());
+      if (!columns.containsAll(shape.plainKeys()) || !columns.containsAll(shape.included())) {
+        throw FormatException.malformed("an index has an unknown column");
+      }
+      return shape;
+    }
+
+    private Optional<String> text() throws FormatException {
+      return Optional.of(in.string()).filter(text -> !text.isEmpty());
     }
 
     private <T> T oneOf(List<T> constants) throws FormatException {

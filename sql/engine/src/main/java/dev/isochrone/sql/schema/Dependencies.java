@@ -2,7 +2,6 @@ package dev.isochrone.sql.schema;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Streams;
@@ -180,8 +179,9 @@ public final class Dependencies {
             .defaultText()
             .ifPresent(text -> names.addAll(namesIn(text, Kind.DEFAULT, column.number(), PUBLIC)));
       }
-      for (Part.Check check : Iterables.filter(table.parts(), Part.Check.class)) {
-        names.addAll(namesIn(check.text(), Kind.CHECK, check.number(), PUBLIC));
+      for (Part part : table.parts()) {
+        Kind kind = part instanceof Part.Indexed ? Kind.INDEX : Kind.CHECK;
+        part.texts().forEach(text -> names.addAll(namesIn(text, kind, part.number(), PUBLIC)));
       }
     }
     queryOf(object)

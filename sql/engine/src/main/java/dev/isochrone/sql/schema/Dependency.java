@@ -16,6 +16,8 @@ public record Dependency(SqlObject dependent, Kind kind, int number, SqlObject t
     DEFAULT,
     /** A part that is a check. */
     CHECK,
+    /** An expression or the predicate of an index. */
+    INDEX,
     /** A part that is a foreign key. */
     FOREIGN_KEY,
     /** A hidden table, or the sequence of a column: it belongs to the target. */

@@ -53,10 +53,11 @@ public final class Draft {
 
   /** Edits the newest tables and stores the result. It edits again if they change meanwhile. */
   @CanIgnoreReturnValue
-  public static <T> T apply(Store store, Runnable checkCancelled, Function<Draft, T> edit) {
+  public static <T> T apply(
+      Store store, Formula.Binder binder, Runnable checkCancelled, Function<Draft, T> edit) {
     for (int attempt = 1; ; attempt++) {
       StoredTables before = store.tables();
-      Draft draft = new Draft(Schema.of(before));
+      Draft draft = new Draft(Schema.of(before, binder));
       T result = edit.apply(draft);
       try {
         if (!draft.touched.isEmpty()) {
@@ -78,7 +79,7 @@ public final class Draft {
   /** The schema with the changes so far. The OIDs of new objects are not final. */
   public Schema schema() {
     if (schema == null) {
-      schema = Schema.of(new StoredTables(basis.stored().version(), List.copyOf(specs.values())));
+      schema = basis.with(new StoredTables(basis.stored().version(), List.copyOf(specs.values())));
     }
     return schema;
   }

@@ -22,12 +22,13 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,44 +36,61 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * key       the columns of the home rule, if any | bucket | values | row
- * document  {unique_row}, if row is empty
+ * document  {unique_row}, if row is empty; {covered}, if the index has included columns
  * </pre>
  *
  * <p>The key ends with the key of the indexed row, unless the values must be unique. The bucket is
  * a hash of the first value outside the home rule. So equal values are in one partition, and a
- * range needs {@value #BUCKETS} scans. Rows whose first value is null have no entry.
+ * range needs {@value #BUCKETS} scans. If that value is null, the row's key decides the bucket.
+ *
+ * <p>In the first format, all keys ascend, and rows whose first value is null have no entry.
  */
 public final class EntryCodec {
   private static final int BUCKETS = 16;
   private static final int OWN_KEY_COLUMNS = 3;
   private static final String ROW_FIELD = "sql_unique_row";
+  private static final String COVERED_FIELD = "sql_covered";
 
-  // Each value begins with one of the first two marks.
+  // Each value begins with one of the first three marks.
+  private static final int NULL_FIRST = 0;
   private static final int VALUE = 1;
-  private static final int NULL = 2;
+  private static final int NULL_LAST = 2;
   private static final int ABOVE_ALL = 3;
 
+  /**
+   * A limit for the keys after a prefix, which are compared as a row. Without values, it only
+   * excludes nulls.
+   */
+  public record Bound(List<Object> values, boolean isInclusive) {}
+
   private final TableSpec spec;
-  private final List<SqlColumn> columns;
+  private final Supplier<List<Index.KeyPart>> keys;
   private final boolean isUnique;
+  private final boolean hasLeadingNulls;
 
   /** The positions in the index of the columns of the home rule. */
   private final List<Integer> homes;
 
   private final int hashed;
 
-  EntryCodec(TableSpec spec, List<SqlColumn> columns, boolean isUnique) {
+  /** {@code fields} has the stored field of each key, which is empty for an expression. */
+  EntryCodec(
+      TableSpec spec,
+      List<String> fields,
+      Supplier<List<Index.KeyPart>> keys,
+      boolean isUnique,
+      boolean hasLeadingNulls) {
     this.spec = spec;
-    this.columns = columns;
+    this.keys = keys;
     this.isUnique = isUnique;
-    List<String> fields = columns.stream().map(SqlColumn::field).toList();
+    this.hasLeadingNulls = hasLeadingNulls;
     this.homes =
         spec.key().stream()
             .limit(Math.max(0, spec.key().size() - OWN_KEY_COLUMNS))
             .map(column -> fields.indexOf(column.name()))
             .toList();
     this.hashed =
-        IntStream.range(0, columns.size()).filter(i -> !homes.contains(i)).findFirst().orElse(0);
+        IntStream.range(0, fields.size()).filter(i -> !homes.contains(i)).findFirst().orElse(0);
   }
 
   /** The hidden table of a new index. Its rule may only read columns of the index. */
@@ -102,18 +120,36 @@ public final class EntryCodec {
     return homes.stream().mapToInt(position -> position + 1).max().orElse(0);
   }
 
-  /** The entry of a row with these values of the indexed columns. */
-  public Optional<StoreTransaction.Row> entry(List<? extends @Nullable Object> values, Key row) {
-    if (values.get(0) == null) {
+  /** The number of components of an entry's key before those that have the order of the index. */
+  public int skipped() {
+    return homes.size() + 1;
+  }
+
+  /** The entry of a row with these values of the keys, and of the covered columns. */
+  Optional<StoreTransaction.Row> entry(
+      List<? extends @Nullable Object> values, Key row, List<? extends @Nullable Object> covered) {
+    if (!hasLeadingNulls && values.get(0) == null) {
       return Optional.empty();
     }
     Bytes rowBytes = KeyTuple.encode(row);
+    Map<String, Value> fields = new HashMap<>();
+    if (!covered.isEmpty()) {
+      fields.put(
+          COVERED_FIELD, new Value.Listing(covered.stream().map(StoredValues::encode).toList()));
+    }
+    if (isUnique && values.stream().allMatch(Objects::nonNull)) {
+      fields.put(ROW_FIELD, new Value.Binary(rowBytes));
+      return Optional.of(new StoreTransaction.Row(uniqueKey(values), Document.of(fields)));
+    }
+    int bucket = (hasLeadingNulls && values.get(hashed) == null) ? hash(rowBytes) : bucket(values);
     return Optional.of(
-        isUnique && values.stream().allMatch(Objects::nonNull)
-            ? new StoreTransaction.Row(
-                uniqueKey(values), Document.of(Map.of(ROW_FIELD, new Value.Binary(rowBytes))))
-            : new StoreTransaction.Row(
-                key(values, bucket(values), encode(values).toBytes(), rowBytes), Document.EMPTY));
+        new StoreTransaction.Row(
+            key(values, bucket, encode(values).toBytes(), rowBytes),
+            fields.isEmpty() ? Document.EMPTY : Document.of(fields)));
+  }
+
+  static List<Value> coveredBy(StoreTransaction.Row entry) {
+    return entry.document().get(COVERED_FIELD, Value.Listing.class).values();
   }
 
   /** The key of the only entry that these values can have in a unique index. */
@@ -149,8 +185,7 @@ public final class EntryCodec {
               ? entry.document().get(ROW_FIELD, Value.Binary.class).value()
               : rowBytes(entry.key()));
     } catch (FormatException | MappingException e) {
-      throw SqlState.DATA_CORRUPTED.error(
-          "an index has a damaged entry; drop it and create it again");
+      throw SqlState.DATA_CORRUPTED.error("an index has a damaged entry; run REINDEX");
     }
   }
 
@@ -159,31 +194,63 @@ public final class EntryCodec {
   }
 
   /**
-   * The ranges of the entries that begin with these values, and whose next value is within the
-   * inclusive bounds. The prefix must have the columns of the home rule.
+   * Disjoint ranges with at least the entries that begin with these values, and whose next values
+   * are within the bounds. The prefix must have the columns of the home rule.
+   *
+   * @param lower limits the values from below, whatever their direction in the index
    */
-  public List<ScanRange> ranges(List<Object> prefix, Optional<Object> from, Optional<Object> to) {
-    Bytes lower = encode(extended(prefix, from)).toBytes();
-    int end = to.isEmpty() && from.isPresent() ? NULL : ABOVE_ALL;
-    Bytes upper = encode(extended(prefix, to)).u8(end).toBytes();
-    if (lower.compareTo(upper) >= 0) {
+  public List<ScanRange> ranges(
+      List<? extends @Nullable Object> prefix, Optional<Bound> lower, Optional<Bound> upper) {
+    ByteWriter start = encode(prefix);
+    ByteWriter end = encode(prefix);
+    if (lower.isEmpty() && upper.isEmpty()) {
+      end.u8(ABOVE_ALL);
+    } else {
+      boolean isDescending = keys.get().get(prefix.size()).isDescending();
+      appendBound(start, prefix.size(), isDescending ? upper : lower, /* isEnd= */ false);
+      appendBound(end, prefix.size(), isDescending ? lower : upper, /* isEnd= */ true);
+    }
+    Bytes from = start.toBytes();
+    Bytes to = end.toBytes();
+    if (from.compareTo(to) >= 0 || homes.stream().anyMatch(home -> prefix.get(home) == null)) {
       return List.of();
     }
     IntStream buckets =
-        hashed < prefix.size() ? IntStream.of(bucket(prefix)) : IntStream.range(0, BUCKETS);
+        (hashed < prefix.size() && prefix.get(hashed) != null)
+            ? IntStream.of(bucket(prefix))
+            : IntStream.range(0, BUCKETS);
     return buckets
         .mapToObj(
-            bucket -> {
-              Key first = key(prefix, bucket, lower);
-              return ScanRange.of(first.prefix(homes.size() + 1))
-                  .from(first)
-                  .to(key(prefix, bucket, upper));
-            })
+            bucket ->
+                ScanRange.of(key(prefix, bucket))
+                    .from(key(prefix, bucket, from))
+                    .to(key(prefix, bucket, to)))
         .toList();
   }
 
-  private static List<Object> extended(List<Object> prefix, Optional<Object> next) {
-    return Stream.concat(prefix.stream(), next.stream()).toList();
+  /** Appends as many values of a bound as are stored in the direction of the first one. */
+  private void appendBound(ByteWriter out, int first, Optional<Bound> bound, boolean isEnd) {
+    List<Object> values = bound.map(Bound::values).orElse(List.of());
+    List<Index.KeyPart> rest = keys.get().subList(first, keys.get().size());
+    long count =
+        rest.stream()
+            .limit(values.size())
+            .takeWhile(
+                key ->
+                    KeyValues.keepsOrder(key.type())
+                        && key.isDescending() == rest.get(0).isDescending())
+            .count();
+    if (count == 0) {
+      out.u8(isEnd ? NULL_LAST : VALUE);
+      return;
+    }
+    for (int i = 0; i < count; i++) {
+      append(out, first + i, values.get(i));
+    }
+    boolean isInclusive = count < values.size() || bound.orElseThrow().isInclusive();
+    if (isInclusive == isEnd) {
+      out.u8(ABOVE_ALL);
+    }
   }
 
   private Key key(List<? extends @Nullable Object> values, int bucket, Bytes... rest) {
@@ -196,20 +263,34 @@ public final class EntryCodec {
 
   private int bucket(List<? extends @Nullable Object> values) {
     Object value = values.get(hashed);
-    return value == null ? 0 : Math.floorMod(Murmur3.of(bytes(hashed, value)).low(), BUCKETS);
+    return value == null ? 0 : hash(bytes(hashed, value));
+  }
+
+  private static int hash(Bytes bytes) {
+    return Math.floorMod(Murmur3.of(bytes).low(), BUCKETS);
   }
 
   private ByteWriter encode(List<? extends @Nullable Object> values) {
     ByteWriter out = new ByteWriter();
     for (int i = 0; i < values.size(); i++) {
-      Object value = values.get(i);
-      if (value == null) {
-        out.u8(NULL);
-      } else {
-        out.u8(VALUE).raw(bytes(i, value));
-      }
+      append(out, i, values.get(i));
     }
     return out;
+  }
+
+  /** No encoded value is a prefix of another, so inverting the bytes reverses their order. */
+  private void append(ByteWriter out, int position, @Nullable Object value) {
+    Index.KeyPart key = keys.get().get(position);
+    if (value == null) {
+      out.u8(key.areNullsFirst() ? NULL_FIRST : NULL_LAST);
+    } else if (key.isDescending()) {
+      out.u8(VALUE);
+      for (byte each : bytes(position, value).shared()) {
+        out.u8(~each);
+      }
+    } else {
+      out.u8(VALUE).raw(bytes(position, value));
+    }
   }
 
   private Bytes bytes(int position, Object value) {
@@ -217,6 +298,6 @@ public final class EntryCodec {
   }
 
   private KeyPart part(int position, Object value) {
-    return KeyValues.encode(columns.get(position).type(), value);
+    return KeyValues.encode(keys.get().get(position).type(), value);
   }
 }

@@ -1,9 +1,24 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.type.Type;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An index: the stored key of a table, or a hidden table of entries. Equal only to itself. */
@@ -20,17 +35,66 @@ public final class Index implements Relation {
     }
   }
 
+  /**
+   * A key, with the order in which it is stored.
+   *
+   * @param column its position in the table; -1 for an expression
+   */
+  public record KeyPart(int column, Type type, boolean isDescending, boolean areNullsFirst) {}
+
   private final Table table;
   private final Part.Indexed definition;
+  private final IndexShape shape;
+  private final boolean isPlain;
   private final List<Integer> columns;
+  private final List<Integer> inputs;
+
+  /** The positions of the columns whose exact values the entries have. */
+  private final List<Integer> covered;
+
+  // Texts are bound on demand, because that needs the whole schema.
+  private final Supplier<Map<String, Formula>> formulas;
+  private final Supplier<List<KeyPart>> keys;
   private final Optional<EntryCodec> entries;
 
-  Index(Table table, Part.Indexed definition, Optional<TableSpec> entries) {
+  Index(
+      Table table,
+      Part.Indexed definition,
+      Optional<TableSpec> entries,
+      BiFunction<Table, String, Formula> binder) {
     this.table = table;
     this.definition = definition;
-    this.columns = table.positions(definition.columns());
-    List<SqlColumn> indexed = columns.stream().map(table.columns()::get).toList();
-    this.entries = entries.map(spec -> new EntryCodec(spec, indexed, isUnique()));
+    this.shape = definition.shape();
+    this.isPlain = shape.texts().isEmpty();
+    this.columns =
+        shape.keys().stream()
+            .map(key -> key.column() == 0 ? -1 : table.position(key.column()))
+            .toList();
+    this.inputs = table.positions(definition.columns());
+    this.covered =
+        shape.included().isEmpty()
+            ? List.of()
+            : Stream.concat(shape.plainKeys().stream(), shape.included().stream())
+                .map(table::position)
+                .toList();
+    this.formulas =
+        Suppliers.memoize(() -> Maps.toMap(shape.texts(), text -> binder.apply(table, text)));
+    this.keys =
+        Suppliers.memoize(() -> IntStream.range(0, columns.size()).mapToObj(this::key).toList());
+    List<String> fields =
+        columns.stream().map(at -> at < 0 ? "" : table.columns().get(at).field()).toList();
+    this.entries =
+        entries.map(spec -> new EntryCodec(spec, fields, keys, isUnique(), hasLeadingNulls()));
+  }
+
+  private KeyPart key(int key) {
+    int at = columns.get(key);
+    int order = definition.storedShape().isPresent() ? definition.orders().get(key) : 0;
+    return new KeyPart(
+        at,
+        at < 0 ? expression(key).type() : table.columns().get(at).type(),
+        (order & Part.Indexed.DESCENDING) != 0,
+        (order & Part.Indexed.NULLS_FIRST) != 0);
   }
 
   public Table table() {
@@ -41,9 +105,68 @@ public final class Index implements Relation {
     return definition;
   }
 
-  /** Positions in {@link Table#columns}. */
+  public IndexShape shape() {
+    return shape;
+  }
+
+  public List<KeyPart> keys() {
+    return keys.get();
+  }
+
+  /** For each key, its position in {@link Table#columns}; -1 for an expression. */
   public List<Integer> columns() {
     return columns;
+  }
+
+  /** The positions of all columns on which an entry depends, besides the row's key. */
+  public List<Integer> inputs() {
+    return inputs;
+  }
+
+  /** Only for a key that is no column. */
+  public Formula expression(int key) {
+    return formula(shape.keys().get(key).expression().orElseThrow());
+  }
+
+  public Optional<Formula> predicate() {
+    return shape.predicate().map(this::formula);
+  }
+
+  /** Binds one of the {@link IndexShape#texts}. */
+  public Formula formula(String text) {
+    return Objects.requireNonNull(formulas.get().get(text));
+  }
+
+  /** The keys as {@code CREATE INDEX} spells them, without classes and orders. */
+  public List<String> keyTexts(boolean isPretty) {
+    List<String> texts = new ArrayList<>();
+    for (int at : columns) {
+      String text =
+          at < 0
+              ? expression(texts.size()).text(isPretty)
+              : Names.quote(table.columns().get(at).name());
+      texts.add(
+          (at >= 0 || Parser.expression(text) instanceof Expr.Call) ? text : "(" + text + ")");
+    }
+    return texts;
+  }
+
+  /** Whether it has neither an expression nor a predicate. */
+  public boolean isPlain() {
+    return isPlain;
+  }
+
+  public boolean isPartial() {
+    return shape.predicate().isPresent();
+  }
+
+  /** False for the first format, in which a row has no entry if its first key is null. */
+  public boolean hasLeadingNulls() {
+    return isKey() || definition.storedShape().isPresent();
+  }
+
+  public boolean hasAllRows() {
+    return !isPartial() && (hasLeadingNulls() || table.columns().get(columns.get(0)).isNotNull());
   }
 
   public Kind kind() {
@@ -85,7 +208,58 @@ public final class Index implements Relation {
 
   /** The entry of a row in the hidden table; empty if it needs none. */
   public Optional<StoreTransaction.Row> entry(@Nullable Object[] row) {
-    return entries().entry(RowCodec.values(row, columns), RowCodec.keyOf(row));
+    return entry(row, () -> {});
+  }
+
+  /** The same for a new row, whose expressions may take any time. */
+  public Optional<StoreTransaction.Row> entry(@Nullable Object[] written, Runnable checkCancelled) {
+    @Nullable Object[] row = table.codec().asStored(written, inputs);
+    return accepts(row, checkCancelled)
+        ? entries()
+            .entry(values(row, checkCancelled), RowCodec.keyOf(row), RowCodec.values(row, covered))
+        : Optional.empty();
+  }
+
+  /** Whether a row satisfies the predicate, if there is one. */
+  public boolean accepts(@Nullable Object[] row, Runnable checkCancelled) {
+    return !isPartial()
+        || Boolean.TRUE.equals(predicate().orElseThrow().valueOf(row, checkCancelled));
+  }
+
+  /** The values of the keys, for a row that the index {@link #accepts}. */
+  public List<@Nullable Object> values(@Nullable Object[] row, Runnable checkCancelled) {
+    List<@Nullable Object> values = new ArrayList<>(columns.size());
+    for (int at : columns) {
+      values.add(at < 0 ? expression(values.size()).valueOf(row, checkCancelled) : row[at]);
+    }
+    return values;
+  }
+
+  /** Whether {@link #coveredRow} has the values at these positions of a row. */
+  public boolean covers(Collection<Integer> positions) {
+    return !isKey()
+        && positions.stream()
+            .allMatch(
+                at ->
+                    covered.contains(at)
+                        || at == table.columns().size()
+                        || table.codec().keyColumns().contains(at));
+  }
+
+  /** The row of an entry, with nulls in the columns that the index does not cover. */
+  public @Nullable Object[] coveredRow(StoreTransaction.Row entry) {
+    Key key = EntryCodec.rowOf(entry);
+    @Nullable Object[] row = new Object[table.columns().size() + 1];
+    row[row.length - 1] = key;
+    for (int at : table.codec().keyColumns()) {
+      row[at] = table.codec().source(at).decode(key, null);
+    }
+    for (int i = 0; i < covered.size(); i++) {
+      int at = covered.get(i);
+      row[at] =
+          StoredValues.decode(table.columns().get(at).type(), EntryCodec.coveredBy(entry).get(i));
+    }
+    return row;
   }
 
   /**

@@ -16,7 +16,7 @@ import java.math.BigInteger;
 
 /**
  * Converts SQL values to components of keys. Equal values get equal components, and the components
- * sort like the values, except for enums.
+ * sort like the values, if {@link #keepsOrder} says so.
  */
 public final class KeyValues {
   private static final int BPCHAR_MODIFIER_OFFSET = 4;
@@ -28,9 +28,12 @@ public final class KeyValues {
     return type.element().isEmpty() && !type.is(Types.JSON) && !type.is(Types.JSONB);
   }
 
-  /** Enums are stored by their labels, so that adding a label changes no key. */
+  /**
+   * Enums are stored by their labels, so that adding a label changes no key. A {@code "char"} is
+   * stored as it is printed.
+   */
   public static boolean keepsOrder(Type type) {
-    return type.category() != 'E';
+    return type.category() != 'E' && !type.is(Types.CHAR);
   }
 
   public static KeyPart encode(Type type, Object value) {

@@ -132,6 +132,11 @@ public record ObjectDefinition(
     if (body instanceof TableDefinition table
         && table.parts().stream().anyMatch(part -> part.deferral().isDeferrable())) {
       return FormatFeature.DEFERRABLE_CONSTRAINTS.level();
+    } else if (body instanceof TableDefinition table
+        && table.parts().stream()
+            .anyMatch(
+                part -> part instanceof Part.Indexed index && index.storedShape().isPresent())) {
+      return FormatFeature.INDEX_SHAPES.level();
     } else if (!droppedColumns.isEmpty()) {
       return FormatFeature.UNDROPS_FROM_HISTORY.level();
     }

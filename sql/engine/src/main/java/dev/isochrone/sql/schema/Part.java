@@ -3,6 +3,8 @@ package dev.isochrone.sql.schema;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Deferral;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * An index or constraint of a table. Writers obey it from the moment it is stored. It is valid once
@@ -14,7 +16,7 @@ public sealed interface Part {
 
   String name();
 
-  /** The numbers of its columns. */
+  /** The numbers of all columns that it needs. */
   List<Integer> columns();
 
   boolean isValid();
@@ -23,14 +25,25 @@ public sealed interface Part {
     return Deferral.NOT_DEFERRABLE;
   }
 
+  /** Its expressions. */
+  default List<String> texts() {
+    return List.of();
+  }
+
+  default Part withTexts(UnaryOperator<String> change) {
+    return this;
+  }
+
   Part with(String name, boolean isValid);
 
   /**
    * An index, or the constraint that it enforces.
    *
-   * @param orders for each column, as in {@code pg_index.indoption}: 1 for DESC, plus 2 for NULLS
-   *     FIRST. They are only shown
+   * @param orders for each key, as in {@code pg_index.indoption}: 1 for DESC, plus 2 for NULLS
+   *     FIRST
    * @param entries the id of its hidden table; 0 if the index is the stored key of the table
+   * @param storedShape empty for the stored key, and for entries of the first format. Both ignore
+   *     the orders
    */
   record Indexed(
       int number,
@@ -40,8 +53,11 @@ public sealed interface Part {
       Index.Kind kind,
       List<Integer> orders,
       long entries,
-      Deferral deferral)
+      Deferral deferral,
+      Optional<IndexShape> storedShape)
       implements Part {
+    public static final int DESCENDING = 1;
+    public static final int NULLS_FIRST = 2;
 
     public Indexed(
         int number,
@@ -51,11 +67,38 @@ public sealed interface Part {
         Index.Kind kind,
         List<Integer> orders,
         long entries) {
-      this(number, name, columns, isValid, kind, orders, entries, Deferral.NOT_DEFERRABLE);
+      this(
+          number,
+          name,
+          columns,
+          isValid,
+          kind,
+          orders,
+          entries,
+          Deferral.NOT_DEFERRABLE,
+          Optional.empty());
     }
 
     public Indexed withDeferral(Deferral other) {
-      return new Indexed(number, name, columns, isValid, kind, orders, entries, other);
+      return new Indexed(number, name, columns, isValid, kind, orders, entries, other, storedShape);
+    }
+
+    public Indexed withEntries(long id, Optional<IndexShape> shape) {
+      return new Indexed(number, name, columns, isValid, kind, orders, id, deferral, shape);
+    }
+
+    public IndexShape shape() {
+      return storedShape.orElseGet(() -> IndexShape.of(columns));
+    }
+
+    @Override
+    public List<String> texts() {
+      return shape().texts();
+    }
+
+    @Override
+    public Indexed withTexts(UnaryOperator<String> change) {
+      return withEntries(entries, storedShape.map(shape -> shape.withTexts(change)));
     }
 
     public boolean isKey() {
@@ -64,15 +107,22 @@ public sealed interface Part {
 
     @Override
     public Indexed with(String name, boolean isValid) {
-      return new Indexed(number, name, columns, isValid, kind, orders, entries, deferral);
+      return new Indexed(
+          number, name, columns, isValid, kind, orders, entries, deferral, storedShape);
     }
   }
 
   /** A check. Its text is as {@code pg_get_expr} prints it with the search path {@code public}. */
   record Check(int number, String name, List<Integer> columns, boolean isValid, String text)
       implements Part {
-    public Check withText(String other) {
-      return new Check(number, name, columns, isValid, other);
+    @Override
+    public List<String> texts() {
+      return List.of(text);
+    }
+
+    @Override
+    public Check withTexts(UnaryOperator<String> change) {
+      return new Check(number, name, columns, isValid, change.apply(text));
     }
 
     @Override

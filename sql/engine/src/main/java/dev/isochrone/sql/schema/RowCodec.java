@@ -147,6 +147,19 @@ public final class RowCodec {
     return new StoreTransaction.Row(keyOf(row), whole == null ? fields : whole.with(fields));
   }
 
+  /**
+   * The row as a read returns it at these positions. JSON that is stored as fields can change its
+   * text.
+   */
+  @Nullable Object[] asStored(@Nullable Object[] row, List<Integer> positions) {
+    for (int at : positions) {
+      if (forms.get(at) == Form.DOCUMENT || forms.get(at) == Form.JSON_FIELD) {
+        return decode(keyOf(row), encode(row).document());
+      }
+    }
+    return row;
+  }
+
   /** Where the value at a position of a row comes from. */
   public ColumnReader.Source source(int position) {
     return sources.get(position);

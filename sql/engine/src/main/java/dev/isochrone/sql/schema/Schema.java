@@ -43,6 +43,7 @@ public final class Schema {
   public record Enumeration(SqlObject object, Type type) {}
 
   private final StoredTables stored;
+  private final Formula.Binder binder;
   private final Map<String, Namespace> namespaces = new TreeMap<>();
   private final Map<Integer, SqlObject> objects = new LinkedHashMap<>();
   private final Map<TableName, SqlObject> objectsByName = new HashMap<>();
@@ -58,13 +59,28 @@ public final class Schema {
   private final ListMultimap<Integer, Reference> children = ArrayListMultimap.create();
   private final Dependencies dependencies;
 
-  /** Never fails: it leaves out a table whose definition is damaged or from a newer release. */
+  /** A schema for work on definitions alone. Its indexes can't compute their expressions. */
   public static Schema of(StoredTables stored) {
-    return new Schema(stored);
+    return of(
+        stored,
+        (schema, table, text) -> {
+          throw new IllegalStateException("this schema has no binder");
+        });
   }
 
-  private Schema(StoredTables stored) {
+  /** Never fails: it leaves out a table whose definition is damaged or from a newer release. */
+  public static Schema of(StoredTables stored, Formula.Binder binder) {
+    return new Schema(stored, binder);
+  }
+
+  /** The schema of other tables, with the same binder. */
+  public Schema with(StoredTables other) {
+    return of(other, binder);
+  }
+
+  private Schema(StoredTables stored, Formula.Binder binder) {
     this.stored = stored;
+    this.binder = binder;
     List<TableSpec> specs =
         stored.all().stream()
             .sorted(Comparator.comparing(TableSpec::firstId).thenComparing(TableSpec::id))
@@ -150,7 +166,8 @@ public final class Schema {
           new Table(
               object,
               id -> object(id).filter(entries -> !object.isCopy()).map(SqlObject::spec),
-              materialization(object));
+              materialization(object),
+              (owner, text) -> binder.bind(this, owner, text));
       add(table);
       table.allIndexes().forEach(this::add);
     } else if (body instanceof SequenceDefinition sequence) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -30,7 +31,8 @@ public final class Table implements Relation {
   Table(
       SqlObject object,
       LongFunction<Optional<TableSpec>> entries,
-      Optional<Materialization> materialization) {
+      Optional<Materialization> materialization,
+      BiFunction<Table, String, Formula> binder) {
     this.object = object;
     this.materialization = materialization;
     this.definition = (TableDefinition) object.definition().body();
@@ -38,7 +40,7 @@ public final class Table implements Relation {
     this.allIndexes =
         parts(Part.Indexed.class).stream()
             .sorted(Comparator.comparing(part -> !part.isKey()))
-            .map(part -> new Index(this, part, entries.apply(part.entries())))
+            .map(part -> new Index(this, part, entries.apply(part.entries()), binder))
             .toList();
     this.indexes = allIndexes.stream().filter(Index::isValid).toList();
     Part.Indexed hidden =
@@ -47,7 +49,7 @@ public final class Table implements Relation {
         indexes.stream()
             .filter(Index::isKey)
             .findFirst()
-            .orElseGet(() -> new Index(this, hidden, Optional.empty()));
+            .orElseGet(() -> new Index(this, hidden, Optional.empty(), binder));
   }
 
   public SqlObject object() {
@@ -160,14 +162,14 @@ public final class Table implements Relation {
   }
 
   /**
-   * A valid unique index with the columns that have these numbers, in any order. It is not
-   * deferrable.
+   * A valid unique index with the columns that have these numbers, in any order. It is neither
+   * partial nor deferrable.
    */
   public Optional<Index> uniqueIndex(List<Integer> numbers) {
     return indexes.stream()
-        .filter(index -> index.isUnique() && !index.isDeferrable())
+        .filter(index -> index.isUnique() && index.isPlain() && !index.isDeferrable())
         .filter(index -> index.columns().size() == numbers.size())
-        .filter(index -> numbers.containsAll(index.definition().columns()))
+        .filter(index -> numbers.containsAll(index.shape().plainKeys()))
         .findFirst();
   }
 

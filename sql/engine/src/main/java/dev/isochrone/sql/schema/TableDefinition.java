@@ -59,7 +59,7 @@ public record TableDefinition(
     return new TableDefinition(columns, lastNumber, knownFields, rest, revision);
   }
 
-  /** A copy with other spellings of names in the defaults and checks. */
+  /** A copy with other spellings of names in the defaults, checks and indexes. */
   public TableDefinition respelled(Function<Mention, Optional<String>> spelling) {
     UnaryOperator<String> change = text -> Mention.replace(text, spelling);
     return new TableDefinition(
@@ -68,13 +68,7 @@ public record TableDefinition(
             .toList(),
         lastNumber,
         knownFields,
-        parts.stream()
-            .map(
-                part ->
-                    part instanceof Part.Check check
-                        ? check.withText(change.apply(check.text()))
-                        : part)
-            .toList(),
+        parts.stream().map(part -> part.withTexts(change)).toList(),
         revision);
   }
 

@@ -17,6 +17,7 @@ import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.view.ViewFunctions;
+import dev.isochrone.sql.write.IndexFormulas;
 import dev.isochrone.sql.write.Sequences;
 import java.time.Instant;
 import java.util.Map;
@@ -116,7 +117,7 @@ public final class Engine {
     synchronized (this) { // After a change, all sessions arrive here together.
       known = schema;
       if (known == null || known.stored() != tables) {
-        known = Schema.of(tables);
+        known = Schema.of(tables, IndexFormulas::bind);
         schema = known;
       }
       return known;

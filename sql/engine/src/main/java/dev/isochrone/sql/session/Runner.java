@@ -95,6 +95,8 @@ record Runner(
     beginWrite("a change of the schema");
     if (definition instanceof Definition.CreateIndex index && index.isConcurrent()) {
       checkAlone("CREATE INDEX CONCURRENTLY");
+    } else if (definition instanceof Definition.Reindex reindex && reindex.isConcurrent()) {
+      checkAlone("REINDEX CONCURRENTLY");
     }
     long version = context.store().tables().version();
     String tag =

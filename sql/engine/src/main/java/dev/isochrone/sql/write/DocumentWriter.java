@@ -13,9 +13,11 @@ import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.DeclaredColumns;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.bind.ColumnNames;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.read.TableReader;
@@ -91,8 +93,8 @@ public final class DocumentWriter {
   }
 
   /**
-   * The rows that have these values in the leading columns of an index. Numbers and intervals may
-   * be given as text.
+   * The rows that have these values in the leading keys of an index, and satisfy its predicate.
+   * Numbers and intervals may be given as text.
    */
   public Iterator<Row> lookup(TableSpec spec, String indexName, List<KeyPart> leading) {
     Table table = table(spec);
@@ -109,13 +111,18 @@ public final class DocumentWriter {
           "index \"%s\" takes 1 to %s values", indexName, index.columns().size());
     }
     List<Object> values = new ArrayList<>();
-    Predicate<@Nullable Object[]> matches = row -> true;
+    Predicate<@Nullable Object[]> matches = row -> index.accepts(row, context::checkCancelled);
+    List<String> names = ColumnNames.ofIndex(table, index.shape());
     for (KeyPart part : leading) {
-      int at = index.columns().get(values.size());
-      Type type = table.columns().get(at).type();
-      Object value = toObject(table.columns().get(at), part);
+      int at = values.size();
+      Type type = index.keys().get(at).type();
+      Object value = toObject(SqlColumn.of(names.get(at), type, 0, ""), part);
       values.add(value);
-      matches = matches.and(row -> row[at] != null && type.compare(row[at], value) == 0);
+      matches =
+          matches.and(
+              row ->
+                  Scalars.compare(type, index.values(row, context::checkCancelled).get(at), value)
+                      == 0);
     }
     return Streams.stream(reader().find(table, Lookup.of(index, List.of(values)), Guard.NONE))
         .filter(matches)

@@ -31,14 +31,18 @@ record Duplicates(StoreTransaction transaction, Table table) {
 
   /** Returns the duplicate, locked in a mode. If there is none, it locks the new row's values. */
   Optional<@Nullable Object[]> find(
-      @Nullable Object[] row, Key key, List<Index> arbiters, RowLockMode mode) {
+      @Nullable Object[] row,
+      Key key,
+      List<Index> arbiters,
+      RowLockMode mode,
+      Runnable checkCancelled) {
     List<Value> values = new ArrayList<>();
     if (!table.codec().hasHiddenKey()) {
       values.add(new Value(table.primary(), key));
     }
     for (Index index : arbiters) {
       if (!index.isKey()) {
-        IndexWriter.newEntry(index, row)
+        IndexWriter.newEntry(index, row, checkCancelled)
             .map(Row::key)
             .filter(EntryCodec::isUnique)
             .ifPresent(entry -> values.add(new Value(index, entry)));

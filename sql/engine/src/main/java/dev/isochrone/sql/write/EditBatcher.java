@@ -72,13 +72,15 @@ public final class EditBatcher {
   /** Accepts the edits of unique values, and those that {@link ForeignKeys} keeps until the end. */
   private Predicate<RowEdit> constraints() {
     boolean isParent = !schema.referencesTo(table).isEmpty();
+    List<Index> unique = table.allIndexes().stream().filter(Index::isUnique).toList();
     List<Integer> columns = new ArrayList<>();
-    table.allIndexes().stream()
-        .filter(Index::isUnique)
-        .map(Index::columns)
-        .forEach(columns::addAll);
     schema.referencesFrom(table).forEach(reference -> columns.addAll(reference.childColumns()));
-    return edit -> edit.after() == null ? isParent : (edit.affectsKey() || edit.affects(columns));
+    return edit ->
+        edit.after() == null
+            ? isParent
+            : (edit.affectsKey()
+                || edit.affects(columns)
+                || unique.stream().anyMatch(index -> writer.takesEntry(index, edit)));
   }
 
   private static long sizeOf(@Nullable Object @Nullable [] row) {

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.Index;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -103,12 +105,37 @@ public final class IndexWriter {
     return rows.stream().map(row -> new RowEdit(null, row)).toList();
   }
 
-  static Optional<Row> newEntry(Index index, @Nullable Object[] row) {
-    Optional<Row> entry = index.entry(row);
+  static Optional<Row> newEntry(Index index, @Nullable Object[] row, Runnable checkCancelled) {
+    Optional<Row> entry = index.entry(row, checkCancelled);
     if (entry.isPresent() && !KeyValues.fits(entry.get().key())) {
       throw Violations.entryTooLarge(index);
     }
     return entry;
+  }
+
+  /** Whether an update gives its row an entry with a new key. */
+  boolean takesEntry(RowEdit update) {
+    Optional<Key> key =
+        newEntry(index, Objects.requireNonNull(update.after()), environment::checkCancelled)
+            .map(Row::key);
+    return key.isPresent()
+        && !key.equals(oldEntry(Objects.requireNonNull(update.before())).map(Row::key));
+  }
+
+  /**
+   * An index under construction has no entry for a row that is too large, or fails an expression.
+   */
+  private Optional<Row> oldEntry(@Nullable Object[] row) {
+    try {
+      return index
+          .entry(row, environment::checkCancelled)
+          .filter(entry -> KeyValues.fits(entry.key()));
+    } catch (SqlException e) {
+      if (index.isValid() || !e.state().code().startsWith("22")) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   /** Passes on each new row whose unique values another row has, and writes no entry for it. */
@@ -117,17 +144,16 @@ public final class IndexWriter {
     List<Row> added = new ArrayList<>();
     List<@Nullable Object[]> addedRows = new ArrayList<>();
     for (RowEdit change :
-        Iterables.filter(changes, each -> each.affects(index.columns()) || each.affectsKey())) {
-      if (change.before() != null) {
-        // A row that is too large for an index under construction has no entry.
-        index
-            .entry(change.before())
-            .filter(entry -> KeyValues.fits(entry.key()))
-            .ifPresent(removed::add);
-      }
+        Iterables.filter(changes, each -> each.affects(index.inputs()) || each.affectsKey())) {
+      Optional<Row> old = change.before() == null ? Optional.empty() : oldEntry(change.before());
       Optional<Row> entry =
-          change.after() == null ? Optional.empty() : newEntry(index, change.after());
-      if (entry.isPresent()) {
+          change.after() == null
+              ? Optional.empty()
+              : newEntry(index, change.after(), environment::checkCancelled);
+      if (change.affectsKey() || !old.map(Row::key).equals(entry.map(Row::key))) {
+        old.ifPresent(removed::add);
+      }
+      if (entry.isPresent() && !entry.equals(old)) {
         added.add(entry.get());
         addedRows.add(change.after());
       }

@@ -112,6 +112,7 @@ public final class ReferenceReader {
     Set<List<Object>> wanted = parents.stream().map(this::ofParent).collect(Collectors.toSet());
     Optional<Index> index =
         reference.child().indexes().stream()
+            .filter(each -> !each.isPartial())
             .filter(each -> leading(each).size() >= Math.max(1, each.prefixMin()))
             .max(Comparator.comparing(each -> leading(each).size()));
     Iterator<@Nullable Object[]> candidates =

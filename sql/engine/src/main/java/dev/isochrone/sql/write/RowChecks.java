@@ -1,9 +1,9 @@
 package dev.isochrone.sql.write;
 
 import dev.isochrone.sql.bind.Expressions;
-import dev.isochrone.sql.bind.RowExpression;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Parser;

@@ -1,6 +1,8 @@
 package dev.isochrone.sql.write;
 
 import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.type.Json;
+import dev.isochrone.sql.type.SqlArray;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -15,11 +17,18 @@ record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable 
       return true;
     }
     for (int position : positions) {
-      if (!Objects.equals(before[position], after[position])) {
+      if (!isSame(before[position], after[position])) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Equal JSON values can have different texts, such as 1 and 1.0, and so can their arrays. */
+  private static boolean isSame(@Nullable Object old, @Nullable Object next) {
+    return (old instanceof Json || old instanceof SqlArray)
+        ? old == next
+        : Objects.equals(old, next);
   }
 
   boolean affectsKey() {

@@ -120,7 +120,7 @@ public final class RowWriter {
     Table table = writable(planned);
     @Nullable Object[] keyed = prepare(table, row);
     return new Duplicates(context.transaction(), table)
-        .find(keyed, newKey(table, keyed), arbiters, mode);
+        .find(keyed, newKey(table, keyed), arbiters, mode, context::checkCancelled);
   }
 
   /** Ends the statement: runs the actions of foreign keys, and the checks that are not deferred. */
@@ -178,6 +178,15 @@ public final class RowWriter {
         before, table.codec().withKey(after, () -> KeyValues.last(RowCodec.keyOf(before))));
   }
 
+  /** Whether an update may give a row values in an index that it did not have there before. */
+  boolean takesEntry(Index index, RowEdit update) {
+    if (index.isPlain()) {
+      return update.affects(index.columns());
+    }
+    return update.affects(index.inputs())
+        && new IndexWriter(index, context.transaction(), context).takesEntry(update);
+  }
+
   /** Writes rows that have passed their {@link RowChecks}. */
   void apply(Table planned, List<RowEdit> changes) {
     Table table = writable(planned);
@@ -214,7 +223,8 @@ public final class RowWriter {
   }
 
   /**
-   * Deleted rows have the strongest lock already; updated ones need it if a unique column changes.
+   * Deleted rows have the strongest lock already; updated ones need it if a column changes to which
+   * a foreign key could refer.
    */
   private void lockKeys(Table table, List<RowEdit> changes) {
     List<@Nullable Object[]> rows = new ArrayList<>();
@@ -226,7 +236,9 @@ public final class RowWriter {
         }
         if (change.affectsKey()
             || table.indexes().stream()
-                .anyMatch(index -> index.isUnique() && change.affects(index.columns()))) {
+                .anyMatch(
+                    index ->
+                        index.isUnique() && index.isPlain() && change.affects(index.columns()))) {
           rows.add(change.before());
         }
       }

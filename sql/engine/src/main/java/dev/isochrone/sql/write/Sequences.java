@@ -178,6 +178,7 @@ public final class Sequences {
   public static void skipPast(Context context, int oid, long value) {
     Draft.apply(
         context.store(),
+        IndexFormulas::bind,
         context::checkCancelled,
         draft -> {
           Sequence sequence = find(context, draft.schema(), oid);
@@ -255,6 +256,7 @@ public final class Sequences {
     checkWritable(context, "setval()");
     Draft.apply(
         context.store(),
+        IndexFormulas::bind,
         context::checkCancelled,
         draft -> {
           Sequence sequence = find(context, draft.schema(), oid);

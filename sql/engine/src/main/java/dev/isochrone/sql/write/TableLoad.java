@@ -33,6 +33,7 @@ public final class TableLoad implements AutoCloseable {
 
   private final StoreLoad load;
   private final Set<Integer> ids;
+  private final Runnable checkCancelled;
   private boolean isOpen = true;
 
   /**
@@ -44,6 +45,7 @@ public final class TableLoad implements AutoCloseable {
       Store store, StoredTables basis, Collection<Table> tables, Runnable checkCancelled) {
     Map<Integer, TableSpec> successors = new TreeMap<>();
     tables.forEach(table -> table.specs().forEach(spec -> successors.put(spec.id(), spec)));
+    this.checkCancelled = checkCancelled;
     this.ids = successors.keySet();
     this.load = begin(store, basis, successors, checkCancelled);
   }
@@ -95,7 +97,10 @@ public final class TableLoad implements AutoCloseable {
             });
     for (Index index : table.allIndexes()) {
       if (!index.isKey()) {
-        insert(index.entries().spec(), rows, row -> IndexWriter.newEntry(index, row))
+        insert(
+                index.entries().spec(),
+                rows,
+                row -> IndexWriter.newEntry(index, row, checkCancelled))
             .ifPresent(
                 row -> {
                   throw onDuplicate.apply(index, row);

@@ -11,6 +11,7 @@ import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.type.Environment;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,7 @@ public final class Violations {
             index.definition(),
             SqlState.UNIQUE_VIOLATION.error(
                 "duplicate key value violates unique constraint \"%s\"", index.name()))
-        .withDetail(key(index.table(), index.columns(), row, environment) + " already exists.");
+        .withDetail(key(index, row, environment) + " already exists.");
   }
 
   static SqlException existingDuplicate(
@@ -76,7 +77,7 @@ public final class Violations {
             index.table(),
             index.definition(),
             SqlState.UNIQUE_VIOLATION.error("could not create unique index \"%s\"", index.name()))
-        .withDetail(key(index.table(), index.columns(), row, environment) + " is duplicated.");
+        .withDetail(key(index, row, environment) + " is duplicated.");
   }
 
   static SqlException entryTooLarge(Index index) {
@@ -135,11 +136,26 @@ public final class Violations {
     return error.with(Field.SCHEMA, table.schema()).with(Field.TABLE, table.name());
   }
 
+  private static String key(Index index, @Nullable Object[] row, Environment environment) {
+    List<String> values = new ArrayList<>();
+    for (Object value : index.values(row, environment::checkCancelled)) {
+      values.add(
+          value == null
+              ? "null"
+              : index.keys().get(values.size()).type().format(value, environment));
+    }
+    return key(index.keyTexts(/* isPretty= */ true), values);
+  }
+
   private static String key(
       Table table, List<Integer> positions, @Nullable Object[] row, Environment environment) {
     List<String> names =
         positions.stream().map(at -> Names.quote(table.columns().get(at).name())).toList();
     List<String> values = positions.stream().map(at -> text(table, at, row, environment)).toList();
+    return key(names, values);
+  }
+
+  private static String key(List<String> names, List<String> values) {
     return "Key (" + String.join(", ", names) + ")=(" + String.join(", ", values) + ")";
   }
 

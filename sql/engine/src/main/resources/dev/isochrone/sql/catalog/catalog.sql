@@ -180,6 +180,9 @@ INSERT INTO pg_opclass (oid, opcname, opcfamily, opcintype) VALUES
   (10032, 'oidvector_ops', 1991, 30), (10034, 'record_ops', 2994, 2249),
   (3126, 'text_ops', 1994, 25), (10038, 'time_ops', 1996, 1083), (3128, 'timestamp_ops', 434, 1114),
   (3127, 'timestamptz_ops', 434, 1184), (10065, 'uuid_ops', 2968, 2950);
+INSERT INTO pg_opclass (oid, opcname, opcfamily, opcintype, opcdefault) VALUES
+  (10044, 'varchar_ops', 1994, 25, false), (4217, 'text_pattern_ops', 2095, 25, false),
+  (4218, 'varchar_pattern_ops', 2095, 25, false), (4219, 'bpchar_pattern_ops', 2097, 1042, false);
 
 CREATE TABLE pg_catalog.pg_tablespace (
   oid oid NOT NULL, spcname name NOT NULL, spcowner oid DEFAULT 10, spcacl aclitem[],

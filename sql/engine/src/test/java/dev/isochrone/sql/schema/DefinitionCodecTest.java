@@ -114,7 +114,8 @@ class DefinitionCodecTest {
             Index.Kind.UNIQUE,
             List.of(3),
             9,
-            Deferral.INITIALLY_DEFERRED);
+            Deferral.INITIALLY_DEFERRED,
+            Optional.empty());
     ObjectDefinition plain = ALL.get(0);
     assertThat(plain.withNamedIds(new TreeMap<>(Map.of("TYPE t", 1L))).formatLevel()).isEqualTo(4);
     assertThat(plain.with(new TableDefinition(List.of(ID), 1, 1, List.of(part), 1)).formatLevel())
@@ -176,7 +177,8 @@ class DefinitionCodecTest {
             Index.Kind.UNIQUE_CONSTRAINT,
             List.of(),
             9,
-            Deferral.INITIALLY_DEFERRED);
+            Deferral.INITIALLY_DEFERRED,
+            Optional.empty());
     var definition =
         new ObjectDefinition(
             7,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
@@ -30,6 +31,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -86,8 +88,21 @@ class KeyValuesTest {
     int bucket = Hashing.murmur3_128().hashBytes(hex(number).shared()).asBytes()[15] & 15;
 
     var entry =
-        new EntryCodec(spec, columns, /* isUnique= */ true)
-            .entry(Arrays.asList("eu", new BigDecimal("-1.50"), 1.0, null), Key.of(7));
+        new EntryCodec(
+                spec,
+                Lists.transform(columns, SqlColumn::field),
+                () ->
+                    Lists.transform(
+                        columns,
+                        column ->
+                            new Index.KeyPart(
+                                column.number() - 1,
+                                column.type(),
+                                /* isDescending= */ false,
+                                /* areNullsFirst= */ false)),
+                /* isUnique= */ true,
+                /* hasLeadingNulls= */ false)
+            .entry(Arrays.asList("eu", new BigDecimal("-1.50"), 1.0, null), Key.of(7), List.of());
 
     assertThat(entry)
         .contains(
@@ -98,6 +113,38 @@ class KeyValuesTest {
                     new KeyPart.Binary(hex(values)),
                     new KeyPart.Binary(hex("1507"))),
                 Document.EMPTY));
+  }
+
+  @Test
+  void entry_secondFormat_hasTheDocumentedKeyAndFields() {
+    var placement =
+        new TableSpec.Placement(
+            TableLocality.REGIONAL_BY_TABLE,
+            new HomeRule.Pinned(new Region("eu-west")),
+            Partitioning.HASH);
+    TableSpec spec =
+        EntryCodec.newSpec(1, TableName.parse("i"), placement, TableAttributes.DEFAULT);
+    var key =
+        new Index.KeyPart(-1, Types.TEXT, /* isDescending= */ true, /* areNullsFirst= */ true);
+    int bucket = Hashing.murmur3_128().hashBytes(hex("1507").shared()).asBytes()[15] & 15;
+
+    var entry =
+        new EntryCodec(
+                spec,
+                List.of("", ""),
+                () -> List.of(key, key),
+                /* isUnique= */ true,
+                /* hasLeadingNulls= */ true)
+            .entry(Arrays.asList(null, "eu"), Key.of(7), List.of(5L));
+
+    assertThat(entry)
+        .contains(
+            new StoreTransaction.Row(
+                Key.of(
+                    KeyPart.of(bucket),
+                    new KeyPart.Binary(hex("00" + "01" + "fd9a8afffe")),
+                    new KeyPart.Binary(hex("1507"))),
+                Document.of(Map.of("sql_covered", List.of(5L)))));
   }
 
   private static Bytes hex(String digits) {

@@ -83,6 +83,19 @@ class DocumentWriterTest {
   }
 
   @Test
+  void lookup_partialIndexOnAnExpression_findsOnlyItsRows() {
+    session.run("CREATE UNIQUE INDEX i ON t (upper(name)) WHERE id > 1");
+    run(writer -> writer.put(spec(), Key.of(2), Document.of(Map.of("name", "A"))));
+
+    run(
+        writer ->
+            assertThat(writer.lookup(spec(), "i", List.of(KeyPart.of("A"))))
+                .toIterable()
+                .map(StoreTransaction.Row::key)
+                .containsExactly(Key.of(2)));
+  }
+
+  @Test
   void delete_parent_cascades() {
     run(writer -> writer.delete(spec(), Key.of(1)));
 

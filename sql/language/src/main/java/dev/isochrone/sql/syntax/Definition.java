@@ -99,18 +99,25 @@ public sealed interface Definition extends Statement {
   record Alter(Kind kind, QualifiedName name, boolean ifExists, List<Alteration> actions)
       implements Definition {}
 
-  record IndexColumn(int at, String name, boolean isDescending, boolean areNullsFirst) {}
+  /** A column or expression of an index. */
+  record IndexKey(
+      Expr expr, Optional<String> operatorClass, boolean isDescending, boolean areNullsFirst) {}
 
-  /** A B-tree index on plain columns; the parser refuses all others. */
+  /** A B-tree index; the parser refuses all others. */
   record CreateIndex(
       Optional<String> name,
       boolean ifNotExists,
       boolean isUnique,
       boolean isConcurrent,
       QualifiedName table,
-      List<IndexColumn> columns,
-      List<Option> options)
+      List<IndexKey> keys,
+      List<String> included,
+      List<Option> options,
+      Optional<Expr> predicate)
       implements Definition {}
+
+  /** {@code REINDEX} of an index, a table or a schema. */
+  record Reindex(Kind kind, boolean isConcurrent, QualifiedName name) implements Definition {}
 
   /** {@code text} is the query as it was written. */
   record CreateView(

@@ -100,25 +100,40 @@ final class DefinitionParser {
     QualifiedName table = FromParser.table(in);
     in.accept("using", "btree");
     in.refuse("index methods other than btree", "using");
-    List<Definition.IndexColumn> columns = in.listInParentheses(DefinitionParser::indexColumn);
-    in.refuse("INCLUDE", "include");
+    List<Definition.IndexKey> keys = in.listInParentheses(DefinitionParser::indexKey);
+    List<String> included = in.accept("include") ? in.listInParentheses(Tokens::name) : List.of();
     TableParser.nullsDistinct(in);
     List<Option> options = TableParser.options(in);
-    in.refuse("partial indexes", "where");
+    Optional<Expr> predicate = in.after("where", ExprParser::expression);
     return new Definition.CreateIndex(
-        name, ifNotExists, isUnique, isConcurrent, table, columns, options);
+        name, ifNotExists, isUnique, isConcurrent, table, keys, included, options, predicate);
   }
 
-  private static Definition.IndexColumn indexColumn(Tokens in) {
-    Write.Target column = WriteParser.indexColumn(in);
-    TableParser.collation(in);
-    if (in.peek().isName() && !in.is("nulls")) {
-      throw in.notSupported("operator classes");
+  static Definition.IndexKey indexKey(Tokens in) {
+    Expr expr;
+    if (in.is("(")) {
+      expr = in.inParentheses(ExprParser::expression);
+    } else if (in.peek(1).is("(") || in.peek(1).is(".")) {
+      expr = OperandParser.operand(in);
+    } else {
+      expr = new Expr.Name(in.at(), List.of(in.name()));
     }
-    Query.SortKey key =
-        QueryParser.direction(in, new Expr.Name(column.at(), List.of(column.name())));
-    return new Definition.IndexColumn(
-        column.at(), column.name(), key.isDescending(), key.areNullsFirst());
+    TableParser.collation(in);
+    in.accept("pg_catalog", ".");
+    Optional<String> operatorClass =
+        (in.peek().isName() && !in.is("nulls")) ? Optional.of(in.name()) : Optional.empty();
+    Query.SortKey key = QueryParser.direction(in, expr);
+    return new Definition.IndexKey(expr, operatorClass, key.isDescending(), key.areNullsFirst());
+  }
+
+  static Definition reindex(Tokens in) {
+    in.expect("reindex");
+    in.refuse("options of REINDEX", "(");
+    in.refuse("REINDEX SYSTEM", "system");
+    in.refuse("REINDEX DATABASE", "database");
+    in.require(in.is("index") || in.is("table") || in.is("schema"));
+    return new Definition.Reindex(
+        kind(in, "REINDEX"), in.accept("concurrently"), in.qualifiedName());
   }
 
   private static Definition view(Tokens in, boolean orReplace) {

@@ -88,7 +88,7 @@ public final class Parser {
       case "lock" -> ControlParser.lock(in);
       case "listen", "unlisten", "notify" ->
           throw in.notSupported("LISTEN and NOTIFY").withHint("Use a change feed.");
-      case "reindex" -> throw in.notSupported("REINDEX").withHint("Drop and create the index.");
+      case "reindex" -> DefinitionParser.reindex(in);
       case "call", "checkpoint", "cluster", "do", "import", "load", "reassign", "security" ->
           throw in.notSupported(Ascii.toUpperCase(in.peek().text()));
       default -> ControlParser.control(in);

@@ -36,7 +36,8 @@ public sealed interface Write extends Statement {
   /** {@code ON CONFLICT}; without assignments it is {@code DO NOTHING}. */
   record OnConflict(
       int at,
-      List<Target> columns,
+      List<Definition.IndexKey> keys,
+      Optional<Expr> predicate,
       Optional<String> constraint,
       List<Assignment> assignments,
       Optional<Expr> where) {}

@@ -41,33 +41,21 @@ final class WriteParser {
     in.expect("on", "conflict");
     Optional<String> constraint =
         in.accept("on", "constraint") ? Optional.of(in.name()) : Optional.empty();
-    List<Write.Target> columns =
-        constraint.isPresent() ? List.of() : in.optionalList(WriteParser::indexColumn);
-    in.refuse("partial indexes", "where");
+    List<Definition.IndexKey> keys =
+        constraint.isPresent() ? List.of() : in.optionalList(DefinitionParser::indexKey);
+    Optional<Expr> predicate = keys.isEmpty() ? Optional.empty() : where(in);
     in.expect("do");
     if (in.accept("nothing")) {
-      return new Write.OnConflict(at, columns, constraint, List.of(), Optional.empty());
+      return new Write.OnConflict(at, keys, predicate, constraint, List.of(), Optional.empty());
     }
     in.expect("update");
-    if (columns.isEmpty() && constraint.isEmpty()) {
+    if (keys.isEmpty() && constraint.isEmpty()) {
       throw SqlState.SYNTAX_ERROR
           .error("ON CONFLICT DO UPDATE requires inference specification or constraint name")
           .withHint("For example, ON CONFLICT (column_name).")
           .at(at);
     }
-    return new Write.OnConflict(at, columns, constraint, assignments(in), where(in));
-  }
-
-  /** A column of an index. Parentheses around a bare column make no expression. */
-  static Write.Target indexColumn(Tokens in) {
-    if (in.is("(") && in.peek(2).is(")")) {
-      return in.inParentheses(WriteParser::target);
-    }
-    if (in.is("(") || in.peek(1).is("(") || in.peek(1).is(".")) {
-      throw in.notSupported("indexes on expressions")
-          .withHint("Store the value in a column, and index that.");
-    }
-    return target(in);
+    return new Write.OnConflict(at, keys, predicate, constraint, assignments(in), where(in));
   }
 
   private static Write update(Tokens in, Query.With with) {

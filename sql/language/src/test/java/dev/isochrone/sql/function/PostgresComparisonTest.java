@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Joiner;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.Oracle.Result;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
@@ -182,6 +184,43 @@ class PostgresComparisonTest {
             List.of(types.stream().map(type -> new Value(type, null)).toList()));
       }
     }
+  }
+
+  @Test
+  void isImmutable_anyFunction_isNeverBolderThanPostgres() throws IOException, SQLException {
+    begin(1);
+    List<String> bolder = new ArrayList<>();
+    try (var query =
+        connection.prepareStatement(
+            "SELECT FROM pg_proc p LEFT JOIN pg_operator ON oprcode = p.oid WHERE ? IN (proname, oprname) AND (proargtypes::text = ? OR ?) HAVING bool_and(provolatile <> 'i')")) {
+      for (Overload overload : Routines.BUILT_IN.overloads()) {
+        Signature signature = overload.signature();
+        List<Type> types = argumentTypes(signature);
+        Type result =
+            signature.result() instanceof Parameter.Concrete concrete
+                ? concrete.type()
+                : Types.UNKNOWN;
+        Routine.Scalar body = (arguments, environment) -> null;
+        if (overload.kind() == Overload.Kind.SCALAR
+            && Immutability.isImmutable(
+                new Routine(
+                    signature.name(),
+                    types,
+                    result,
+                    signature.isStrict(),
+                    signature.isVolatile(),
+                    body))) {
+          query.setString(1, signature.name());
+          query.setString(2, Joiner.on(' ').join(Lists.transform(types, Type::oid)));
+          query.setBoolean(
+              3, !signature.parameters().stream().allMatch(Parameter.Concrete.class::isInstance));
+          if (query.executeQuery().next()) {
+            bolder.add(signature.name() + types);
+          }
+        }
+      }
+    }
+    assertThat(bolder).isEmpty();
   }
 
   private static List<Overload> overloads() {

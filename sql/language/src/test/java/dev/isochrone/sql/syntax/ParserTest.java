@@ -142,8 +142,8 @@ class ParserTest {
           CREATE TABLE t (a serial ^DEFAULT 1)       => 42601 => multiple default values
           CREATE ^TRIGGER x                          => 0A000 => CREATE TRIGGER
           CREATE ^TEMP TABLE t ()                    => 0A000 => temporary
-          CREATE INDEX ON t (^lower(a))              => 0A000 => expressions
-          CREATE INDEX ON t (a) ^WHERE b             => 0A000 => partial
+          CREATE INDEX ON t ^USING gin (a)           => 0A000 => btree
+          REINDEX ^SYSTEM d                          => 0A000 => SYSTEM
           ALTER TABLE t ^ENABLE ROW LEVEL SECURITY   => 0A000 => ENABLE
           ^MERGE INTO t                              => 0A000 => MERGE
           ^GRANT ALL ON t TO u                       => 0A000 => GRANT

@@ -1,12 +1,9 @@
-package dev.isochrone.sql.bind;
+package dev.isochrone.sql.plan;
 
-import dev.isochrone.sql.plan.Context;
-import dev.isochrone.sql.plan.Execution;
-import dev.isochrone.sql.plan.Scalar;
-import dev.isochrone.sql.plan.ScalarText;
-import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.ValueSlot;
+import com.google.common.collect.Maps;
+import dev.isochrone.sql.schema.Formula;
 import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.type.Type;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -14,7 +11,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** An expression over the columns of one row. Immutable. */
-public final class RowExpression {
+public final class RowExpression implements Formula {
   private static final Object[] NO_PARAMETERS = {};
 
   private final Scalar scalar;
@@ -23,7 +20,8 @@ public final class RowExpression {
   private final String text;
   private final String prettyText;
 
-  RowExpression(Scalar scalar, List<ValueSlot> slots, int slotCount, Environment environment) {
+  public RowExpression(
+      Scalar scalar, List<ValueSlot> slots, int slotCount, Environment environment) {
     this.scalar = scalar;
     this.slots = slots;
     this.slotCount = slotCount;
@@ -39,7 +37,27 @@ public final class RowExpression {
     return scalar.evaluate(run);
   }
 
-  /** The text as {@code pg_get_expr} prints it. It binds to an equal expression. */
+  @Override
+  public @Nullable Object valueOf(@Nullable Object[] row, Runnable checkCancelled) {
+    return evaluate(row, new FixedContext(checkCancelled));
+  }
+
+  @Override
+  public Type type() {
+    return scalar.type();
+  }
+
+  public Scalar scalar() {
+    return scalar;
+  }
+
+  /** The same expression over other slots for the columns. */
+  Scalar over(List<ValueSlot> others) {
+    return Scalars.replace(
+        scalar, Maps.toMap(Scalars.slots(scalar), slot -> others.get(slots.indexOf(slot))));
+  }
+
+  @Override
   public String text(boolean isPretty) {
     return isPretty ? prettyText : text;
   }

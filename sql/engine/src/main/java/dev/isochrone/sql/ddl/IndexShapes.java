@@ -1,0 +1,137 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Streams;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.fragment.Portable;
+import dev.isochrone.sql.function.Immutability;
+import dev.isochrone.sql.plan.Quantified;
+import dev.isochrone.sql.plan.RowExpression;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.IndexShape;
+import dev.isochrone.sql.schema.OperatorClasses;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import dev.isochrone.sql.write.IndexFormulas;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Binds and checks the keys, included columns and predicates of indexes. */
+final class IndexShapes {
+  private IndexShapes() {}
+
+  static IndexShape of(Edit edit, Table table, Definition.CreateIndex create) {
+    IndexShape shape =
+        new IndexShape(
+            create.keys().stream().map(key -> term(edit, table, key)).toList(),
+            create.included().stream().map(name -> Indexes.number(table, name, "")).toList(),
+            create.predicate().map(expr -> predicate(edit, table, expr)));
+    if (!edit.store().isOn(FormatFeature.INDEX_SHAPES)
+        && !shape.equals(IndexShape.of(shape.plainKeys()))) {
+      throw SqlException.notSupported(
+              "expressions, operator classes, INCLUDE and WHERE in an index during an upgrade")
+          .withHint("Run 'isochrone upgrade finalize'.");
+    }
+    return shape;
+  }
+
+  /** The numbers of all columns that an index needs, beginning with its plain keys. */
+  static List<Integer> columnsOf(Edit edit, Table table, IndexShape shape) {
+    Set<Integer> others = new TreeSet<>(shape.included());
+    others.addAll(readBy(edit, table, shape));
+    shape.plainKeys().forEach(others::remove);
+    return Stream.concat(shape.plainKeys().stream(), others.stream()).toList();
+  }
+
+  /** Whether an expression or predicate of any index reads a column. */
+  static boolean isRead(Edit edit, Table table, SqlColumn column) {
+    return table.allIndexes().stream()
+        .anyMatch(index -> readBy(edit, table, index.shape()).contains(column.number()));
+  }
+
+  private static List<Integer> readBy(Edit edit, Table table, IndexShape shape) {
+    return shape.texts().stream()
+        .flatMap(text -> IndexFormulas.bind(edit.schema(), table, text).columns().stream())
+        .map(at -> table.columns().get(at).number())
+        .toList();
+  }
+
+  /** Binds and checks the indexes of a column that has a new type. */
+  static void rebind(Edit edit, Table table, SqlColumn column) {
+    for (Index index : table.allIndexes()) {
+      if (index.definition().columns().contains(column.number())) {
+        if (index.predicate().filter(each -> !each.type().is(Types.BOOL)).isPresent()) {
+          throw SqlState.DATATYPE_MISMATCH.error(
+              "the predicate of index \"%s\" must be type boolean", index.name());
+        }
+        Streams.forEachPair(
+            index.keys().stream(),
+            index.shape().keys().stream(),
+            (key, term) -> checkKey(key.type(), term.operatorClass()));
+        Part bound =
+            index
+                .definition()
+                .withTexts(
+                    text -> textOf(IndexFormulas.bind(edit.schema(), table, text), "expression"));
+        edit.change(table, each -> each.with(bound));
+      }
+    }
+  }
+
+  private static IndexShape.Term term(Edit edit, Table table, Definition.IndexKey key) {
+    RowExpression bound =
+        StoredTexts.bind(
+            edit, table, table.fields(), key.expr(), Types.UNKNOWN, "index expressions");
+    Optional<String> expression =
+        bound.scalar() instanceof ValueSlot
+            ? Optional.empty()
+            : Optional.of(textOf(bound, "expression"));
+    checkKey(bound.type(), key.operatorClass());
+    return new IndexShape.Term(
+        expression.isPresent() ? 0 : table.columns().get(bound.columns().first()).number(),
+        expression,
+        key.operatorClass().filter(name -> !name.equals(OperatorClasses.defaultOf(bound.type()))));
+  }
+
+  private static String predicate(Edit edit, Table table, Expr expr) {
+    return textOf(
+        StoredTexts.bind(edit, table, table.fields(), expr, Types.BOOL, "index predicates"),
+        "predicate");
+  }
+
+  private static void checkKey(Type type, Optional<String> operatorClass) {
+    operatorClass.ifPresent(name -> OperatorClasses.check(name, type));
+    Indexes.checkIndexable(type);
+  }
+
+  private static String textOf(RowExpression bound, String role) {
+    if (!Scalars.parts(bound.scalar())
+        .allMatch(part -> Portable.isByItself(part) && isImmutable(part))) {
+      throw SqlState.INVALID_OBJECT_DEFINITION.error(
+          "functions in index %s must be marked IMMUTABLE", role);
+    }
+    return bound.text(/* isPretty= */ false);
+  }
+
+  private static boolean isImmutable(Scalar part) {
+    if (part instanceof Scalar.Call call) {
+      return Immutability.isImmutable(call.routine());
+    } else if (part instanceof Quantified each) {
+      return Immutability.isImmutable(each.operator());
+    }
+    return !(part instanceof Scalar.Conversion cast)
+        || Immutability.isImmutable(cast.operand().type(), cast.type());
+  }
+}

@@ -1,0 +1,135 @@
+package dev.isochrone.sql.plan;
+
+import dev.isochrone.sql.activity.SessionActivity;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.lock.SessionLocks;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The context of immutable expressions, which need no session. */
+public record FixedContext(Runnable onCheck) implements Context {
+  public static final FixedContext UNCANCELLED = new FixedContext(() -> {});
+
+  @Override
+  public void checkCancelled() {
+    onCheck.run();
+  }
+
+  @Override
+  public ZoneId timeZone() {
+    return ZoneOffset.UTC;
+  }
+
+  @Override
+  public Memory memory() {
+    return Memory.withoutFile();
+  }
+
+  @Override
+  public Store store() {
+    throw noSession();
+  }
+
+  @Override
+  public StoreTransaction transaction() {
+    throw noSession();
+  }
+
+  @Override
+  public String user() {
+    throw noSession();
+  }
+
+  @Override
+  public SessionActivity activity() {
+    throw noSession();
+  }
+
+  @Override
+  public SessionLocks locks() {
+    throw noSession();
+  }
+
+  @Override
+  public Optional<String> setting(String name) {
+    throw noSession();
+  }
+
+  @Override
+  public Map<String, String> settings() {
+    throw noSession();
+  }
+
+  @Override
+  public void set(String name, String value, boolean isLocal) {
+    throw noSession();
+  }
+
+  @Override
+  public void notice(SqlException notice) {
+    throw noSession();
+  }
+
+  @Override
+  public Map<Integer, Long> currentValues() {
+    throw noSession();
+  }
+
+  @Override
+  public Optional<Sample> sample(Table table) {
+    throw noSession();
+  }
+
+  @Override
+  public Instant transactionStart() {
+    throw noSession();
+  }
+
+  @Override
+  public Instant statementStart() {
+    throw noSession();
+  }
+
+  @Override
+  public Instant now() {
+    throw noSession();
+  }
+
+  @Override
+  public long random() {
+    throw noSession();
+  }
+
+  @Override
+  public long oidOf(int regTypeOid, String name) {
+    throw noSession();
+  }
+
+  @Override
+  public String nameOf(int regTypeOid, long oid) {
+    throw noSession();
+  }
+
+  @Override
+  public Schema schema() {
+    throw noSession();
+  }
+
+  @Override
+  public List<String> searchPath() {
+    throw noSession();
+  }
+
+  private static SqlException noSession() {
+    return SqlState.INVALID_OBJECT_DEFINITION.error("an index can't depend on the session");
+  }
+}

@@ -1,0 +1,31 @@
+package dev.isochrone.sql.plan;
+
+import dev.isochrone.sql.schema.Formula;
+import dev.isochrone.sql.schema.Index;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The keys and the predicate of an index, over the slots of a scan of its table. */
+public final class IndexScalars {
+  private IndexScalars() {}
+
+  public static List<Scalar> keys(Index index, List<ValueSlot> slots) {
+    List<Scalar> keys = new ArrayList<>();
+    for (int at : index.columns()) {
+      keys.add(at < 0 ? over(index.expression(keys.size()), slots) : slots.get(at));
+    }
+    return keys;
+  }
+
+  /** The conditions that a row must satisfy to have an entry. */
+  public static List<Scalar> predicate(Index index, List<ValueSlot> slots) {
+    return index
+        .predicate()
+        .map(formula -> Scalars.conjuncts(over(formula, slots)))
+        .orElse(List.of());
+  }
+
+  private static Scalar over(Formula formula, List<ValueSlot> slots) {
+    return ((RowExpression) formula).over(slots);
+  }
+}

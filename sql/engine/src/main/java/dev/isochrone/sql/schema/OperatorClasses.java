@@ -1,0 +1,52 @@
+package dev.isochrone.sql.schema;
+
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.Map;
+
+/** The operator classes of B-trees. They change no entry, because all text sorts by code points. */
+public final class OperatorClasses {
+  private static final String SUFFIX = "_ops";
+
+  /** The classes that are no default, each with the default of the types that it accepts. */
+  private static final Map<String, String> ALTERNATIVES =
+      Map.of(
+          "varchar_ops",
+          "text_ops",
+          "text_pattern_ops",
+          "text_ops",
+          "varchar_pattern_ops",
+          "text_ops",
+          "bpchar_pattern_ops",
+          "bpchar_ops");
+
+  private OperatorClasses() {}
+
+  public static String defaultOf(Type type) {
+    return switch (type.category()) {
+      case 'A' -> "array_ops";
+      case 'E' -> "enum_ops";
+      default -> (type.is(Types.VARCHAR) ? "text" : type.name()) + SUFFIX;
+    };
+  }
+
+  /** Refuses a class that does not exist, or is for another type. */
+  public static void check(String name, Type type) {
+    String standard = ALTERNATIVES.getOrDefault(name, name);
+    if (!standard.equals(defaultOf(type))) {
+      throw isDefault(standard)
+          ? SqlState.DATATYPE_MISMATCH.error(
+              "operator class \"%s\" does not accept data type %s", name, type)
+          : SqlState.UNDEFINED_OBJECT.error(
+              "operator class \"%s\" does not exist for access method \"btree\"", name);
+    }
+  }
+
+  private static boolean isDefault(String name) {
+    return name.equals("array_ops")
+        || name.equals("enum_ops")
+        || (name.endsWith(SUFFIX)
+            && Types.isBuiltIn(name.substring(0, name.length() - SUFFIX.length())));
+  }
+}

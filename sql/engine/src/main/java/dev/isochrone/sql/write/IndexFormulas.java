@@ -1,0 +1,30 @@
+package dev.isochrone.sql.write;
+
+import dev.isochrone.sql.bind.Expressions;
+import dev.isochrone.sql.function.Routines;
+import dev.isochrone.sql.plan.FixedContext;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.RowExpression;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+
+/** Binds the stored expressions and predicates of indexes, alike for all sessions. */
+public final class IndexFormulas {
+  private static final Library LIBRARY = new Library(Routines.BUILT_IN, List.of());
+
+  private IndexFormulas() {}
+
+  public static RowExpression bind(Schema schema, Table table, String text) {
+    return Expressions.over(
+        LIBRARY,
+        new StoredContext(FixedContext.UNCANCELLED, schema, List.of(Schema.PUBLIC)),
+        table.name(),
+        table.fields(),
+        Parser.expression(text),
+        Types.UNKNOWN,
+        "index expressions");
+  }
+}

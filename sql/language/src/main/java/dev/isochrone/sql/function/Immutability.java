@@ -1,0 +1,63 @@
+package dev.isochrone.sql.function;
+
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Tells which built-in routines and casts give the same result in every session and at any time.
+ */
+public final class Immutability {
+  /** In PostgreSQL, these depend on settings or on the catalog. */
+  private static final Pattern STABLE =
+      Pattern.compile(
+          "to_(char|date|number)|concat(_ws)?|format|array_to_string|.*to_jsonb?|jsonb?_build_.*|convert_.*|make_timestamptz|enum_.*|pg_.*");
+
+  /** The functions of a {@code timestamptz} that ignore the session's time zone. */
+  private static final Set<String> FREE_OF_ZONE = Set.of("timezone", "isfinite", "date_bin");
+
+  private Immutability() {}
+
+  public static boolean isImmutable(Routine routine) {
+    String name = routine.name();
+    List<Type> types = routine.parameters();
+    if (routine.isVolatile() || STABLE.matcher(name).matches()) {
+      return false;
+    } else if (types.isEmpty()) {
+      return name.equals("pi");
+    } else if (types.size() == 1 && name.equals(routine.result().name())) {
+      return isImmutable(types.get(0), routine.result());
+    } else if (name.startsWith("quote_")
+        || (name.equals("||") && routine.result().is(Types.TEXT))) {
+      return types.stream().allMatch(type -> isImmutable(type, Types.TEXT));
+    } else if (types.stream().anyMatch(Types.TIMESTAMPTZ::is)) {
+      return Character.isLetter(name.charAt(0))
+          ? FREE_OF_ZONE.contains(name)
+          : types.stream().allMatch(Types.TIMESTAMPTZ::is);
+    }
+    return switch (name) {
+      case "age" -> types.size() == 2;
+      case "to_timestamp" -> types.size() == 1;
+      default -> !name.startsWith("current_") && !name.startsWith("localtime");
+    };
+  }
+
+  /** Whether the cast between two types is immutable. */
+  public static boolean isImmutable(Type from, Type to) {
+    if (from.is(to)) {
+      return true;
+    } else if (from.element().isPresent() && to.element().isPresent()) {
+      return isImmutable(from.element().get(), to.element().get());
+    } else if (from.category() == 'S' || to.category() == 'S') {
+      return hasFixedText(from) && hasFixedText(to);
+    }
+    return !from.is(Types.TIMESTAMPTZ) && !to.is(Types.TIMESTAMPTZ);
+  }
+
+  /** False for arrays, dates and times, enums, records and intervals. */
+  private static boolean hasFixedText(Type type) {
+    return "ADEPT".indexOf(type.category()) < 0;
+  }
+}
