@@ -99,6 +99,8 @@ public enum FormatFeature {
   INDEX_SHAPES(4),
   /** Stores keep rows and conflict records in sorted files. */
   RUNS(4),
+  /** Leaders leave tombstones out of the pages and digests of ranges. */
+  RANGES_WITHOUT_TOMBSTONES(4),
   /** Leaders read rows in the order of their primary keys, in both directions. */
   ORDERED_READS(4);
 

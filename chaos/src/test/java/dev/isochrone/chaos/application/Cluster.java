@@ -23,6 +23,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.wire.cluster.PartitionSplit;
+import dev.isochrone.zone.boot.ZoneNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -183,6 +184,15 @@ final class Cluster implements AutoCloseable {
   void restart(Region region) throws IOException {
     servers.start(node(region).id());
     patiently().until(servers::hasLeaders);
+  }
+
+  /** How many tombstones the readers of a region could not skip. */
+  long tombstonesRead(Region region) {
+    ZoneNode node = servers.node(node(region).id()).orElseThrow();
+    return node.status().replicas().stream()
+        .flatMap(replica -> node.replica(replica.partition()).stream())
+        .mapToLong(replica -> replica.store().deadRanges().tombstonesRead())
+        .sum();
   }
 
   private NodeEntry node(Region region) {

@@ -78,6 +78,46 @@ class SqlSnapshotsTest {
   }
 
   @Test
+  void select_afterManyDeletions_readsTheirTombstonesOnlyOnce() throws Exception {
+    one.run(
+        "CREATE TABLE job (id int PRIMARY KEY, state int)",
+        "CREATE INDEX ON job (state, id)",
+        "INSERT INTO job SELECT generate_series(1, 2000), 0",
+        "DELETE FROM job WHERE id NOT BETWEEN 1001 AND 1010");
+    long before = cluster.tombstonesRead(EU);
+    assertThat(pollJobs()).containsExactly("1001", "1001", "1010", "10");
+    long learned = cluster.tombstonesRead(EU);
+    assertThat(learned - before).isGreaterThan(2_000);
+
+    one.run("INSERT INTO job VALUES (500, 0), (1500, 0)");
+    assertThat(pollJobs()).containsExactly("500", "500", "1500", "12");
+    other.run(EXPORT, "TABLE t");
+    one.run("BEGIN ISOLATION LEVEL SERIALIZABLE", "DELETE FROM job WHERE id % 500 = 0", "COMMIT");
+    assertThat(pollJobs()).containsExactly("1001", "1001", "1010", "10");
+
+    assertThat(cluster.tombstonesRead(EU) - learned).isLessThan(400);
+    assertThat(other.rows("SELECT count(*) FROM job")).containsExactly("12");
+  }
+
+  private List<String> pollJobs() throws SQLException {
+    List<String> answers = new ArrayList<>();
+    answers.addAll(one.rows("SELECT id FROM job WHERE state = 0 ORDER BY id LIMIT 1"));
+    answers.addAll(one.rows("SELECT id FROM job ORDER BY id LIMIT 1"));
+    answers.addAll(one.rows("SELECT max(id) FROM job"));
+    answers.addAll(one.rows("SELECT count(*) FROM job"));
+    return answers;
+  }
+
+  @Test
+  void commit_rowAppearedInSkippedRange_conflicts() throws Exception {
+    one.run("INSERT INTO t SELECT generate_series(41, 200), 0", "DELETE FROM t", "TABLE t");
+    one.run("BEGIN ISOLATION LEVEL SERIALIZABLE", "TABLE t", "INSERT INTO t VALUES (1, 0)");
+    other.run("INSERT INTO t VALUES (100, 0)");
+
+    assertThat(one.state("COMMIT")).isEqualTo("40001");
+  }
+
+  @Test
   void update_keyChangesDuringItsWait_runsAgainAndKeepsEarlierWrites() throws Exception {
     one.run("BEGIN", "INSERT INTO t VALUES (41, 100)");
     other.run("BEGIN", "UPDATE t SET id = 99 WHERE id = 7");

@@ -2,15 +2,15 @@ package dev.isochrone.zone.scan;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Iterators;
-import com.google.common.collect.PeekingIterator;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.zone.store.history.RowHistory;
+import dev.isochrone.zone.store.memory.SkippingRows;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.store.memory.Tombstones;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Optional;
@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Walks a range of a replica's rows as of a time, in the range's order. Scans, transactions and
- * SQL's fragments all read through it. It stops at every stored key, also at one without a row for
- * this reader, so that callers can bound their work. Blocks on the disk; not thread-safe.
+ * SQL's fragments all read through it. It skips ranges that are known to have only tombstones. It
+ * stops at every other stored key, also at one without a row for this reader, so that callers can
+ * bound their work. Blocks on the disk; not thread-safe.
  */
 public final class RowCursor {
   /** Chooses the keys whose rows a reader sees. */
@@ -32,12 +33,19 @@ public final class RowCursor {
    * What cursors read, while the snapshot is open.
    *
    * @param at the snapshot must have all versions up to this time; MAX for the newest versions
+   * @param showsTombstones whether tombstones count as rows, as transactions of 0.3.0 expect
    */
-  public record Source(StoreSnapshot snapshot, RowHistory history, HlcTimestamp at) {}
+  public record Source(
+      StoreSnapshot snapshot, RowHistory history, HlcTimestamp at, boolean showsTombstones) {
+    public Source(StoreSnapshot snapshot, RowHistory history, HlcTimestamp at) {
+      this(snapshot, history, at, /* showsTombstones= */ false);
+    }
+  }
 
   private final Source source;
   private final Filter filter;
-  private final PeekingIterator<KeyedRow> stored;
+  private final SkippingRows stored;
+  private Tombstones hidden = Tombstones.NONE;
   private @Nullable StoredKey last;
 
   public RowCursor(Source source, StoredKeyRange range, Filter filter) {
@@ -48,15 +56,33 @@ public final class RowCursor {
   public RowCursor(Source source, StoredKeyRange range, ScanDirection direction, Filter filter) {
     this.source = source;
     this.filter = filter;
-    this.stored = Iterators.peekingIterator(source.snapshot().rows(range, direction));
+    HlcTimestamp skippedUpTo = source.showsTombstones() ? HlcTimestamp.MIN : source.at();
+    this.stored = source.snapshot().skippingRows(range, direction, skippedUpTo);
   }
 
   public boolean hasKey() {
     return stored.hasNext();
   }
 
-  /** The current key's row, which may be a tombstone; null if it is filtered out or had none. */
+  /** The current key's row; null if it is filtered out, was deleted or had no version. */
   public @Nullable KeyedRow row() throws RefusedException {
+    KeyedRow row = version();
+    if (row == null || source.showsTombstones() || !Tombstones.isIntactTombstone(row)) {
+      return row;
+    }
+    hidden = hidden.plus(Tombstones.of(row.row()));
+    return null;
+  }
+
+  /**
+   * Covers the deletions on which the answers of {@link #hasKey} and {@link #row} have depended so
+   * far. It may cover others of the table too, but none after the time of the read.
+   */
+  public Tombstones passed() {
+    return hidden.plus(stored.skipped());
+  }
+
+  private @Nullable KeyedRow version() throws RefusedException {
     KeyedRow newest = newest();
     StoredKey key = newest.key();
     HlcTimestamp at = source.at();

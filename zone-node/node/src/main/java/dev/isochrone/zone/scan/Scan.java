@@ -3,6 +3,7 @@ package dev.isochrone.zone.scan;
 import dev.isochrone.conflict.merge.Elements;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.DocumentCodec;
@@ -32,6 +33,7 @@ import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.Memtable;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.store.memory.Tombstones;
 import dev.isochrone.zone.store.record.KeyedRow;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +55,7 @@ public final class Scan implements AutoCloseable {
   private final Runnable onClose;
   private volatile OpenSegment segment;
   private RowCursor rows;
+  private Tombstones ofEarlierSegments = Tombstones.NONE;
   private boolean isPositionReported;
   private long remainingRows;
   private boolean isFinished;
@@ -189,6 +192,7 @@ public final class Scan implements AutoCloseable {
       }
       segment.snapshot().close();
       segment = ((Outcome.Done<OpenSegment>) next).value();
+      ofEarlierSegments = ofEarlierSegments.plus(rows.passed());
       rows = cursor(params, segment);
       isPositionReported = false;
     }
@@ -219,6 +223,9 @@ public final class Scan implements AutoCloseable {
       }
       examinedRows++;
       rows.advance();
+    }
+    for (Version deletion : ofEarlierSegments.plus(rows.passed()).versions()) {
+      header = header.withSeen(deletion);
     }
     isPositionReported = true;
     Optional<ResumeToken> token =

@@ -8,6 +8,7 @@ import dev.isochrone.api.v1.ScanPage;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
@@ -211,6 +212,10 @@ final class ScanFixture implements AutoCloseable {
             () -> false);
     replica.tick(); // Writes the preamble to the log.
     return replica;
+  }
+
+  ClusterId cluster() {
+    return directory.cluster().id();
   }
 
   int openSnapshots() {

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.isochrone.api.v1.DataGrpc;
 import dev.isochrone.consensus.Confirmation;
 import dev.isochrone.consensus.MemberId;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
@@ -23,6 +24,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.scan.ResumeToken;
 import dev.isochrone.model.scan.ScanPage;
 import dev.isochrone.model.scan.ScanRange;
@@ -94,6 +96,28 @@ class ScanManagerTest {
     assertThat(pages.get(0).header().staleness()).contains(Duration.ZERO);
     assertThat(pages.get(0).header().home().orElseThrow().region()).isEqualTo(TwoRegions.EU);
     assertThat(pages.get(0).header().leader().orElseThrow().node()).isEqualTo(TwoRegions.SELF);
+  }
+
+  @Test
+  void scan_deletionsThatAnEarlierScanPassed_areSkippedButSeenByTheSession() {
+    for (int id = 0; id < 200; id++) {
+      node.delete("FR", id);
+    }
+    Stamp last = node.store.newest(node.stored(key("FR", 199))).orElseThrow().version().stamp();
+    ScanRequest request =
+        new ScanRequest(
+            HEADER.withSessionToken(SessionToken.empty(node.cluster())),
+            CITIES,
+            ScanRange.of(country("FR")),
+            Optional.of(ReadLevel.EVENTUAL),
+            ScanRequest.Limits.ALL,
+            Optional.empty());
+    assertThat(pages(request)).hasSize(4);
+
+    List<ScanPage<ScannedRow>> again = pages(request);
+
+    assertThat(again).hasSize(1);
+    assertThat(again.get(0).header().seen().orElseThrow().seen().covers(last)).isTrue();
   }
 
   @Test

@@ -275,6 +275,40 @@ class PartitionSweeperTest {
   }
 
   @Test
+  void catchUp_manyOldDeletions_removesAllWithoutAnotherStep() {
+    deleteLongAgo(1_500);
+    sweeper.step();
+    assertThat(sweeper.catchUp(NO_DEADLINE)).as("before the peer has them").isFalse();
+    replica.recordAck(PEER, replica.metadata().outbox().last());
+    sweeper.step();
+    assertThat(sweeper.catchUp(new TimeLimit(() -> 0, 0))).as("without time").isFalse();
+
+    for (int i = 0; i < 6; i++) {
+      assertThat(sweeper.catchUp(NO_DEADLINE)).isTrue();
+    }
+
+    assertThat(removed.sum()).isEqualTo(1_500);
+  }
+
+  @Test
+  void catchUp_fewOldDeletions_leavesTheRestToTheSteps() {
+    deleteLongAgo(20);
+    replica.recordAck(PEER, replica.metadata().outbox().last());
+    sweeper.step();
+
+    assertThat(sweeper.catchUp(NO_DEADLINE)).isFalse();
+    assertThat(removed.sum()).isEqualTo(20);
+  }
+
+  private void deleteLongAgo(int rows) {
+    for (int id = 0; id < rows; id++) {
+      write(Entries.delete(id));
+    }
+    wallMillis += 2 * HOUR_MILLIS;
+    receive(Entries.change(1, rows, Entries.version(wallMillis, PEER), 3), /* settled= */ 1);
+  }
+
+  @Test
   void step_newDeletion_isKept() {
     write(Entries.delete(1));
     replica.recordAck(PEER, replica.metadata().outbox().last());

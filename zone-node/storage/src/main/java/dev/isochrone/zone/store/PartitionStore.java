@@ -13,6 +13,7 @@ import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.RunStatus;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.ConflictLog;
+import dev.isochrone.zone.store.memory.DeadRanges;
 import dev.isochrone.zone.store.memory.Flusher;
 import dev.isochrone.zone.store.memory.MemtableView;
 import dev.isochrone.zone.store.memory.OutboxStore;
@@ -162,7 +163,7 @@ public final class PartitionStore implements AutoCloseable {
     this.openedMetadata = StoreLoader.loadMetadata(engine);
     this.flusher = new Flusher(engine, openedMetadata, new AroundFlush(onFailure));
     this.snapshotTracker = new SnapshotTracker(openedMetadata);
-    this.source = new ReadSource(snapshotTracker, flusher, engine);
+    this.source = new ReadSource(snapshotTracker, flusher, engine, new DeadRanges(ticker));
     this.outbox = new OutboxStore(source, openedMetadata.outbox());
     this.conflicts = new ConflictLog(source);
     this.exports = new StoreExports(source, ticker);
@@ -296,6 +297,11 @@ public final class PartitionStore implements AutoCloseable {
     return StoreSnapshot.take(source);
   }
 
+  /** The ranges that readers skip. */
+  public DeadRanges deadRanges() {
+    return source.deadRanges();
+  }
+
   /** The number of open snapshots. */
   public int openSnapshots() {
     return snapshotTracker.openCount();
@@ -314,6 +320,7 @@ public final class PartitionStore implements AutoCloseable {
       currentEntry = current;
     }
     source.readableView().active().put(key, row, replaced, current);
+    source.deadRanges().onWrite(key, row, current);
   }
 
   /** Apply thread: adds a record that the store does not have; see {@link Memtable#add}. */
@@ -555,6 +562,7 @@ public final class PartitionStore implements AutoCloseable {
 
     lastFrozen = installed.applied();
     outbox.reset(installed.outbox());
+    source.deadRanges().onInstall(snapshotTracker.beginEntry());
     completeEntry(() -> installed);
     watcher.ifPresent(FlushedKeys::onMissed);
     flusher.resume(installed);

@@ -15,11 +15,11 @@ import java.util.function.BooleanSupplier;
  * Runs loops side by side. The race lasts until its time is over and each loop has made {@link
  * #ROUNDS_MIN} rounds, so a slow machine makes it longer, not weaker.
  */
-final class Race {
+public final class Race {
   private static final int ROUNDS_MIN = 200;
 
   /** Asks {@code isOn} before each round. */
-  interface Loop {
+  public interface Loop {
     void run(BooleanSupplier isOn);
   }
 
@@ -34,7 +34,7 @@ final class Race {
   }
 
   /** Throws the failure of a loop. */
-  static void run(Duration length, List<Loop> loops) throws Exception {
+  public static void run(Duration length, List<Loop> loops) throws Exception {
     Race race = new Race(length, loops.size());
     ExecutorService threads = Executors.newFixedThreadPool(loops.size());
     try {

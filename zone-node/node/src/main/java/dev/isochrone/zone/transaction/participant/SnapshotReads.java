@@ -66,15 +66,26 @@ public record SnapshotReads(
   public record View(HlcTimestamp at, HlcTimestamp floor, Confirmed confirmed) {
     static final View NEWEST = new View(HlcTimestamp.MAX, HlcTimestamp.MIN, Confirmed.NONE);
 
-    Reply reply(List<KeyedRow> rows, Optional<StoredKey> cutAfter) {
+    Reply reply(List<KeyedRow> rows) {
+      return reply(new Page(rows, Optional.empty(), HlcTimestamp.MIN));
+    }
+
+    private Reply reply(Page page) {
       HlcTimestamp since =
-          rows.stream().map(each -> each.row().time()).reduce(floor, HlcTimestamp::max);
-      return new Reply.Rows(at, since, confirmed, rows, cutAfter);
+          page.rows().stream()
+              .map(each -> each.row().time())
+              .reduce(floor.max(page.lastDeletion()), HlcTimestamp::max);
+      return new Reply.Rows(at, since, confirmed, page.rows(), page.cutAfter());
     }
   }
 
-  /** The first rows of a range, and the last key that was read if others follow. */
-  private record Page(List<KeyedRow> rows, Optional<StoredKey> cutAfter) {}
+  /**
+   * The first rows of a range, and the last key that was read if others follow.
+   *
+   * @param lastDeletion covers the tombstones that the page leaves out
+   */
+  private record Page(
+      List<KeyedRow> rows, Optional<StoredKey> cutAfter, HlcTimestamp lastDeletion) {}
 
   /** Reads ranges through cursors. */
   @FunctionalInterface
@@ -239,11 +250,10 @@ public record SnapshotReads(
     if (keys.size() <= KEYS_AT_ONCE_MAX) {
       List<KeyedRow> newest = rows(leader, keys, HlcTimestamp.MAX);
       if (newest.stream().noneMatch(each -> each.row().time().isAfter(view.at()))) {
-        return Step.done(view.reply(newest, Optional.empty()));
+        return Step.done(view.reply(newest));
       }
     }
-    return onDiskThread(
-        () -> Step.done(view.reply(rows(leader, keys, view.at()), Optional.empty())));
+    return onDiskThread(() -> Step.done(view.reply(rows(leader, keys, view.at()))));
   }
 
   private List<KeyedRow> rows(PartitionReplica leader, List<StoredKey> keys, HlcTimestamp at)
@@ -266,7 +276,7 @@ public record SnapshotReads(
   private Step<Reply> answer(PartitionReplica leader, Call.Scan scan, View view)
       throws RefusedException {
     Page page = page(leader, scan, view.at());
-    return Step.done(view.reply(page.rows(), page.cutAfter()));
+    return Step.done(view.reply(page));
   }
 
   private Step<Reply> compare(PartitionReplica leader, Call.Recheck recheck, HlcTimestamp at)
@@ -318,7 +328,12 @@ public record SnapshotReads(
                 ? OwnSlots.check(snapshot.metadata(), range.slots())
                 : OwnSlots.check(snapshot.metadata(), range.keys()));
       }
-      T result = reader.read(new RowCursor.Source(snapshot, leader.store().history(), at), atHome);
+      boolean showsTombstones =
+          !FormatFeature.RANGES_WITHOUT_TOMBSTONES.isOn(environment.formatLevel());
+      T result =
+          reader.read(
+              new RowCursor.Source(snapshot, leader.store().history(), at, showsTombstones),
+              atHome);
       Step.require(homes.checkFence(routes));
       return result;
     } catch (RefusedException e) {
@@ -368,7 +383,8 @@ public record SnapshotReads(
         bytes += sizeOf(found.key(), found.row());
       }
     }
-    return new Page(rows, cursor.hasKey() ? cursor.last() : Optional.empty());
+    return new Page(
+        rows, cursor.hasKey() ? cursor.last() : Optional.empty(), cursor.passed().latest());
   }
 
   private Digest digest(PartitionReplica leader, Call.Range whole, HlcTimestamp at)

@@ -2,6 +2,7 @@ package dev.isochrone.zone.partition.retention;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.zone.partition.Replica;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -81,11 +82,22 @@ public final class PartitionSweeper {
    * Reads at most a slice for each sweep, and proposes what can be removed. May wait for the disk.
    */
   public void step() {
-    if (replica.isReadyForWrites() && !replica.store().isFull()) {
+    if (canRemove()) {
       advanceHorizon();
       dropped.step();
       old.step();
     }
+  }
+
+  /**
+   * Makes an extra step while much has expired, and returns whether it did. Blocks up to the limit.
+   */
+  public boolean catchUp(TimeLimit limit) {
+    return !limit.isExpired() && canRemove() && old.catchUp(limit);
+  }
+
+  private boolean canRemove() {
+    return replica.isReadyForWrites() && !replica.store().isFull();
   }
 
   private void advanceHorizon() {

@@ -2,13 +2,16 @@ package dev.isochrone.zone.partition.retention;
 
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.server.Stalls;
 import dev.isochrone.server.Threads;
 import dev.isochrone.zone.partition.Replica;
 import dev.isochrone.zone.store.kv.StoreException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
@@ -19,14 +22,18 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the sweepers of a node's partitions on one thread, at a low rate. */
+/** Runs the sweepers of a node's partitions on one thread, which pauses between steps. */
 public final class RetentionThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RetentionThread.class);
   private static final Duration STEP = Duration.ofMillis(500);
 
+  /** After each step, the sweepers that are behind take turns for this long. */
+  private static final Duration CATCH_UP_MAX = Duration.ofMillis(250);
+
   private final Supplier<? extends Collection<? extends Replica>> replicas;
   private final IntSupplier formatLevel;
   private final Stalls stalls;
+  private final Ticker ticker;
   private final Function<Replica, PartitionSweeper> newSweeper;
   private final ScheduledExecutorService scheduler;
   private final LongAdder removed = new LongAdder();
@@ -50,6 +57,7 @@ public final class RetentionThread implements AutoCloseable {
       Ticker ticker,
       Stalls stalls) {
     this.stalls = stalls;
+    this.ticker = ticker;
     this.replicas = replicas;
     this.formatLevel = formatLevel;
     this.newSweeper =
@@ -69,15 +77,35 @@ public final class RetentionThread implements AutoCloseable {
     }
     Collection<? extends Replica> open = replicas.get();
     sweepers.keySet().retainAll(open);
+    Deque<PartitionSweeper> behind = new ArrayDeque<>();
     for (Replica replica : open) {
-      try {
-        sweepers.computeIfAbsent(replica, newSweeper).step();
-      } catch (StoreException e) {
-        // The next step tries again.
-        LOG.debug("a partition can't be read now: {}", e.getMessage());
-      } catch (RuntimeException e) {
-        stalls.onFailure("the removal of old deletions and conflict records", e);
-      }
+      attempt(
+          () -> {
+            PartitionSweeper sweeper = sweepers.computeIfAbsent(replica, newSweeper);
+            sweeper.step();
+            behind.add(sweeper);
+          });
+    }
+    TimeLimit limit = TimeLimit.in(CATCH_UP_MAX, ticker);
+    while (!behind.isEmpty()) {
+      PartitionSweeper sweeper = behind.remove();
+      attempt(
+          () -> {
+            if (sweeper.catchUp(limit)) {
+              behind.add(sweeper);
+            }
+          });
+    }
+  }
+
+  private void attempt(Runnable step) {
+    try {
+      step.run();
+    } catch (StoreException e) {
+      // The next step tries again.
+      LOG.debug("a partition can't be read now: {}", e.getMessage());
+    } catch (RuntimeException e) {
+      stalls.onFailure("the removal of old deletions and conflict records", e);
     }
   }
 

@@ -29,7 +29,7 @@ record Slice(
     ReplicationPoint point,
     Optional<Place> next) {
   /** Reading so many rows takes a few milliseconds. */
-  private static final int READ_MAX = 1_000;
+  static final int READ_MAX = 1_000;
 
   /** With the longest keys, the command has 1 MiB. */
   static final int EXPIRED_MAX = 250;

@@ -1,6 +1,8 @@
 package dev.isochrone.zone.partition.retention;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.Replica;
@@ -8,6 +10,8 @@ import dev.isochrone.zone.store.record.ActiveRule;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -20,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * stands still, since nothing else could be removed either. Not thread-safe.
  */
 final class Sweep {
+  /** Each removed row pays for reading this many rows sooner than the steps would. */
+  private static final int READS_PER_REMOVAL = 16;
+
   private final Replica replica;
   private final Predicate<ActiveRule> includes;
   private final Supplier<Expiry> expiry;
@@ -31,6 +38,7 @@ final class Sweep {
   private @Nullable Slice waiting;
   private @Nullable CompletableFuture<Outcome<ApplyResult.Acknowledged>> removal;
   private long passBeganNanos;
+  private long readsEarned;
 
   /**
    * Creates a sweep that begins its first pass immediately.
@@ -70,11 +78,35 @@ final class Sweep {
     }
   }
 
+  /**
+   * Makes an extra step if this pass has removed enough to pay for it. It first waits for the last
+   * removal.
+   *
+   * @return false if the sweep is not behind, or can't go on in time
+   */
+  boolean catchUp(TimeLimit limit) {
+    if (removal != null) {
+      try {
+        var unused = Uninterruptibles.getUninterruptibly(removal, limit.remaining());
+      } catch (ExecutionException | TimeoutException e) {
+        return false; // The next step looks at it again.
+      }
+      finishRemoval();
+    }
+    if (waiting != null || place.isEmpty() || readsEarned < Slice.READ_MAX) {
+      return false;
+    }
+    readsEarned -= Slice.READ_MAX;
+    step();
+    return true;
+  }
+
   private void finishRemoval() {
     Slice slice = waiting;
     if (slice != null && removal != null && removal.isDone()) {
       if (removal.join() instanceof Outcome.Done) {
         removed.add(slice.expired().size());
+        readsEarned += (long) READS_PER_REMOVAL * slice.expired().size();
         finish(slice);
       } // Otherwise it is proposed again. Removing a row twice changes nothing.
       removal = null;
@@ -90,6 +122,7 @@ final class Sweep {
     long nanos = ticker.nanos();
     if (place.isEmpty() && nanos - passBeganNanos >= interval.toNanos()) {
       passBeganNanos = nanos;
+      readsEarned = 0;
       place = nextTable(0);
     }
     return place.map(from -> Slice.read(replica, from, expiry.get())).orElse(null);

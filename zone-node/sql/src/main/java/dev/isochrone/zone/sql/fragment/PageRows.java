@@ -114,6 +114,7 @@ final class PageRows implements Partition {
     if (call.needsDigests()) {
       covered.add(new Reply.Covered(new Slot(piece.slots().first()), keys, digest));
     }
+    since = since.max(requireNonNull(cursor).passed().latest());
     digest = Digest.ZERO;
     cursor = null;
   }
@@ -131,6 +132,7 @@ final class PageRows implements Partition {
           checkCancelled();
           row = take(found, /* isDigested= */ false);
         }
+        since = since.max(found.passed().latest());
         return row == null ? endOfData() : row;
       }
     };

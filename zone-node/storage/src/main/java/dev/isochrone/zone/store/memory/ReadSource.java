@@ -4,7 +4,8 @@ import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.StoreException;
 
 /** The current memtables and engine that a read starts from. Thread-safe. */
-public record ReadSource(SnapshotTracker snapshotTracker, Flusher flusher, KvEngine engine) {
+public record ReadSource(
+    SnapshotTracker snapshotTracker, Flusher flusher, KvEngine engine, DeadRanges deadRanges) {
   /** The current view, even during an install. */
   public MemtableView view() {
     return flusher.view();

@@ -2,8 +2,10 @@ package dev.isochrone.zone.store.memory;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.MergingIterator;
 import dev.isochrone.zone.store.kv.StoreException;
@@ -12,7 +14,9 @@ import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
@@ -43,6 +47,8 @@ public final class StoreSnapshot implements AutoCloseable {
   private final MemtableView view;
   private final KvSnapshot engine;
   private final SnapshotTracker tracker;
+  private final DeadRanges deadRanges;
+  private final Set<SkippingRows.Gap> unfinished = new LinkedHashSet<>();
   private final long entryNumber;
   private final PartitionMetadata metadata;
   private final BooleanSupplier isReplaced;
@@ -56,6 +62,7 @@ public final class StoreSnapshot implements AutoCloseable {
     this.view = view;
     this.engine = engine;
     this.tracker = source.snapshotTracker();
+    this.deadRanges = source.deadRanges();
     this.entryNumber = lastEntry.number();
     this.metadata = lastEntry.metadata().get();
     this.isReplaced = () -> source.view().installCount() != view.installCount();
@@ -160,6 +167,29 @@ public final class StoreSnapshot implements AutoCloseable {
     };
   }
 
+  /**
+   * Like {@link #rows}, but skips ranges that are known to have only tombstones up to this time.
+   * The range must lie within one table.
+   */
+  public SkippingRows skippingRows(StoredKeyRange range, ScanDirection direction, HlcTimestamp at) {
+    requireOpen();
+    return new SkippingRows(this, deadRanges, range, direction, at);
+  }
+
+  /** Without runs, each seek by tuple reads the whole table. */
+  boolean canSeek(StoredKeyRange range) {
+    return !range.isByTuple() || engine.isInRuns(ColumnFamily.ROWS);
+  }
+
+  long entryNumber() {
+    return entryNumber;
+  }
+
+  /** The readers that are amid tombstones. {@link #close} notes how far they have come. */
+  Set<SkippingRows.Gap> unfinished() {
+    return unfinished;
+  }
+
   /** The memtables that are in memory only for snapshots like this one. Thread-safe. */
   public List<Memtable> flushedMemtables() {
     return view.oldestFirst().stream().filter(memtable -> memtable.flushed().isDone()).toList();
@@ -171,6 +201,7 @@ public final class StoreSnapshot implements AutoCloseable {
     if (!closed.getAndSet(true)) {
       try {
         engine.close();
+        List.copyOf(unfinished).forEach(SkippingRows.Gap::endStretchAtLastTombstone);
       } finally {
         tracker.close(entryNumber);
       }

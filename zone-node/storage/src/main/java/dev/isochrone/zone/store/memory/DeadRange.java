@@ -1,0 +1,93 @@
+package dev.isochrone.zone.store.memory;
+
+import com.google.common.collect.Comparators;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKeyRange;
+
+/**
+ * A range of keys that has no live row.
+ *
+ * @param entry the number of the log entry from which this holds
+ * @param tombstones covers those in the range, and perhaps some of the range that it was part of
+ * @param period when the newest part was learned, as {@link DeadRanges} counts time
+ */
+record DeadRange(
+    StoredKeyRange keys, long entry, Tombstones tombstones, Weight weight, long period) {
+  /** The size of a range's objects, in addition to its keys. */
+  private static final int OVERHEAD_BYTES = 448;
+
+  /**
+   * An estimate of the work that a range saves. No answer depends on it.
+   *
+   * @param span reaches from the first tombstone to the last one
+   */
+  record Weight(long count, StoredKeyRange span) {
+    static final Weight NONE =
+        new Weight(0, new StoredKeyRange(Bytes.wrap(new byte[] {-1}), Bytes.EMPTY));
+
+    Weight plus(Weight other) {
+      return new Weight(count + other.count, hull(span, other.span));
+    }
+
+    /** How many of the span's two ends are in these keys. */
+    private int endsIn(StoredKeyRange keys) {
+      StoredKeyRange common = span.intersect(keys);
+      return common.isEmpty()
+          ? 0
+          : (common.from().equals(span.from()) ? 1 : 0) + (common.to().equals(span.to()) ? 1 : 0);
+    }
+  }
+
+  /** The range that has only the key at this position. */
+  static StoredKeyRange point(Bytes position) {
+    return new StoredKeyRange(
+        position, new ByteWriter(position.length() + 1).raw(position).u8(0).toBytes());
+  }
+
+  private static StoredKeyRange hull(StoredKeyRange one, StoredKeyRange other) {
+    return new StoredKeyRange(
+        Comparators.min(one.from(), other.from()), Comparators.max(one.to(), other.to()));
+  }
+
+  /** Whether a snapshot at this entry has no row here as of this time. */
+  boolean holdsAt(long snapshotEntry, HlcTimestamp at) {
+    return entry <= snapshotEntry && !tombstones.latest().isAfter(at);
+  }
+
+  boolean touches(DeadRange other) {
+    return keys.to().equals(other.keys.from()) || keys.from().equals(other.keys.to());
+  }
+
+  /** Joins a range that touches this one. */
+  DeadRange plus(DeadRange other) {
+    return new DeadRange(
+        hull(keys, other.keys),
+        Math.max(entry, other.entry),
+        tombstones.plus(other.tombstones),
+        weight.plus(other.weight),
+        Math.max(period, other.period));
+  }
+
+  /**
+   * A part of this range. The weight stays with the first and the last tombstone, so the many small
+   * parts between a series of new rows weigh nothing.
+   */
+  DeadRange part(StoredKeyRange some) {
+    long count = weight.count * weight.endsIn(some) / Math.max(1, weight.endsIn(keys));
+    return new DeadRange(some, entry, tombstones, new Weight(count, weight.span), period);
+  }
+
+  boolean mayHaveTombstones() {
+    return !keys.intersect(weight.span).isEmpty();
+  }
+
+  int bytes() {
+    return OVERHEAD_BYTES
+        + keys.from().length()
+        + keys.to().length()
+        + weight.span.from().length()
+        + weight.span.to().length();
+  }
+}

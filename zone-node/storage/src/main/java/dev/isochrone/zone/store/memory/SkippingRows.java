@@ -1,0 +1,148 @@
+package dev.isochrone.zone.store.memory;
+
+import com.google.common.collect.AbstractIterator;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.zone.store.record.KeyedRow;
+import java.util.Collections;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of a snapshot in the gaps between {@link DeadRanges}, with a new seek for each gap. It
+ * returns the tombstones that it meets there, so that callers can bound their work, and notes each
+ * <b>stretch</b> of them for the next reader. Not thread-safe.
+ */
+public final class SkippingRows extends AbstractIterator<KeyedRow> {
+  /** Fewer tombstones cost about as much as a seek. They are noted only next to a dead range. */
+  private static final int STRETCH_MIN = 16;
+
+  /** A longer stretch is noted in parts, while the writes since the snapshot are still known. */
+  private static final int STRETCH_MAX = 1_024;
+
+  private final StoreSnapshot snapshot;
+  private final DeadRanges dead;
+  private final ScanDirection direction;
+  private final HlcTimestamp at;
+  private final StoredKeyRange range;
+
+  private Tombstones skipped = Tombstones.NONE;
+  private Gap gap;
+
+  SkippingRows(
+      StoreSnapshot snapshot,
+      DeadRanges dead,
+      StoredKeyRange range,
+      ScanDirection direction,
+      HlcTimestamp at) {
+    this.snapshot = snapshot;
+    this.dead = dead;
+    this.range = range;
+    this.direction = direction;
+    this.at = at;
+    this.gap = new Gap(range, /* followsDeadRange= */ false);
+  }
+
+  /** Covers the tombstones that it has skipped so far. None is later than the time of the read. */
+  public Tombstones skipped() {
+    return skipped;
+  }
+
+  @Override
+  protected @Nullable KeyedRow computeNext() {
+    while (!gap.rows.hasNext()) {
+      gap.endStretch(gap.keys, /* precedesDeadRange= */ gap.end != null);
+      DeadRange next = gap.end;
+      if (next == null) {
+        return endOfData();
+      }
+      skipped = skipped.plus(next.tombstones());
+      gap = new Gap(after(range, next.keys()), /* followsDeadRange= */ true);
+    }
+    return gap.next();
+  }
+
+  private StoredKeyRange before(StoredKeyRange keys, StoredKeyRange bound) {
+    return direction == ScanDirection.ASCENDING
+        ? keys.below(bound.from())
+        : keys.atOrAbove(bound.to());
+  }
+
+  private StoredKeyRange after(StoredKeyRange keys, StoredKeyRange bound) {
+    return direction == ScanDirection.ASCENDING
+        ? keys.atOrAbove(bound.to())
+        : keys.below(bound.from());
+  }
+
+  private StoredKeyRange pointOf(KeyedRow row) {
+    return DeadRange.point(range.positionOf(row.key()));
+  }
+
+  /** The keys up to the next dead range, and the current stretch in them. */
+  final class Gap {
+    private final @Nullable DeadRange end;
+    private final StoredKeyRange keys;
+    private final Iterator<KeyedRow> rows;
+
+    /** The row before the stretch; null if the stretch begins with the gap. */
+    private @Nullable KeyedRow previous;
+
+    private boolean followsDeadRange;
+    private Tombstones tombstones = Tombstones.NONE;
+    private DeadRange.Weight weight = DeadRange.Weight.NONE;
+
+    private Gap(StoredKeyRange rest, boolean followsDeadRange) {
+      this.end =
+          snapshot.canSeek(range) ? dead.first(rest, direction, snapshot.entryNumber(), at) : null;
+      this.keys = end == null ? rest : before(rest, end.keys());
+      this.rows = keys.isEmpty() ? Collections.emptyIterator() : snapshot.rows(keys, direction);
+      this.followsDeadRange = followsDeadRange;
+    }
+
+    private KeyedRow next() {
+      KeyedRow row = rows.next();
+      if (Tombstones.isIntactTombstone(row)) {
+        extendStretch(row);
+        return row;
+      }
+      if (weight.count() > 0 || followsDeadRange) {
+        endStretch(before(keys, pointOf(row)), /* precedesDeadRange= */ false);
+      }
+      previous = row;
+      return row;
+    }
+
+    private void extendStretch(KeyedRow tombstone) {
+      if (weight.count() == 0) {
+        snapshot.unfinished().add(this);
+      }
+      dead.onTombstoneRead();
+      tombstones = tombstones.plus(Tombstones.of(tombstone.row()));
+      weight = weight.plus(new DeadRange.Weight(1, pointOf(tombstone)));
+      if (weight.count() == STRETCH_MAX) {
+        endStretchAtLastTombstone();
+        previous = tombstone;
+        followsDeadRange = true;
+      }
+    }
+
+    void endStretchAtLastTombstone() {
+      endStretch(before(keys, after(keys, weight.span())), /* precedesDeadRange= */ false);
+    }
+
+    /** Ends the stretch where the part of the gap that was read ends. */
+    private void endStretch(StoredKeyRange read, boolean precedesDeadRange) {
+      if (weight.count() >= STRETCH_MIN || followsDeadRange || precedesDeadRange) {
+        StoredKeyRange stretch = previous == null ? read : after(read, pointOf(previous));
+        if (!stretch.isEmpty()) {
+          dead.note(stretch, snapshot.entryNumber(), tombstones, weight);
+        }
+      }
+      snapshot.unfinished().remove(this);
+      tombstones = Tombstones.NONE;
+      weight = DeadRange.Weight.NONE;
+      followsDeadRange = false;
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package dev.isochrone.zone.store.memory;
+
+import com.google.common.collect.Comparators;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.row.SiblingCodec;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a reader must know of the deleted rows that it passes.
+ *
+ * @param latest the time from which all of these rows are deleted
+ * @param versions for each origin, the greatest stamp with the greatest home epoch. A session that
+ *     has seen these has seen all the deletions
+ */
+public record Tombstones(HlcTimestamp latest, List<Version> versions) {
+  public static final Tombstones NONE = new Tombstones(HlcTimestamp.MIN, List.of());
+
+  public static Tombstones of(StoredRow tombstone) {
+    return new Tombstones(tombstone.time(), List.of(tombstone.version()));
+  }
+
+  /** False for a damaged record, so that it reaches a reader, which reports it. */
+  public static boolean isIntactTombstone(KeyedRow row) {
+    Bytes record = row.row().record();
+    try {
+      return RecordCodec.isTombstone(record) && SiblingCodec.verify(row.key(), record).tombstone();
+    } catch (FormatException e) {
+      return false;
+    }
+  }
+
+  public Tombstones plus(Tombstones other) {
+    List<Version> all = new ArrayList<>(versions);
+    other.versions.forEach(version -> add(all, version));
+    return new Tombstones(latest.max(other.latest), all);
+  }
+
+  private static void add(List<Version> all, Version version) {
+    for (int i = 0; i < all.size(); i++) {
+      Version known = all.get(i);
+      if (known.stamp().origin().equals(version.stamp().origin())) {
+        int homeEpoch = Math.max(known.homeEpoch(), version.homeEpoch());
+        all.set(i, new Version(homeEpoch, Comparators.max(known.stamp(), version.stamp())));
+        return;
+      }
+    }
+    all.add(version);
+  }
+}
