@@ -304,7 +304,7 @@ final class TwoBanks implements AutoCloseable {
       return toLeader(target, 0, call, deadline);
     }
 
-    private CompletableFuture<Outcome<Reply>> serve(int partition, Call call, TimeLimit deadline) {
+    CompletableFuture<Outcome<Reply>> serve(int partition, Call call, TimeLimit deadline) {
       try {
         return isDead && call instanceof Call.Status
             ? CompletableFuture.completedFuture(Outcome.refused(UNREACHABLE))

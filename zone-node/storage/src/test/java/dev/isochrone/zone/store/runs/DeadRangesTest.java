@@ -66,7 +66,15 @@ class DeadRangesTest {
   void open(@TempDir Path directory) {
     RunFiles files =
         new RunFiles(directory, FileOperations.ofThisMachine(), new OpenFiles(50), Keyring.of());
-    RunEngine engine = new RunEngine(new MemoryEngine(), files, MergePolicy.DEFAULT, () -> true);
+    RunEngine engine =
+        new RunEngine(
+            new MemoryEngine(),
+            files,
+            new RunEngine.Config(
+                MergePolicy.DEFAULT,
+                () -> true,
+                MaintenanceBudget.offline(),
+                ContentDigest.OF_PARTITION));
     store =
         PartitionStore.open(
             engine,
