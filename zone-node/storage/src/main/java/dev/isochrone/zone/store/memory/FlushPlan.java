@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.memory;
 
 import com.google.common.collect.FluentIterable;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.store.kv.ColumnFamily;
@@ -67,11 +68,10 @@ final class FlushPlan {
           new KvChange.Put(
               ColumnFamily.ROWS, new RowKey(key, row.version()).encode(), row.record()));
     }
-    changed
-        .versionBefore()
-        .filter(version -> row.isRemoved() || !version.equals(row.version()))
-        .map(version -> new RowKey(key, version).encode())
-        .ifPresent(bytes -> changes.add(new KvChange.Delete(ColumnFamily.ROWS, bytes)));
+    Version before = changed.versionBefore().orElse(null);
+    if (before != null && (row.isRemoved() || before.compareTo(row.version()) != 0)) {
+      changes.add(new KvChange.Delete(ColumnFamily.ROWS, new RowKey(key, before).encode()));
+    }
     return changes;
   }
 }
