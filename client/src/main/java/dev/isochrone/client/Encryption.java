@@ -181,6 +181,7 @@ public final class Encryption {
         node.getVersion(),
         node.getPrimary(),
         node.getOldest(),
-        node.getProblem());
+        node.getProblem(),
+        !node.getRowKeysEncrypted());
   }
 }

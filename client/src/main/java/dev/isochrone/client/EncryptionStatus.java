@@ -33,7 +33,20 @@ public record EncryptionStatus(
    * @param oldest its disk may have bytes under this key and later ones; 0: also rows in plaintext
    * @param problem why it lacks the newest keys or can no longer unwrap them, for people; empty if
    *     nothing failed
+   * @param hasPlainRowKeys whether its disk may have row keys and indexed values in plaintext
    */
   public record Node(
-      NodeId id, boolean isAnswering, long version, int primary, int oldest, String problem) {}
+      NodeId id,
+      boolean isAnswering,
+      long version,
+      int primary,
+      int oldest,
+      String problem,
+      boolean hasPlainRowKeys) {
+    /** A node whose disk may have row keys in plaintext. */
+    public Node(
+        NodeId id, boolean isAnswering, long version, int primary, int oldest, String problem) {
+      this(id, isAnswering, version, primary, oldest, problem, /* hasPlainRowKeys= */ true);
+    }
+  }
 }

@@ -101,6 +101,8 @@ public enum FormatFeature {
   RUNS(4),
   /** Leaders leave tombstones out of the pages and digests of ranges. */
   RANGES_WITHOUT_TOMBSTONES(4),
+  /** Logs remove dropped tables as a whole. */
+  CLEARED_TABLES(4),
   /** Leaders read rows in the order of their primary keys, in both directions. */
   ORDERED_READS(4);
 

@@ -24,6 +24,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.wire.cluster.PartitionSplit;
 import dev.isochrone.zone.boot.ZoneNode;
+import dev.isochrone.zone.config.ZoneNodeConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -39,6 +40,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.awaitility.core.ConditionFactory;
 
 /** Regions in this process, each with a controller and one node. Thread-safe. */
@@ -48,11 +50,17 @@ final class Cluster implements AutoCloseable {
   private static final Duration DEADLINE = Duration.ofSeconds(90);
 
   private final InProcessCluster servers;
-  private final SkippingClocks clocks = new SkippingClocks();
+  private final Overrides overrides = new Overrides();
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
-  private static final class SkippingClocks implements InProcessCluster.NodeOverrides {
+  private static final class Overrides implements InProcessCluster.NodeOverrides {
     final AtomicLong skippedMillis = new AtomicLong();
+    UnaryOperator<ZoneNodeConfig> settings = UnaryOperator.identity();
+
+    @Override
+    public ZoneNodeConfig settings(ZoneNodeConfig node) {
+      return settings.apply(node);
+    }
 
     @Override
     public Directory directory(NodeId node, Directory directory) {
@@ -93,6 +101,12 @@ final class Cluster implements AutoCloseable {
   }
 
   Cluster(Path dir, Set<Region> regions, int partitions) throws IOException, InterruptedException {
+    this(dir, regions, partitions, UnaryOperator.identity());
+  }
+
+  Cluster(Path dir, Set<Region> regions, int partitions, UnaryOperator<ZoneNodeConfig> settings)
+      throws IOException, InterruptedException {
+    overrides.settings = settings;
     SortedMap<Region, List<Zone>> zones =
         new TreeMap<>(Maps.toMap(regions, any -> List.of(new Zone("a"))));
     var config =
@@ -105,7 +119,7 @@ final class Cluster implements AutoCloseable {
             new RegionSettings(Maps.toMap(regions, any -> partitions), List.of(), Map.of()),
             /* tls= */ false);
     servers =
-        InProcessCluster.withControllers(config, clocks, (id, failure) -> failures.add(failure));
+        InProcessCluster.withControllers(config, overrides, (id, failure) -> failures.add(failure));
     servers.start(regions);
     patiently().until(servers::hasLeaders);
   }
@@ -178,7 +192,11 @@ final class Cluster implements AutoCloseable {
 
   /** Moves the clocks of all nodes, as if they had paused. */
   void pause(Duration time) {
-    clocks.skippedMillis.addAndGet(time.toMillis());
+    overrides.skippedMillis.addAndGet(time.toMillis());
+  }
+
+  void stop(Region region) {
+    servers.stop(node(region).id());
   }
 
   void restart(Region region) throws IOException {

@@ -3,6 +3,7 @@ package dev.isochrone.chaos.sim;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.ChangeBatch;
@@ -96,6 +97,7 @@ final class SimulatedReplica {
     sweeper =
         new PartitionSweeper(
             replica(),
+            () -> FormatLevel.NEWEST,
             RETENTION,
             clocks.clock()::now,
             cluster.scheduler()::nanos,

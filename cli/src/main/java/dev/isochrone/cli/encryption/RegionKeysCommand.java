@@ -31,6 +31,10 @@ abstract class RegionKeysCommand extends ClientCommand {
           .add("NODE", "node", row -> row.node().id().name())
           .add("WRITES", "writes", row -> known(row, keyName(row.node().primary())))
           .add("DISK MAY HAVE", "disk", row -> known(row, onDisk(row)))
+          .add(
+              "ROW KEYS",
+              "row_keys",
+              row -> known(row, row.node().hasPlainRowKeys() ? "readable" : "encrypted"))
           .add("PROBLEM", "problem", row -> row.node().problem());
 
   @Parameters(paramLabel = "REGION", description = "The regions (default: all).")
@@ -64,6 +68,14 @@ abstract class RegionKeysCommand extends ClientCommand {
               "next",
               "to remove plaintext and old keys from the disks, restart one node after another with"
                   + " security.encryption.rewrite-at-start");
+    } else if (rows.stream()
+        .anyMatch(row -> row.node().primary() > 0 && row.node().hasPlainRowKeys())) {
+      result
+          .line("")
+          .text(
+              "next",
+              "to remove readable row keys and indexed values from the disks, finalize the upgrade (without controllers: set engine.convert), and then"
+                  + " restart one node after another with security.encryption.rewrite-at-start");
     }
     List<Region> plain = leftInPlaintext(statuses);
     if (!plain.isEmpty()) {

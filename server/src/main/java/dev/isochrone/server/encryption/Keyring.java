@@ -21,6 +21,7 @@ public final class Keyring {
 
   private final Map<Integer, DataKey> keys = new ConcurrentHashMap<>();
   private final IntConsumer onUse;
+  private final Runnable onPlainRowKeys;
   private final AtomicInteger waiting = new AtomicInteger();
   private volatile Optional<DataKey> primary = Optional.empty();
 
@@ -34,7 +35,13 @@ public final class Keyring {
    * @param onUse see {@link #noteUse}
    */
   public Keyring(IntConsumer onUse) {
+    this(onUse, () -> {});
+  }
+
+  /** The same with a listener for {@link #notePlainRowKeys}. */
+  public Keyring(IntConsumer onUse, Runnable onPlainRowKeys) {
     this.onUse = onUse;
+    this.onPlainRowKeys = onPlainRowKeys;
   }
 
   /** Returns a keyring that has these keys and no others, ever. The last one is primary. */
@@ -95,6 +102,11 @@ public final class Keyring {
    */
   public void noteUse(int id) {
     onUse.accept(id);
+  }
+
+  /** Reports that the disk gets keys of rows in plaintext. Blocks on the disk if it had none. */
+  public void notePlainRowKeys() {
+    onPlainRowKeys.run();
   }
 
   /** Adds a key, unless one has its number. */

@@ -93,6 +93,11 @@ final class OperatorRun {
     if (world.play().hasMirrors()) {
       startMirrors();
     }
+    Optional<ScratchTables> scratch =
+        world.play() == Play.DROPS
+            ? Optional.of(new ScratchTables(world, operator, clients))
+            : Optional.empty();
+    scratch.ifPresent(Server::start);
     long end = scheduler.millis() + ACTION_MILLIS;
     scheduler.runUntil(scheduler.millis() + 1_000);
     while (scheduler.millis() < end) {
@@ -109,6 +114,7 @@ final class OperatorRun {
     faults.stop();
     scheduler.runUntil(scheduler.millis() + 1_000);
     clients.stop();
+    scratch.ifPresent(ScratchTables::stop);
     transactions.stop();
     new Recovery(world, operator, clients, transactions, relocator).run();
     relocator.checkBorders();
@@ -117,6 +123,7 @@ final class OperatorRun {
       new TransactionChecker(world, transactions).check();
     }
     mirrors.forEach(Mirror::checkEnd);
+    scratch.ifPresent(ScratchTables::checkEnd);
   }
 
   private void startMirrors() {

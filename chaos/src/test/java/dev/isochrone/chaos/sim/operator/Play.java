@@ -13,7 +13,7 @@ enum Play {
   RELOCATED_TRANSACTIONS,
   /** Transactions, and consumers that mirror the tables. */
   FEEDS,
-  /** A table with mirrors that is dropped and undropped. */
+  /** A table with mirrors that is dropped and undropped, and other tables that are purged. */
   DROPS;
 
   private static final long SEEDS = 1_000_000;

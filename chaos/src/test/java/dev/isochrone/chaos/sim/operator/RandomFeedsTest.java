@@ -35,7 +35,8 @@ class RandomFeedsTest {
 
   @Test
   void run_dropsAmidOperationsAndFaults_loseNothing() {
-    assertThat(run(Play.DROPS.firstSeed())).containsKeys("undrop", "changes in feeds");
+    assertThat(run(Play.DROPS.firstSeed()))
+        .containsKeys("undrop", "purge", "scratch writes", "changes in feeds");
   }
 
   @Tag("full")

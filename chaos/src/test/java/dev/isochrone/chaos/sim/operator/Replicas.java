@@ -35,6 +35,7 @@ import dev.isochrone.zone.health.stats.ReplicaStats;
 import dev.isochrone.zone.history.HistoryFetch;
 import dev.isochrone.zone.links.LocalPartitionDelivery;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.retention.TableClearer;
 import dev.isochrone.zone.replicas.Preambles;
 import dev.isochrone.zone.replicas.SplitRunner;
 import dev.isochrone.zone.routing.LocalReplicas;
@@ -54,6 +55,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /**
  * The replicas of a running node. They replace {@code ReplicaManager} and {@code LogMover}, which
@@ -80,7 +83,12 @@ final class Replicas implements LocalReplicas {
     }
   }
 
-  private record Open(PartitionReplica replica, Links links, RaftLog log, MemberMover mover) {}
+  private record Open(
+      PartitionReplica replica,
+      Links links,
+      RaftLog log,
+      MemberMover mover,
+      TableClearer clearer) {}
 
   private final Node node;
   private final SortedMap<Integer, Disk> stores;
@@ -146,6 +154,9 @@ final class Replicas implements LocalReplicas {
     for (Open each : open.values()) {
       boolean unused = each.replica().store().flushStep();
       each.links().tick();
+      if (each.replica().isReadyForWrites()) {
+        each.clearer().step();
+      }
       if (node.scheduler.chance(2)) {
         each.log().group().purge(node.member());
       }
@@ -332,7 +343,14 @@ final class Replicas implements LocalReplicas {
             replica -> {
               Links links = new Links(node, replica, source, () -> preambles.peers(followed));
               MemberMover mover = RaftLog.mover(member -> isReady(member, partition));
-              open.put(partition, new Open(replica, links, log, mover));
+              open.put(
+                  partition,
+                  new Open(
+                      replica,
+                      links,
+                      log,
+                      mover,
+                      new TableClearer(replica, context.ticker(), new LongAdder())));
               return links;
             });
   }
@@ -416,6 +434,10 @@ final class Replicas implements LocalReplicas {
   private LocalPartitionDelivery localDelivery() {
     return new LocalPartitionDelivery(
         region.region(), region().layout(), node::directory, this, partition -> Optional.empty());
+  }
+
+  Stream<PartitionStore> stores() {
+    return open.values().stream().map(each -> each.replica().store());
   }
 
   SortedMap<Integer, LogPosition> applied() {

@@ -175,14 +175,16 @@ final class Indexes {
     }
   }
 
-  /** Encryption does not cover keys. */
+  /** Encryption covers keys only in runs. */
   static void checkPlainKeys(Edit edit, boolean hasOption, String what) {
     if (edit.store().isEncrypted()
+        && !edit.store().isOn(FormatFeature.RUNS)
         && !hasOption
         && !edit.context().setting("isochrone.plain_keys").equals(Optional.of("on"))) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
           .error("%s unencrypted", what)
-          .withHint("To accept that, add WITH (plain_keys) or SET isochrone.plain_keys = on.");
+          .withHint(
+              "Run 'isochrone upgrade finalize' first. Or accept it: add WITH (plain_keys), or SET isochrone.plain_keys = on.");
     }
   }
 

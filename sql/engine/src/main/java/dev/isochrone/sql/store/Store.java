@@ -37,7 +37,7 @@ public interface Store {
     return false;
   }
 
-  /** Whether this region encrypts its disks. Keys, and so indexed values, stay in clear. */
+  /** Whether this region encrypts its disks. */
   default boolean isEncrypted() {
     return false;
   }

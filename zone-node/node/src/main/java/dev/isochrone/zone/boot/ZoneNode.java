@@ -182,7 +182,7 @@ public final class ZoneNode implements AutoCloseable {
       ZoneNodeConfig config, RegionEntry region, ReplicaManager replicas, NodeKeys keys)
       throws IOException {
     if (config.security().encryption().rewritesAtStart()) {
-      keys.rewriteIfOld(replicas.stores()::rewrite);
+      keys.rewriteIfOld(replicas.stores().mayHaveRuns(), replicas.stores()::rewrite);
     }
     replicas.disk().check();
     for (PartitionEntry partition : region.layout().partitions()) {

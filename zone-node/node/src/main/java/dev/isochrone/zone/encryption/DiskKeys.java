@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Notes which keys a disk needs: docs/formats.md, section 23.5. The file exists from the moment at
@@ -22,19 +24,27 @@ final class DiskKeys {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("keys of a disk", 1);
   private static final byte[] NOTHING = {};
 
+  /** Earlier releases empty the sample at each start, and so withdraw this claim. */
+  private static final byte[] ROW_KEYS_ARE_ENCRYPTED = {1};
+
   /** In place of the oldest key while the disk has no data. */
   private static final int NOTHING_STORED = Integer.MAX_VALUE;
 
   private final Path file;
   private volatile int oldest;
 
-  /** An empty text under the primary key, by which the key is recognised. */
+  @GuardedBy("this") private boolean hasPlainRowKeys;
+
+  @GuardedBy("this") private Optional<DataKey> primary = Optional.empty();
+
+  /** A text under the primary key, by which the key is recognised. */
   @GuardedBy("this") private Bytes sample;
 
   private DiskKeys(Path file, int oldest, Bytes sample) {
     this.file = file;
     this.oldest = oldest;
     this.sample = sample;
+    this.hasPlainRowKeys = oldest != NOTHING_STORED;
   }
 
   /**
@@ -67,19 +77,26 @@ final class DiskKeys {
     return oldest == NOTHING_STORED;
   }
 
+  /** Whether the disk may have keys of rows in plaintext, also if their values are encrypted. */
+  synchronized boolean hasPlainRowKeys() {
+    return hasPlainRowKeys || oldest() == Keyring.PLAIN;
+  }
+
   /** Whether the node ever had a primary key. */
   synchronized boolean hasKey() {
     return !sample.isEmpty();
   }
 
-  /** Fails unless these are the keys with which the disk was encrypted. */
+  /** Reads the sample. Fails unless these are the keys with which the disk was encrypted. */
   synchronized void check(Map<Integer, DataKey> keys) throws IOException {
     if (sample.isEmpty()) {
       return;
     }
     try {
       DataKey newest = require(keys, DataKey.idOf(sample.shared(), 0));
-      byte[] unused = newest.decrypt(sample.shared(), NOTHING, 0);
+      hasPlainRowKeys =
+          !Arrays.equals(newest.decrypt(sample.shared(), NOTHING, 0), ROW_KEYS_ARE_ENCRYPTED);
+      primary = Optional.of(newest);
     } catch (FormatException e) {
       throw new IOException(
           file.getParent() + " was encrypted with other keys than those that its region has now",
@@ -107,31 +124,42 @@ final class DiskKeys {
 
   /** Must precede the first write with a new primary key. */
   synchronized void onPrimary(DataKey key) throws IOException {
-    sample = Bytes.wrap(key.encrypt(NOTHING, NOTHING, 0));
-    noteOldest(Math.min(oldest, key.id()));
+    primary = Optional.of(key);
+    note(Math.min(oldest, key.id()), hasPlainRowKeys);
   }
 
   /** See {@link Keyring#noteUse}. */
   void onUse(int key) {
     if (key < oldest) {
-      noteOlder(key);
+      noteAlso(key, /* plainRowKeys= */ false);
     }
   }
 
-  private synchronized void noteOlder(int key) {
+  /** See {@link Keyring#notePlainRowKeys}. */
+  synchronized void onPlainRowKeys() {
+    if (!hasPlainRowKeys) {
+      noteAlso(oldest, /* plainRowKeys= */ true);
+    }
+  }
+
+  private synchronized void noteAlso(int key, boolean plainRowKeys) {
     try {
-      noteOldest(Math.min(oldest, key));
+      note(Math.min(oldest, key), hasPlainRowKeys || plainRowKeys);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Notes that the disk has nothing older than this key. */
-  synchronized void noteOldest(int key) throws IOException {
-    Bytes known = sample;
-    if (!known.isEmpty()) {
+  /** Notes that the disk has nothing older than this key, and whether it has plain row keys. */
+  synchronized void note(int key, boolean plainRowKeys) throws IOException {
+    if (primary.isPresent()) {
+      Bytes known =
+          Bytes.wrap(
+              primary.get().encrypt(plainRowKeys ? NOTHING : ROW_KEYS_ARE_ENCRYPTED, NOTHING, 0));
       DurableFile.replace(file, FORMAT.encode(out -> out.u32(key).bytes(known)).shared());
+      sample = known;
     }
     oldest = key;
+    hasPlainRowKeys = plainRowKeys;
   }
 }

@@ -9,6 +9,8 @@ import dev.isochrone.server.encryption.Keyring;
  * @param primary the key with which it writes, or {@link Keyring#PLAIN}
  * @param oldest its disk may have bytes under this key and later ones; {@link Keyring#PLAIN}: also
  *     rows in plaintext
+ * @param hasPlainRowKeys whether its disk may have row keys and indexed values in plaintext
  * @param problem why it lacks newer keys, or can no longer unwrap its keys; empty if nothing failed
  */
-public record KeyState(long version, int primary, int oldest, String problem) {}
+public record KeyState(
+    long version, int primary, int oldest, boolean hasPlainRowKeys, String problem) {}

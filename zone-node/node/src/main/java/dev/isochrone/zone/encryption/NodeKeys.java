@@ -77,7 +77,7 @@ public final class NodeKeys implements AutoCloseable {
     this.services = services;
     this.source = source;
     this.disk = DiskKeys.open(data.root(), data.hasLogs());
-    this.keyring = new Keyring(disk::onUse);
+    this.keyring = new Keyring(disk::onUse, disk::onPlainRowKeys);
     this.thread = Threads.scheduler("keys-" + data.node());
   }
 
@@ -333,7 +333,11 @@ public final class NodeKeys implements AutoCloseable {
   private KeyState state(String failure) {
     long version = loaded.map(RegionKeys::version).orElse(0L); // First: it changes last.
     return new KeyState(
-        version, keyring.primaryId(), disk.oldest(), failure.isEmpty() ? problem : failure);
+        version,
+        keyring.primaryId(),
+        disk.oldest(),
+        disk.hasPlainRowKeys(),
+        failure.isEmpty() ? problem : failure);
   }
 
   /**
@@ -370,10 +374,13 @@ public final class NodeKeys implements AutoCloseable {
   /**
    * Runs the rewrite if the disk may have plaintext or older keys. No replica may be open. A
    * failure leaves the disk usable, like a crash, so it is only logged.
+   *
+   * @param makesRuns whether rewritten stores have runs, which encrypt the keys of rows
    */
-  public void rewriteIfOld(Rewrite rewrite) throws IOException {
+  public void rewriteIfOld(boolean makesRuns, Rewrite rewrite) throws IOException {
     int primary = keyring.primaryId();
-    if (disk.oldest() < primary) {
+    boolean canHideRowKeys = makesRuns && primary != Keyring.PLAIN;
+    if (disk.oldest() < primary || (canHideRowKeys && disk.hasPlainRowKeys())) {
       LOG.info("rewriting this node's stores and logs with key {}", primary);
       try {
         rewrite.run();
@@ -382,7 +389,7 @@ public final class NodeKeys implements AutoCloseable {
             "the rewrite failed, so this disk keeps its old bytes; the next start tries again", e);
         return;
       }
-      disk.noteOldest(primary);
+      disk.note(primary, !makesRuns);
       LOG.info("this node's disk has nothing older than key {}", primary);
     }
   }

@@ -105,7 +105,8 @@ public final class ReplicaStores {
     }
   }
 
-  private boolean mayHaveRuns() {
+  /** Whether stores get runs. A node that starts knows the format level from its disk. */
+  public boolean mayHaveRuns() {
     return FormatFeature.RUNS.isOn(context.data().formatLevel());
   }
 

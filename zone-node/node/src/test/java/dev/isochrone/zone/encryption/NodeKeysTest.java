@@ -22,6 +22,11 @@ import dev.isochrone.server.encryption.WrappingKeyUri;
 import dev.isochrone.server.encryption.WrappingKeys;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.store.GoldenKeys;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.EncryptedEngine;
+import dev.isochrone.zone.store.kv.KvBatch;
+import dev.isochrone.zone.store.kv.KvChange;
+import dev.isochrone.zone.store.kv.MemoryEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +59,7 @@ class NodeKeysTest {
 
     disk.check(Map.of(2, GoldenKeys.key(directory)));
     assertThat(disk.oldest()).isEqualTo(2);
+    assertThat(disk.hasPlainRowKeys()).as("an earlier release wrote it").isTrue();
   }
 
   @Test
@@ -86,8 +92,9 @@ class NodeKeysTest {
   void changes_waitForAllNodesExceptThoseNamed() throws Exception {
     Optional<WrappingKeyUri> uri = Optional.of(WrappingKeys.createFile(directory.resolve("w")));
     try (NodeKeys keys = follow()) {
-      KeyChanges cannotUnwrap = changes(keys, new KeyState(0, 0, 0, "no such file"));
-      KeyChanges lacksKey = changes(keys, new KeyState(0, 0, 0, ""));
+      KeyChanges cannotUnwrap =
+          changes(keys, new KeyState(0, 0, 0, /* hasPlainRowKeys= */ true, "no such file"));
+      KeyChanges lacksKey = changes(keys, new KeyState(0, 0, 0, /* hasPlainRowKeys= */ true, ""));
 
       assertThat(refusal(cannotUnwrap.add(1, uri, Set.of()))).contains("no such file");
       assertThat(stored).isEmpty();
@@ -112,7 +119,7 @@ class NodeKeysTest {
                     Bytes.wrap(new byte[1])))
             .orThrow();
     try (NodeKeys keys = follow()) {
-      KeyChanges changes = changes(keys, new KeyState(0, 0, 0, ""));
+      KeyChanges changes = changes(keys, new KeyState(0, 0, 0, /* hasPlainRowKeys= */ true, ""));
       for (Subjects each : List.of(active, active.erase("c42").orThrow())) {
         subjects = each;
 
@@ -215,12 +222,35 @@ class NodeKeysTest {
       keys.keyring().noteUse(Keyring.PLAIN);
 
       keys.rewriteIfOld(
+          /* makesRuns= */ true,
           () -> {
             throw new IOException("the disk is full");
           });
       assertThat(keys.state().oldest()).isEqualTo(Keyring.PLAIN);
-      keys.rewriteIfOld(() -> {});
+      keys.rewriteIfOld(/* makesRuns= */ true, () -> {});
       assertThat(keys.state().oldest()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void state_rowOutsideOfRuns_hasPlainRowKeysUntilARewriteMakesRuns() throws Exception {
+    EncryptionConfig config = regionKeys("own", WrappingKeys.createFile(directory.resolve("w")));
+    try (NodeKeys keys = NodeKeys.fixed(data(), config)) {
+      assertThat(keys.state().hasPlainRowKeys()).isFalse();
+      Bytes any = Bytes.wrap(new byte[8]);
+      new EncryptedEngine(new MemoryEngine(), keys.keyring())
+          .write(KvBatch.of(List.of(new KvChange.Put(ColumnFamily.ROWS, any, any))));
+    }
+    try (NodeKeys keys = NodeKeys.fixed(data(), config)) {
+      assertThat(keys.state().hasPlainRowKeys()).isTrue();
+      keys.keyring().noteUse(Keyring.PLAIN);
+      keys.rewriteIfOld(/* makesRuns= */ false, () -> {});
+      assertThat(keys.state().oldest()).isEqualTo(1);
+      assertThat(keys.state().hasPlainRowKeys()).isTrue();
+      keys.rewriteIfOld(/* makesRuns= */ true, () -> {});
+    }
+    try (NodeKeys keys = NodeKeys.fixed(data(), config)) {
+      assertThat(keys.state().hasPlainRowKeys()).isFalse();
     }
   }
 
@@ -236,7 +266,10 @@ class NodeKeysTest {
               .activating(3);
       stored = Optional.of(three);
 
-      var unused = changes(keys, new KeyState(three.version(), 3, oldest, "")).retire().join();
+      var unused =
+          changes(keys, new KeyState(three.version(), 3, oldest, /* hasPlainRowKeys= */ true, ""))
+              .retire()
+              .join();
 
       assertThat(stored.orElseThrow().wrapped().firstKey()).isEqualTo(first);
     }

@@ -53,6 +53,7 @@ import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -390,6 +391,17 @@ enum GoldenEntry {
     LogEntry entry() {
       return new LogEntry(
           at(42), at(42), List.of(new RetentionCommand.Forget(5, 7, List.of(Entries.key(9)))));
+    }
+  },
+  CLEAR_TABLES("clear-tables", "a7921938a8da0b3ec1add94b35dacbe2c3408bab375917a04c5dfe1b3ed21c20") {
+    @Override
+    LogEntry entry() {
+      return new LogEntry(
+          at(42),
+          at(42),
+          List.of(
+              new RetentionCommand.Detach(List.of(7, 8)),
+              new RetentionCommand.Clear(Map.of(7, new Digest(-1, 2)))));
     }
   },
   DEPART("depart", "6b4cc7733c696e5d569f563fb674b4edc491999dae9f1c1214b06f01d739cef0") {

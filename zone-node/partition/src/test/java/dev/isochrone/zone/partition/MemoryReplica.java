@@ -6,6 +6,8 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.zone.partition.preamble.PreambleCommand;
+import dev.isochrone.zone.partition.retention.RetentionCommand;
 import dev.isochrone.zone.partition.split.SlotTransferReader;
 import dev.isochrone.zone.partition.state.PartitionState;
 import dev.isochrone.zone.store.PartitionStore;
@@ -19,6 +21,7 @@ import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
@@ -73,6 +76,14 @@ final class MemoryReplica {
     assertThat(decoded).isEqualTo(commands);
     long millis = now.addAndGet(10);
     return state.apply(new LogPosition(1, millis), Entries.entry(millis, decoded));
+  }
+
+  /** Drops and detaches the only table, and returns the command that clears it. */
+  Command detachTable() {
+    apply(
+        new PreambleCommand.Rule(Entries.RULE.rule().dropped()),
+        new RetentionCommand.Detach(List.of(Entries.TABLE)));
+    return new RetentionCommand.Clear(Map.of(Entries.TABLE, metadata().digest()));
   }
 
   <T> T readTransfer(Function<SlotTransferReader, T> reading) {

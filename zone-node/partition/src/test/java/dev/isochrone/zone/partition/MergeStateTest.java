@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.SessionSequence;
 import dev.isochrone.model.row.Change;
@@ -27,6 +28,7 @@ import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitStep;
+import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PeerProgress;
@@ -94,6 +96,26 @@ class MergeStateTest {
     assertThat(parent.metadata().digest()).isEqualTo(both);
     assertThat(parent.metadata().parts().rowCounts().values()).containsExactly(1_000L);
     assertThat(parent.metadata().identity()).contains(identity(0, 3, SlotRange.ALL));
+  }
+
+  @Test
+  void merge_betweenDetachingAndClearing_bringsNoRows() {
+    parent.apply(write(put(1, 1)));
+    Command clear = parent.detachTable();
+    parent.restart();
+    merge();
+
+    StoredKeyRange table = StoredKeyRange.ofTable(Entries.TABLE);
+    try (StoreSnapshot before = parent.store.snapshot()) {
+      parent.apply(clear);
+      try (StoreSnapshot after = parent.store.snapshot()) {
+        assertThat(after.rows(table)).isExhausted();
+      }
+      parent.store.flush().join();
+      assertThat(before.rows(table)).toIterable().hasSize(1);
+    }
+    parent.restart();
+    assertThat(parent.metadata().digest()).isEqualTo(Digest.ZERO);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.consensus.Group;
@@ -10,6 +11,7 @@ import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
@@ -28,6 +30,7 @@ import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.partition.homes.OwnershipCommand;
 import dev.isochrone.zone.partition.loss.TimeGaps;
 import dev.isochrone.zone.partition.preamble.LogPreamble;
+import dev.isochrone.zone.partition.preamble.PreambleCommand;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.replica.ResponseBatch;
 import dev.isochrone.zone.partition.retention.PartitionProgress;
@@ -43,6 +46,7 @@ import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.StoreVerifier;
 import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.ActiveRule;
@@ -57,6 +61,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionSweeperTest {
   private static final int LWW = 11;
@@ -77,6 +83,7 @@ class PartitionSweeperTest {
   private PartitionReplica replica;
   private final LongAdder removed = new LongAdder();
   private PartitionSweeper sweeper;
+  private int formatLevel = FormatFeature.RETENTION.level();
   private HlcTimestamp peerComplete = HlcTimestamp.MIN;
 
   @BeforeEach
@@ -128,6 +135,7 @@ class PartitionSweeperTest {
     sweeper =
         new PartitionSweeper(
             replica,
+            () -> formatLevel,
             CONFIG,
             () -> HlcTimestamp.of(wallMillis, 0),
             () -> wallMillis * 1_000_000,
@@ -150,8 +158,10 @@ class PartitionSweeperTest {
     replica.close();
   }
 
-  @Test
-  void step_tableWasDropped_itsRowsAndConflictsLeaveTheDisk() {
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void step_tableWasDropped_itsRowsAndConflictsLeaveTheDisk(int level) {
+    formatLevel = level;
     for (int id = 0; id < 600; id++) {
       write(Entries.put(id, id));
     }
@@ -163,11 +173,69 @@ class PartitionSweeperTest {
 
     drop();
     sweep();
+    replica.store().flush().join();
+    sweep();
 
     assertThat(storedKeys(ColumnFamily.ROWS)).isZero();
     assertThat(storedKeys(ColumnFamily.CONFLICTS)).isZero();
     assertThat(replica.metadata().parts().rowCounts()).isEmpty();
     assertThat(removed.sum()).isEqualTo(600 + 1 + 1); // Rows of both tables, and a conflict.
+  }
+
+  @Test
+  void step_largeTableAmongManySmallOnes_clearsAllWithTwoEntries() {
+    formatLevel = FormatFeature.CLEARED_TABLES.level();
+    for (int id = 0; id < 50; id++) {
+      write(Entries.putBytes(id, 400 << 10));
+      replica.store().flush().join();
+    }
+    drop();
+    for (int table = 100; table < 400; table++) {
+      ActiveRule rule = Samples.multiMaster(table, 1, 1, ConflictPolicy.LWW);
+      replica.propose(new PreambleCommand.Rule(rule)).join();
+      write(blind(Entries.key(table, 1), Optional.of(Entries.document(1))));
+      replica.propose(new PreambleCommand.Rule(rule.dropped())).join();
+    }
+    long index = replica.metadata().applied().index();
+
+    sweeper.step();
+    replica.store().flush().join();
+    sweeper.step();
+    assertThat(replica.metadata().isCleared(Entries.TABLE)).as("a step is bounded").isFalse();
+    sweeper.step();
+
+    assertThat(storedKeys(ColumnFamily.ROWS)).isZero();
+    wallMillis += HOUR_MILLIS;
+    sweep();
+    assertThat(replica.metadata().applied().index()).isEqualTo(index + 2);
+  }
+
+  @Test
+  void step_lateChangesAtEachStage_keepTheDigestRight() {
+    formatLevel = FormatFeature.CLEARED_TABLES.level();
+    drop();
+    for (int sequence = 1; sequence <= 3; sequence++) {
+      replica.store().flush().join();
+      receive(
+          Entries.change(sequence, 5, Entries.version(++wallMillis, PEER), sequence),
+          /* settled= */ 0);
+      sweeper.step();
+    }
+
+    assertThat(storedKeys(ColumnFamily.ROWS)).isZero();
+  }
+
+  @Test
+  void step_leaderLacksADroppedRow_doesNotSpreadItsDigest() {
+    formatLevel = FormatFeature.CLEARED_TABLES.level();
+    write(Entries.put(1, 1));
+    drop();
+    sweeper.step();
+    replica.store().flush().join();
+    disk.write(new KvBatch(Set.of(ColumnFamily.ROWS), List.of()));
+
+    assertThatThrownBy(sweeper::step).hasMessageContaining("0 of the 1 rows");
+    assertThat(replica.metadata().isCleared(Entries.TABLE)).isFalse();
   }
 
   @Test

@@ -26,6 +26,7 @@ import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitStep;
+import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
@@ -78,6 +79,24 @@ class SplitStateTest {
         .isEqualTo(before.digest());
     assertThat(child.metadata().outbox().last()).isEqualTo(800);
     assertThat(parent.metadata().parts().split().transfer()).isEmpty();
+  }
+
+  @Test
+  void split_betweenDetachingAndClearing_eachPartitionClearsItsOwnRows() {
+    parent.apply(write(put(1, 1)), write(put(100, 1)));
+    Command clear = parent.detachTable();
+    parent.apply(new SlotCommand.Split(GIVE));
+    adopt();
+    release();
+
+    parent.apply(clear, clear);
+    child.apply(clear); // The child has not detached the table.
+    child.apply(child.detachTable());
+
+    for (MemoryReplica replica : List.of(parent, child)) {
+      replica.restart();
+      assertThat(replica.metadata().digest()).isEqualTo(Digest.ZERO);
+    }
   }
 
   @Test

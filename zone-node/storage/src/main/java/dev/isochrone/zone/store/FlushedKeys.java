@@ -11,7 +11,8 @@ import java.util.function.Predicate;
 
 /**
  * The keys that a store has flushed since they were last taken. With them, a reader keeps a copy of
- * the engine's content up to date. Thread-safe.
+ * the engine's content up to date, except that the copy keeps the rows of cleared tables.
+ * Thread-safe.
  */
 public final class FlushedKeys {
   private static final long BYTES_MAX = 32L << 20;

@@ -126,6 +126,7 @@ public final class EncryptionFeature implements NodeFeature {
         .setVersion(state.version())
         .setPrimary(state.primary())
         .setOldest(state.oldest())
+        .setRowKeysEncrypted(!state.hasPlainRowKeys())
         .setProblem(state.problem())
         .build();
   }

@@ -64,6 +64,7 @@ record GrpcKeyServers(
                             state.getVersion(),
                             state.getPrimary(),
                             state.getOldest(),
+                            !state.getRowKeysEncrypted(),
                             state.getProblem())));
   }
 

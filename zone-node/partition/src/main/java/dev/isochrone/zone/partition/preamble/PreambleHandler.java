@@ -63,9 +63,14 @@ public final class PreambleHandler {
     ActiveRule next = command.rule();
     ActiveRule current = rules.get(next.tableId());
     if (current == null || next.canReplace(current)) {
-      rules.put(next.tableId(), next);
-      shared = null;
+      setRule(next);
     }
     return ApplyResult.Acknowledged.NOTED;
+  }
+
+  /** Replaces a table's rule without a check. */
+  public void setRule(ActiveRule rule) {
+    rules.put(rule.tableId(), rule);
+    shared = null;
   }
 }

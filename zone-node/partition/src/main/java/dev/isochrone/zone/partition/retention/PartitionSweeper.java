@@ -3,6 +3,7 @@ package dev.isochrone.zone.partition.retention;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.zone.partition.Replica;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -11,12 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes expired data of one partition while this node leads it. Dropped tables have a sweep of
- * their own, because they wait for no other region. Not thread-safe.
+ * Removes expired data of one partition while this node leads it. Dropped tables wait for no other
+ * region. They go as a whole, or below format level 4 by a sweep of their own. Not thread-safe.
  */
 public final class PartitionSweeper {
   /** Changes that other regions sent before they knew of the drop may arrive later. */
@@ -25,6 +27,8 @@ public final class PartitionSweeper {
   private static final Duration INTERVAL_MAX = Duration.ofHours(1);
 
   private final Replica replica;
+  private final IntSupplier formatLevel;
+  private final TableClearer clearer;
   private final Sweep dropped;
   private final Sweep old;
   private final DeletionHorizon horizon = new DeletionHorizon();
@@ -42,6 +46,7 @@ public final class PartitionSweeper {
    */
   public PartitionSweeper(
       Replica replica,
+      IntSupplier formatLevel,
       RetentionConfig config,
       Supplier<HlcTimestamp> clock,
       Ticker ticker,
@@ -56,6 +61,8 @@ public final class PartitionSweeper {
     this.ticker = ticker;
     this.nextSurveyNanos = ticker.nanos();
     this.replica = replica;
+    this.formatLevel = formatLevel;
+    this.clearer = new TableClearer(replica, ticker, removed);
     this.dropped =
         new Sweep(replica, ActiveRule::isDropped, expiry, DROPPED_INTERVAL, ticker, removed);
     this.old = new Sweep(replica, this::canExpire, expiry, interval(config), ticker, removed);
@@ -84,8 +91,12 @@ public final class PartitionSweeper {
   public void step() {
     if (canRemove()) {
       advanceHorizon();
-      dropped.step();
       old.step();
+      if (FormatFeature.CLEARED_TABLES.isOn(formatLevel.getAsInt())) {
+        clearer.step();
+      } else {
+        dropped.step();
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition.retention;
 
+import com.google.common.collect.ImmutableSortedMap;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -10,13 +11,16 @@ import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.partition.CommandKind;
+import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Commands that remove what no region needs any more. */
 public sealed interface RetentionCommand extends Command {
 
-  List<CommandKind> KINDS = List.of(Remove.KIND, Forget.KIND);
+  List<CommandKind> KINDS = List.of(Remove.KIND, Forget.KIND, Detach.KIND, Clear.KIND);
 
   /** Calls the method of the handler that applies this command. */
   ApplyResult applyTo(RetentionHandler handler);
@@ -101,6 +105,64 @@ public sealed interface RetentionCommand extends Command {
     @Override
     public ApplyResult applyTo(RetentionHandler handler) {
       return handler.forget(this);
+    }
+  }
+
+  /** Ends all changes of dropped tables, also by other regions, splits and merges. */
+  record Detach(List<Integer> tables) implements RetentionCommand {
+    private static final CommandKind KIND =
+        new CommandKind(
+            121,
+            "detach_tables",
+            in -> new Detach(in.list(Integer.BYTES, table -> table.nonNegativeInt("table id"))));
+
+    public Detach {
+      tables = List.copyOf(tables);
+    }
+
+    @Override
+    public Bytes encode() {
+      ByteWriter out = new ByteWriter().varint(tables.size());
+      tables.forEach(out::u32);
+      return KIND.frame(out);
+    }
+
+    @Override
+    public ApplyResult applyTo(RetentionHandler handler) {
+      return handler.detach(this);
+    }
+  }
+
+  /**
+   * Removes all rows and conflict records of detached tables.
+   *
+   * @param digests each table's part of the partition's digest, by table id
+   */
+  record Clear(Map<Integer, Digest> digests) implements RetentionCommand {
+    private static final CommandKind KIND = new CommandKind(122, "clear_tables", Clear::read);
+
+    public Clear {
+      digests = ImmutableSortedMap.copyOf(digests);
+    }
+
+    @Override
+    public Bytes encode() {
+      ByteWriter out = new ByteWriter().varint(digests.size());
+      digests.forEach((table, digest) -> out.u32(table).u64(digest.high()).u64(digest.low()));
+      return KIND.frame(out);
+    }
+
+    private static Clear read(ByteReader in) throws FormatException {
+      Map<Integer, Digest> digests = new TreeMap<>();
+      for (int left = in.count(Integer.BYTES + 2 * Long.BYTES); left > 0; left--) {
+        digests.put(in.nonNegativeInt("table id"), new Digest(in.u64(), in.u64()));
+      }
+      return new Clear(digests);
+    }
+
+    @Override
+    public ApplyResult applyTo(RetentionHandler handler) {
+      return handler.clear(this);
     }
   }
 }

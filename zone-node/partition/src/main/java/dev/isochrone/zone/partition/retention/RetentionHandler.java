@@ -10,12 +10,16 @@ import dev.isochrone.zone.partition.StateView;
 import dev.isochrone.zone.partition.rows.PartitionRows;
 import dev.isochrone.zone.partition.rows.RowObserver;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.Digest;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.function.Consumer;
 
 /**
  * Removes rows and conflict records that no region needs any more. Only the apply thread may use
  * it.
  */
-public record RetentionHandler(StateView state, PartitionRows rows) {
+public record RetentionHandler(StateView state, PartitionRows rows, Consumer<ActiveRule> setRule) {
 
   /**
    * Keeps a row that has changed since the leader chose it, or that is live in a table that still
@@ -47,6 +51,30 @@ public record RetentionHandler(StateView state, PartitionRows rows) {
     }
 
     rows.history().discard(command.tableId());
+    return ApplyResult.Acknowledged.NOTED;
+  }
+
+  ApplyResult detach(RetentionCommand.Detach command) {
+    SortedMap<Integer, ActiveRule> rules = state.rules();
+    for (int table : command.tables()) {
+      ActiveRule rule = rules.get(table);
+      if (rule != null && rule.isDropped() && !rule.isDetached()) {
+        setRule.accept(rule.detached());
+        rows.detach(table);
+      }
+    }
+    return ApplyResult.Acknowledged.NOTED;
+  }
+
+  ApplyResult clear(RetentionCommand.Clear command) {
+    SortedMap<Integer, ActiveRule> rules = state.rules();
+    for (Map.Entry<Integer, Digest> table : command.digests().entrySet()) {
+      ActiveRule rule = rules.get(table.getKey());
+      if (rule != null && rule.isDetached() && !rule.isCleared()) {
+        setRule.accept(rule.cleared());
+        rows.clear(table.getKey(), table.getValue());
+      }
+    }
     return ApplyResult.Acknowledged.NOTED;
   }
 }

@@ -61,7 +61,8 @@ public final class RetentionThread implements AutoCloseable {
     this.replicas = replicas;
     this.formatLevel = formatLevel;
     this.newSweeper =
-        replica -> new PartitionSweeper(replica, config, clock::now, ticker, survey, removed);
+        replica ->
+            new PartitionSweeper(replica, formatLevel, config, clock::now, ticker, survey, removed);
     this.scheduler = Threads.scheduler("retention-" + name);
     Threads.every(scheduler, STEP, this::run);
   }

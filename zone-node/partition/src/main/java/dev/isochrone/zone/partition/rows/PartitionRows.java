@@ -10,6 +10,7 @@ import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.history.HistoryLog;
+import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -17,13 +18,17 @@ import dev.isochrone.zone.store.record.StoredConflict;
 import dev.isochrone.zone.store.record.StoredRecord;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The rows and conflict records of a partition, with their digest. Every change of a row passes
- * {@link #replace} or {@link #remove}, which tell the observers. Only the apply thread may use it.
+ * {@link #replace} or {@link #remove}, which tell the observers. A {@linkplain
+ * ActiveRule#isDetached detached} table looks empty, and ignores changes. Only the apply thread may
+ * use it.
  */
 public final class PartitionRows {
   private static final Stamp BEFORE_ALL = new Stamp(HlcTimestamp.MIN, new Origin(1));
@@ -31,6 +36,7 @@ public final class PartitionRows {
 
   private final PartitionStore store;
   private final RowObserver[] observers;
+  private final Set<Integer> detached = new HashSet<>();
   private Digest digest;
 
   /** Continues from the digest of stored metadata. */
@@ -38,23 +44,28 @@ public final class PartitionRows {
     this.store = store;
     this.observers = observers;
     this.digest = metadata.digest();
+    metadata.parts().rules().values().stream()
+        .filter(ActiveRule::isDetached)
+        .forEach(rule -> detached.add(rule.tableId()));
   }
 
   /** The newest version of the row; its checksum is not verified. */
   public Optional<StoredRow> newest(StoredKey key) {
-    return store.newestToReplace(key);
+    return isDetached(key) ? Optional.empty() : store.newestToReplace(key);
   }
 
   /** The conflict record of a version, if there is one. */
   Optional<ConflictRecord> conflict(ConflictId id) {
-    return store.conflicts().find(id).map(PartitionRows::decode);
+    return isDetached(id.key())
+        ? Optional.empty()
+        : store.conflicts().find(id).map(PartitionRows::decode);
   }
 
   /** The conflict records of a row, ascending by the stamp of the lost version. */
   public List<ConflictRecord> conflicts(StoredKey key) {
     List<ConflictRecord> found = new ArrayList<>();
     Optional<ConflictId> after = Optional.of(new ConflictId(key, BEFORE_ALL));
-    while (after.isPresent()) {
+    while (after.isPresent() && !isDetached(key)) {
       List<StoredConflict> page = store.conflicts().list(key.tableId(), after, PAGE);
       after = Optional.empty();
       for (StoredConflict stored : page) {
@@ -93,6 +104,9 @@ public final class PartitionRows {
    */
   public void replace(
       StoredKey key, StoredRow row, Optional<StoredRow> replaced, RowObserver.Cause cause) {
+    if (isDetached(key)) {
+      return;
+    }
     store.putRow(key, row, replaced);
     digest = digest.plus(row.digest(key));
     if (replaced.isPresent()) {
@@ -123,6 +137,9 @@ public final class PartitionRows {
 
   /** Adds or replaces a record of any keyspace, or removes it if there is one. */
   public void put(StoredRecord record) {
+    if (record.keyspace().equals(Keyspaces.CONFLICTS) && record.change().isOfAny(detached)) {
+      return;
+    }
     Optional<StoredRecord> before = store.records(record.keyspace()).find(record.key());
     if (before.isPresent() || !record.isRemoved()) {
       store.putRecord(record);
@@ -139,6 +156,25 @@ public final class PartitionRows {
   /** Adds or replaces a conflict record. */
   public void putConflict(ConflictRecord conflict) {
     put(Keyspaces.CONFLICTS.encode(conflict));
+  }
+
+  /** Detaches a dropped table, and ends its history. */
+  public void detach(int tableId) {
+    detached.add(tableId);
+    history().discard(tableId);
+  }
+
+  private boolean isDetached(StoredKey key) {
+    return detached.contains(key.tableId());
+  }
+
+  /** Takes a detached table out of the digest. The next flush finds its rule, and removes it. */
+  public void clear(int tableId, Digest ofTable) {
+    digest = digest.minus(ofTable);
+    for (RowObserver observer : observers) {
+      observer.onTableCleared(tableId);
+    }
+    store.requestFlush();
   }
 
   private void notifyObservers(

@@ -397,6 +397,8 @@ public record RowApplier(
     }
     if (!rules.identity().contains(change.key())) {
       return invalid("the change is for a row of another partition");
+    } else if (rule.get().isDetached()) {
+      return Optional.empty();
     }
     return rule.get().policy().isPresent()
         ? rules.multiMaster().mergeRemote(changes, rule.get(), sender, change)

@@ -34,6 +34,11 @@ public final class RowCounts implements RowObserver {
     }
   }
 
+  @Override
+  public void onTableCleared(int tableId) {
+    RowCountKey.ofTable(counts, tableId).clear();
+  }
+
   private void add(StoredKey key, @Nullable StoredRow row, long change) {
     if (row != null && isLive(row)) {
       counts.merge(

@@ -34,4 +34,7 @@ public interface RowObserver {
    */
   void onRowChange(
       StoredKey key, @Nullable StoredRow before, @Nullable StoredRow after, Cause cause);
+
+  /** All rows of a dropped table are gone, without a call for each. */
+  default void onTableCleared(int tableId) {}
 }

@@ -14,6 +14,7 @@ import dev.isochrone.zone.partition.rows.RowObserver;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.LockKeyspace;
 import dev.isochrone.zone.store.record.OutboxCodec;
@@ -205,12 +206,15 @@ record SplitApplier(
     PartitionMetadata parent = transfer.giver();
     SortedMap<Origin, PeerProgress> peers = new TreeMap<>(parent.parts().peers());
     peers.replaceAll((peer, progress) -> inherit(progress));
+    // The child may have copied rows that the parent has cleared since, so it clears its own.
+    SortedMap<Integer, ActiveRule> rules = new TreeMap<>(parent.parts().rules());
+    rules.replaceAll((table, rule) -> rule.isDropped() ? rule.dropped() : rule);
     HlcTimestamp closed = parent.time().closed();
     return new Result(
         Optional.of(transfer.taker()),
         new PartitionMetadata.Time(
             before.time().last(), closed, new OutboxWatermark(outbox.last(), closed)),
-        parent.parts().withPeers(peers).with(after(transfer).completed()));
+        parent.parts().withPeers(peers).withRules(rules).with(after(transfer).completed()));
   }
 
   /** A peer that lacked more than the parent's outbox had gets a copy of the child's rows. */

@@ -95,7 +95,7 @@ final class CommandDispatcher implements StateView {
     homes = new OwnershipHandler(this, outbox, sessions);
     transactions = new TransactionHandler(this, applier, open, store);
     splits = new SlotHandler(this, rows, appender, sessions, transactions::adopt, this::load);
-    retention = new RetentionHandler(this, rows);
+    retention = new RetentionHandler(this, rows, preamble::setRule);
 
     load(stored.identity(), stored.time(), stored.parts());
   }

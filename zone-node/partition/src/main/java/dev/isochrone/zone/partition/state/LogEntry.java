@@ -6,6 +6,7 @@ import dev.isochrone.zone.partition.homes.OwnershipCommand;
 import dev.isochrone.zone.partition.loss.LossCommand;
 import dev.isochrone.zone.partition.outbox.OutboxCommand;
 import dev.isochrone.zone.partition.preamble.PreambleCommand;
+import dev.isochrone.zone.partition.retention.RetentionCommand;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import java.util.List;
 
@@ -64,6 +65,8 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
                     || command instanceof OutboxCommand.PeerAcked
                     || command instanceof LossCommand.Started
                     || command instanceof LossCommand.Unverified
+                    || command instanceof RetentionCommand.Detach
+                    || command instanceof RetentionCommand.Clear
                     || command instanceof OwnershipCommand.KeepUndecided
                     || command instanceof OwnershipCommand.FreezeHomes
                     || (command instanceof RowCommand.Remote remote

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.kv;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -24,6 +25,9 @@ public enum ColumnFamily {
    * export, nor be trusted unless it is of the same log position as the metadata.
    */
   DIGESTS(13);
+
+  /** The families whose keys begin with that of a row, and so with the id of a table. */
+  public static final List<ColumnFamily> BY_TABLE = List.of(ROWS, CONFLICTS);
 
   private final int number;
 

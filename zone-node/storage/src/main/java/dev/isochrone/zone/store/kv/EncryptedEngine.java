@@ -43,6 +43,10 @@ public final class EncryptedEngine implements FileEngine {
     Optional<DataKey> key = keys.primary();
     if (key.isEmpty() && batch.changes().stream().anyMatch(EncryptedEngine::hasRow)) {
       keys.noteUse(Keyring.PLAIN);
+    } else if (batch.changes().stream()
+        .map(KvChange::family)
+        .anyMatch(ColumnFamily.BY_TABLE::contains)) {
+      keys.notePlainRowKeys();
     }
     engine.write(key.isEmpty() ? batch : encrypt(batch, key.get()), step);
   }

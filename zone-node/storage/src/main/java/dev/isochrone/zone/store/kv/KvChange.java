@@ -1,7 +1,9 @@
 package dev.isochrone.zone.store.kv;
 
+import com.google.common.primitives.Ints;
 import dev.isochrone.model.bytes.Bytes;
 import java.util.Comparator;
+import java.util.Set;
 
 /** A change in a batch. */
 public sealed interface KvChange {
@@ -20,4 +22,11 @@ public sealed interface KvChange {
 
   /** Deletes a key; no error if it does not exist. */
   record Delete(ColumnFamily family, Bytes key) implements KvChange {}
+
+  /** Whether it changes a row or a conflict record of one of these tables. */
+  default boolean isOfAny(Set<Integer> tables) {
+    return !tables.isEmpty()
+        && ColumnFamily.BY_TABLE.contains(family())
+        && tables.contains(Ints.fromByteArray(key().shared()));
+  }
 }

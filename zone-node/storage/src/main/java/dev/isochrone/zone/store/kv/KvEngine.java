@@ -1,9 +1,14 @@
 package dev.isochrone.zone.store.kv;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.wire.cluster.ReplicaStatus;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Ordered key-value stores, on disk or in memory. {@code KvEngineContract} tests the contract for
@@ -57,6 +62,26 @@ public interface KvEngine extends AutoCloseable {
    */
   default void write(KvBatch batch, Iterable<KvChange> rows, Runnable step) {
     write(batch.with(rows), step);
+  }
+
+  /**
+   * The same transaction also removes all rows and conflict records of these tables, with those
+   * that it would write. No later batch may change these tables.
+   */
+  default void write(
+      KvBatch batch, Iterable<KvChange> rows, Set<Integer> clearedTables, Runnable step) {
+    List<KvChange> changes = Lists.newArrayList(Iterables.concat(rows, batch.changes()));
+    changes.removeIf(change -> change.isOfAny(clearedTables));
+    for (int table : clearedTables) {
+      try (KvSnapshot stored = snapshot()) {
+        for (ColumnFamily family : ColumnFamily.BY_TABLE) {
+          stored
+              .ofTable(family, table, Bytes.EMPTY)
+              .forEachRemaining(entry -> changes.add(new KvChange.Delete(family, entry.key())));
+        }
+      }
+    }
+    write(new KvBatch(batch.emptied(), List.of()).with(changes), step);
   }
 
   /**

@@ -1,6 +1,8 @@
 package dev.isochrone.zone.store.kv;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Streams;
+import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
@@ -50,6 +52,14 @@ public interface KvSnapshot extends AutoCloseable {
    */
   default boolean isInRuns(ColumnFamily family) {
     return false;
+  }
+
+  /** The entries of a table in one of {@link ColumnFamily#BY_TABLE}, from a key on. Lazy. */
+  default Iterator<KvEntry> ofTable(ColumnFamily family, int tableId, Bytes key) {
+    Bytes table = new ByteWriter().u32(tableId).toBytes();
+    return Streams.stream(from(family, Comparators.max(table, key)))
+        .takeWhile(entry -> entry.key().startsWith(table))
+        .iterator();
   }
 
   /** Closes the snapshot. Idempotent. */

@@ -9,6 +9,7 @@ import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.OutboxCodec;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -19,6 +20,8 @@ import dev.isochrone.zone.store.record.SessionCodec;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Computes the batch that brings the engine to the state of a frozen memtable. */
 final class FlushPlan {
@@ -51,6 +54,14 @@ final class FlushPlan {
       }
     }
     return KvBatch.of(changes); // Most changes are already in order, so sorting takes one pass.
+  }
+
+  /** The tables that the memtable's entries have cleared. */
+  static Set<Integer> clearedTables(PartitionMetadata current, Memtable frozen) {
+    return frozen.metadata().parts().rules().values().stream()
+        .filter(rule -> rule.isCleared() && !current.isCleared(rule.tableId()))
+        .map(ActiveRule::tableId)
+        .collect(Collectors.toSet());
   }
 
   /** The changes of rows, which are made as they are read. */

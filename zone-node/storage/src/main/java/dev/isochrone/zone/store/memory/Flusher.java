@@ -292,7 +292,7 @@ public final class Flusher {
       }
       KvBatch batch = FlushPlan.batch(flushedMetadata, frozen, engine);
       Iterable<KvChange> rows = FlushPlan.rows(frozen, pace::step);
-      engine.write(batch, rows, pace::step);
+      engine.write(batch, rows, FlushPlan.clearedTables(flushedMetadata, frozen), pace::step);
       listener.onWritten(Iterables.concat(rows, batch.changes()));
       removeFlushed(frozen);
       frozen.flushed().complete(frozen.metadata().applied());

@@ -13,6 +13,7 @@ import dev.isochrone.zone.store.kv.StoreException.Problem;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -140,6 +141,9 @@ public final class StoreSnapshot implements AutoCloseable {
       throw new IllegalArgumentException("a range by slot can't descend");
     }
     requireOpen();
+    if (metadata.isCleared(range.tableId())) { // Its rows stay until the next flush.
+      return Collections.emptyIterator();
+    }
     List<Iterator<KeyedRow>> newestFirst = new ArrayList<>();
     for (Memtable memtable : Lists.reverse(view.oldestFirst())) {
       newestFirst.addAll(memtable.rows().range(range, direction, entryNumber));

@@ -32,10 +32,26 @@ public record ActiveRule(
    */
   private static final int DROPPED = Integer.MAX_VALUE;
 
+  // The later stages of a dropped table: docs/adr/0140.
+  private static final int DETACHED = DROPPED - 1;
+  private static final int CLEARED = DROPPED - 2;
+
   /** The rule that replaces this one when the table is dropped. */
   public ActiveRule dropped() {
+    return withVersion(DROPPED);
+  }
+
+  public ActiveRule detached() {
+    return withVersion(DETACHED);
+  }
+
+  public ActiveRule cleared() {
+    return withVersion(CLEARED);
+  }
+
+  private ActiveRule withVersion(int version) {
     return new ActiveRule(
-        tableId, DROPPED, homeEpoch, locality, partitioning, policyVersion, policy);
+        tableId, version, homeEpoch, locality, partitioning, policyVersion, policy);
   }
 
   /** The home version at which a relocation last changed the rule; 0 if none has. */
@@ -45,7 +61,17 @@ public record ActiveRule(
 
   /** Whether the table was dropped. */
   public boolean isDropped() {
-    return ruleVersion == DROPPED;
+    return ruleVersion == DROPPED || isDetached();
+  }
+
+  /** Whether apply neither reads nor changes the dropped table's rows and conflict records. */
+  public boolean isDetached() {
+    return ruleVersion == DETACHED || isCleared();
+  }
+
+  /** Whether the rows and conflict records of the detached table are gone. */
+  public boolean isCleared() {
+    return ruleVersion == CLEARED;
   }
 
   /**
@@ -54,6 +80,7 @@ public record ActiveRule(
    */
   public boolean canReplace(ActiveRule current) {
     return ruleVersion > current.ruleVersion
+        && !current.isDropped()
         && locality.isHomed() == current.locality.isHomed()
         && policy.equals(current.policy);
   }

@@ -40,6 +40,12 @@ public record PartitionMetadata(
     return identity.isPresent() && parts.departures().contains(identity.get().self().origin());
   }
 
+  /** See {@link ActiveRule#isCleared}. */
+  public boolean isCleared(int tableId) {
+    ActiveRule rule = parts.rules().get(tableId);
+    return rule != null && rule.isCleared();
+  }
+
   /** Whether the log has all tables, departures and home versions that another log has. */
   public boolean knowsDirectoryOf(PartitionMetadata other) {
     return parts.freeze().homeVersion() >= other.parts.freeze().homeVersion()
@@ -132,6 +138,10 @@ public record PartitionMetadata(
 
     public Parts with(SplitProgress next) {
       return new Parts(cursors, peers, rules, rowCounts, departures, forgotten, freeze, next);
+    }
+
+    public Parts withRules(SortedMap<Integer, ActiveRule> next) {
+      return new Parts(cursors, peers, next, rowCounts, departures, forgotten, freeze, split);
     }
 
     public Parts withPeers(SortedMap<Origin, PeerProgress> next) {

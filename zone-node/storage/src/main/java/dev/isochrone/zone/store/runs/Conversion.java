@@ -52,9 +52,10 @@ final class Conversion {
     List<KvChange> copied = new ArrayList<>();
     Optional<Bytes> rest;
     try (KvSnapshot snapshot = records.snapshot()) {
-      rest = read(snapshot, from, editor, copied);
+      rest = read(WithoutTables.of(snapshot, list.cleared()), from, editor, copied);
     }
-    return new RunList(editor.add(list, RunKeys.entriesOf(copied.iterator())).stacks(), rest);
+    return new RunList(
+        editor.add(list, RunKeys.entriesOf(copied.iterator())).stacks(), rest, list.cleared());
   }
 
   /** Adds entries to a list, and returns the key at which it has stopped. */

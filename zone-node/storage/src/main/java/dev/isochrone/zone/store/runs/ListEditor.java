@@ -62,7 +62,7 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
           position,
           stacks.get(position).with(write(input, (key, bytes) -> key.compareTo(end) < 0), 0));
     }
-    return new RunList(stacks, list.unconverted());
+    return new RunList(stacks, list.unconverted(), list.cleared());
   }
 
   RunList merge(RunList list, MergePolicy.Merge merge) throws IOException {
@@ -84,7 +84,7 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
   }
 
   /** Writes all entries of a range as stacks of one run each. */
-  private List<RunStack> cut(RunList list, Iterator<KvEntry> entries) throws IOException {
+  List<RunStack> cut(RunList list, Iterator<KvEntry> entries) throws IOException {
     long fileBytes = policy.fileBytes(list);
     long sharedBytesMax = policy.sharedBytesMax(list);
     List<RunStack> stacks = new ArrayList<>();

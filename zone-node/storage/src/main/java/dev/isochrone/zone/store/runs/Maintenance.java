@@ -233,11 +233,13 @@ final class Maintenance {
         try (KvSnapshot former = commits.snapshot()) {
           StoreVerifier.verify(former, () -> true);
         }
-        commit(RunList.NONE, Scrub.endedAt(budget.millis()));
+        commit(
+            new RunList(List.of(), RunList.NONE.unconverted(), list.cleared()),
+            Scrub.endedAt(budget.millis()));
         throw new IOException("the converted rows differ from the former ones");
       }
     }
-    commit(new RunList(list.stacks(), Optional.empty()), Scrub.endedAt(budget.millis()));
+    commit(new RunList(list.stacks(), Optional.empty(), Set.of()), Scrub.endedAt(budget.millis()));
   }
 
   /** Does a whole pass at once, and changes nothing. */

@@ -137,7 +137,7 @@ record MergePolicy(long fileBytesMin) {
   }
 
   /** Below this size, the syncs of a merge cost more than its bytes. */
-  private long smallBytes() {
+  long smallBytes() {
     return fileBytesMin / 16;
   }
 

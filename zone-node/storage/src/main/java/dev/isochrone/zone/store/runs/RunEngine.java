@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -89,7 +90,13 @@ final class RunEngine implements FileEngine {
   }
 
   @Override
-  public synchronized void write(KvBatch batch, Iterable<KvChange> rows, Runnable step) {
+  public void write(KvBatch batch, Iterable<KvChange> rows, Runnable step) {
+    write(batch, rows, Set.of(), step);
+  }
+
+  @Override
+  public synchronized void write(
+      KvBatch batch, Iterable<KvChange> rows, Set<Integer> clearedTables, Runnable step) {
     boolean empties = batch.emptied().containsAll(RunKeys.FAMILIES);
     if (!empties && !Collections.disjoint(batch.emptied(), RunKeys.FAMILIES)) {
       throw new IllegalArgumentException("only all of " + RunKeys.FAMILIES + " can be emptied");
@@ -98,11 +105,12 @@ final class RunEngine implements FileEngine {
     if (empties) {
       maintenance.reset();
     }
-    if (!commits.list().equals(RunList.NONE)) {
+    // A cleared table proves that the cluster has the level of runs, even if this node lags.
+    if (!commits.list().equals(RunList.NONE) || !clearedTables.isEmpty()) {
       while (!empties && maintenance.mergeOverdue(step)) {}
-      add(empties ? RunList.EMPTY : commits.list(), batch, rows, step);
+      add(empties ? RunList.EMPTY : commits.list(), batch, rows, clearedTables, step);
     } else if (mayConvert.getAsBoolean() && (empties || !Conversion.hasEntries(records))) {
-      add(RunList.EMPTY, batch, rows, step);
+      add(RunList.EMPTY, batch, rows, clearedTables, step);
     } else {
       records.write(batch, rows, step);
     }
@@ -117,22 +125,30 @@ final class RunEngine implements FileEngine {
     files.requireIntact();
   }
 
-  private void add(RunList list, KvBatch batch, Iterable<KvChange> rows, Runnable step) {
+  private void add(
+      RunList list,
+      KvBatch batch,
+      Iterable<KvChange> rows,
+      Set<Integer> clearedTables,
+      Runnable step) {
     List<KvChange> forRuns = new ArrayList<>();
     List<KvChange> others = new ArrayList<>();
     batch
         .changes()
         .forEach(
             change -> (RunKeys.FAMILIES.contains(change.family()) ? forRuns : others).add(change));
+    Iterable<KvChange> kept =
+        Iterables.filter(Iterables.concat(rows, forRuns), change -> !change.isOfAny(clearedTables));
     Iterator<KvEntry> entries =
         Iterators.transform(
-            RunKeys.entriesOf(Iterables.concat(rows, forRuns).iterator()),
+            RunKeys.entriesOf(kept.iterator()),
             entry -> {
               maintenance.onAdding(entry);
               return entry;
             });
     try {
-      RunList next = new ListEditor(files, policy, step).add(list, entries);
+      ListEditor editor = new ListEditor(files, policy, step);
+      RunList next = editor.add(TableRemoval.apply(list, clearedTables, editor), entries);
       KvBatch forXodus =
           next.isComplete() ? new KvBatch(batch.emptied(), others) : batch.with(rows);
       commits.commit(next, forXodus.with(maintenance.changes()), step);

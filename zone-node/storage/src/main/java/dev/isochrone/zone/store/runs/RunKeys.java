@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.runs;
 
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Range;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
@@ -13,6 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunKeys {
   /** The families that runs keep, in the order of their keys. */
-  static final List<ColumnFamily> FAMILIES = List.of(ColumnFamily.ROWS, ColumnFamily.CONFLICTS);
+  static final List<ColumnFamily> FAMILIES = ColumnFamily.BY_TABLE;
 
   /** Above every key. */
   static final Bytes END = Bytes.wrap(new byte[] {-1});
@@ -57,6 +59,15 @@ final class RunKeys {
   /** The beginning that a key shares with the others of its kind and table. */
   static Bytes tableOf(Bytes key) {
     return key.slice(0, Math.min(key.length(), TABLE_END));
+  }
+
+  /** The keys of a table: a range for each kind. */
+  static List<Range<Bytes>> rangesOf(int table) {
+    Bytes from = new ByteWriter().u32(table).toBytes();
+    Bytes to = new ByteWriter().u32(table + 1).toBytes();
+    return IntStream.of(ColumnFamily.ROWS.number(), TUPLE, ColumnFamily.CONFLICTS.number())
+        .mapToObj(kind -> Range.closedOpen(prefixed(kind, from), prefixed(kind, to)))
+        .toList();
   }
 
   /** The key of the row entry that a tuple entry names. */

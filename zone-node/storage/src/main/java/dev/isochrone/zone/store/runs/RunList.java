@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.runs;
 
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.bytes.ByteReader;
@@ -13,9 +14,11 @@ import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.StoreException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,20 +28,23 @@ import org.jspecify.annotations.Nullable;
  * @param stacks ascending. The first one also has the keys before its own begin
  * @param unconverted present while Xodus still has all rows. The runs then have each change, but
  *     may lack the unchanged entries from this key on
+ * @param cleared tables that readers of Xodus must skip. The end of the conversion frees their
+ *     space
  */
-record RunList(List<RunStack> stacks, Optional<Bytes> unconverted) {
+record RunList(List<RunStack> stacks, Optional<Bytes> unconverted, Set<Integer> cleared) {
   /** The list's key in {@link ColumnFamily#META}. Earlier releases refuse a store that has it. */
   static final Bytes KEY = Bytes.wrap(new byte[] {11});
 
-  static final RunList EMPTY = new RunList(List.of(), Optional.empty());
+  static final RunList EMPTY = new RunList(List.of(), Optional.empty(), Set.of());
 
   /** That of a store which earlier releases can read. It is not stored. */
-  static final RunList NONE = new RunList(List.of(), Optional.of(Bytes.EMPTY));
+  static final RunList NONE = new RunList(List.of(), Optional.of(Bytes.EMPTY), Set.of());
 
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("list of runs", 1);
 
   RunList {
     stacks = List.copyOf(stacks);
+    cleared = unconverted.isEmpty() ? Set.of() : ImmutableSortedSet.copyOf(cleared);
   }
 
   boolean isComplete() {
@@ -58,7 +64,7 @@ record RunList(List<RunStack> stacks, Optional<Bytes> unconverted) {
     List<RunStack> next = new ArrayList<>(stacks);
     next.subList(first, first + count).clear();
     next.addAll(first, others);
-    return new RunList(next, unconverted);
+    return new RunList(next, unconverted, cleared);
   }
 
   /** The position of the stack whose range has a key. */
@@ -121,6 +127,7 @@ record RunList(List<RunStack> stacks, Optional<Bytes> unconverted) {
             stack.runs().forEach(run -> run.description().write(out));
           }
           unconverted.ifPresent(out::bytes);
+          cleared.forEach(out::u32);
         });
   }
 
@@ -134,7 +141,13 @@ record RunList(List<RunStack> stacks, Optional<Bytes> unconverted) {
               stack ->
                   new RunStack(
                       stack.bytes(), stack.list(1, run -> files.open(Run.Description.read(run)))));
-      return new RunList(stacks, in.remaining() == 0 ? Optional.empty() : Optional.of(in.bytes()));
+      Optional<Bytes> unconverted =
+          in.remaining() == 0 ? Optional.empty() : Optional.of(in.bytes());
+      Set<Integer> cleared = new HashSet<>();
+      while (in.remaining() > 0) {
+        cleared.add(in.u32());
+      }
+      return new RunList(stacks, unconverted, cleared);
     } catch (FormatException e) {
       throw StoreException.damaged(ColumnFamily.META, e);
     }

@@ -23,7 +23,7 @@ final class RunSnapshot implements KvSnapshot {
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
   RunSnapshot(KvSnapshot records, RunList list, RunFiles files, Runnable onClose) {
-    this.records = records;
+    this.records = WithoutTables.of(records, list.cleared());
     this.list = list;
     this.files = files;
     this.onClose = onClose;

@@ -31,9 +31,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -86,6 +88,62 @@ class RunEngineTest {
     assertThat(Conversion.hasEntries(records)).isFalse();
     assertThat(bytesOnDisk()).as("no file is left over").isEqualTo(engine.storedBytes());
     engine.close();
+  }
+
+  @ForSeeds(10)
+  void write_clearsTablesAtAnyStageOfAConversion_matchesTheModel(long seed) throws IOException {
+    RandomGenerator random = Samples.random(seed);
+    Set<Integer> gone = new HashSet<>();
+    for (int round = 0; round < 12; round++) {
+      mayConvert = round >= seed % 10;
+      Set<Integer> cleared = (round == 6 || round == 10) ? Set.of(1 + random.nextInt(3)) : Set.of();
+      KvBatch batch =
+          KvBatch.of(
+              batch(random).changes().stream().filter(change -> !change.isOfAny(gone)).toList());
+      gone.addAll(cleared);
+      try (RunEngine engine = open();
+          KvSnapshot before = engine.snapshot();
+          KvSnapshot expected = model.snapshot()) {
+        model.write(batch, List.of(), cleared, () -> {});
+        engine.write(batch, List.of(), cleared, () -> {});
+        for (int i = random.nextInt(4); i > 0 && engine.maintain(() -> {}); i--) {}
+        compare(before, expected, random);
+      }
+    }
+    try (RunEngine engine = open()) {
+      while (engine.maintain(() -> {})) {}
+      try (KvSnapshot last = engine.snapshot()) {
+        compare(last, model.snapshot(), random);
+      }
+      engine.write(KvBatch.of(List.of()), List.of(), Set.of(1, 2, 3), () -> {});
+      assertThat(Conversion.hasEntries(records)).isFalse();
+      assertThat(bytesOnDisk()).isZero();
+    }
+  }
+
+  @Test
+  void write_clearsTables_freesALargeOneAndRewritesNothingForASmallOne() throws IOException {
+    RandomGenerator random = Samples.random(1);
+    mayConvert = true;
+    List<KvChange> changes = new ArrayList<>();
+    IntStream.range(0, ROWS)
+        .filter(n -> key(n).tableId() != 2 || n < 9)
+        .forEach(n -> replace(key(n), bytes(random, 200), random, changes));
+    try (RunEngine engine = open()) {
+      engine.write(KvBatch.of(changes));
+      List<Path> loaded = MoreFiles.listFiles(directory);
+      long bytes = bytesOnDisk();
+
+      engine.write(KvBatch.of(List.of()), List.of(), Set.of(2), () -> {});
+      assertThat(engine.row(key(1), /* caches= */ true)).isEmpty();
+      assertThat(MoreFiles.listFiles(directory)).containsAll(loaded);
+
+      engine.write(KvBatch.of(List.of()), List.of(), Set.of(1), () -> {});
+      assertThat(bytesOnDisk()).isBetween(bytes * 48 / 100, bytes * 52 / 100);
+      assertThat(MoreFiles.listFiles(directory))
+          .filteredOn(file -> !loaded.contains(file))
+          .hasSizeLessThan(5);
+    }
   }
 
   @Test

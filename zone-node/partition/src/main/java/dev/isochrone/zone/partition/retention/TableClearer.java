@@ -1,0 +1,134 @@
+package dev.isochrone.zone.partition.retention;
+
+import com.google.common.collect.Maps;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.zone.partition.Replica;
+import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.PartitionMetadataCodec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+
+/**
+ * Removes the dropped tables of a partition as a whole, while this node leads it: docs/adr/0140. A
+ * table's rule has its stage, so any leader can continue. Not thread-safe.
+ *
+ * <pre>
+ *   stage      rows and conflict records            left by
+ *   dropped    links, splits and merges add some    DETACH_TABLES
+ *   detached   never change; the leader sums them   CLEAR_TABLES, which has their digest
+ *   cleared    go with the next flush               never
+ * </pre>
+ */
+public final class TableClearer {
+  /** Each command costs a flush, so the drops of this time share their commands. */
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  private static final int TABLES_PER_COMMAND_MAX = 2_000;
+  private static final long STEP_BYTES_MAX = 16L << 20;
+
+  private final Replica replica;
+  private final Ticker ticker;
+  private final LongAdder removed;
+
+  private CompletableFuture<?> proposal = CompletableFuture.completedFuture(true);
+  private long nextDetachNanos;
+
+  /** The sum in which the last step has ended, by table id. */
+  private Map<Integer, TableSum> unfinished = Map.of();
+
+  /**
+   * Creates the clearer of a replica.
+   *
+   * @param removed counts removed rows and conflict records
+   */
+  public TableClearer(Replica replica, Ticker ticker, LongAdder removed) {
+    this.replica = replica;
+    this.ticker = ticker;
+    this.removed = removed;
+    this.nextDetachNanos = ticker.nanos();
+  }
+
+  /** Reads a bounded amount, and proposes at most one command. May wait for the disk. */
+  public void step() {
+    if (!proposal.isDone()) {
+      return;
+    }
+    List<Integer> detached = tables(replica.metadata(), TableClearer::awaitsClearing);
+    if (!detached.isEmpty()) {
+      clear(detached);
+    } else if (ticker.nanos() - nextDetachNanos >= 0) {
+      detach(tables(replica.metadata(), rule -> rule.isDropped() && !rule.isDetached()));
+    }
+  }
+
+  private void detach(List<Integer> tables) {
+    if (!tables.isEmpty()) {
+      nextDetachNanos = ticker.nanos() + INTERVAL.toNanos();
+      proposal = replica.propose(new RetentionCommand.Detach(tables));
+    }
+  }
+
+  private void clear(List<Integer> tables) {
+    try (KvSnapshot engine = replica.store().flushed()) {
+      if (PartitionMetadataCodec.isInstalling(engine)) {
+        return;
+      }
+      PartitionMetadata flushed = PartitionMetadataCodec.read(engine);
+      if (tables(flushed, TableClearer::awaitsClearing).equals(tables)) {
+        propose(sum(tables, engine), flushed);
+      } else {
+        replica.store().requestFlush();
+      }
+    }
+  }
+
+  /** Returns the sums that this step completes. */
+  private Map<Integer, TableSum> sum(List<Integer> tables, KvSnapshot engine) {
+    Map<Integer, TableSum> begun = unfinished;
+    unfinished = Map.of();
+    Map<Integer, TableSum> complete = new TreeMap<>();
+    long bytesLeft = STEP_BYTES_MAX;
+    for (int table : tables) {
+      TableSum sum = begun.getOrDefault(table, new TableSum(table));
+      bytesLeft -= sum.advance(engine, bytesLeft);
+      if (!sum.isComplete()) {
+        unfinished = Map.of(table, sum);
+        break;
+      }
+      complete.put(table, sum);
+    }
+    return complete;
+  }
+
+  private void propose(Map<Integer, TableSum> sums, PartitionMetadata flushed) {
+    if (!sums.isEmpty()) {
+      long entries = sums.values().stream().mapToLong(TableSum::entries).sum();
+      proposal =
+          replica
+              .propose(
+                  new RetentionCommand.Clear(
+                      Maps.transformValues(sums, sum -> sum.digest(flushed))))
+              .thenAccept(outcome -> removed.add(outcome instanceof Outcome.Done ? entries : 0));
+    }
+  }
+
+  private static boolean awaitsClearing(ActiveRule rule) {
+    return rule.isDetached() && !rule.isCleared();
+  }
+
+  private static List<Integer> tables(PartitionMetadata metadata, Predicate<ActiveRule> includes) {
+    return metadata.parts().rules().values().stream()
+        .filter(includes)
+        .limit(TABLES_PER_COMMAND_MAX)
+        .map(ActiveRule::tableId)
+        .toList();
+  }
+}

@@ -1,0 +1,94 @@
+package dev.isochrone.zone.partition.retention;
+
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.StoreException;
+import dev.isochrone.zone.store.record.Digest;
+import dev.isochrone.zone.store.record.Keyspace;
+import dev.isochrone.zone.store.record.Keyspaces;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.RowCountKey;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Queue;
+
+/**
+ * Sums the digest of a detached table in steps. The table never changes, so each step may read
+ * another snapshot. A step that throws spoils the sum.
+ */
+final class TableSum {
+  /** An entry takes as long as this many further bytes. */
+  private static final int ENTRY_BYTES = 100;
+
+  private final int tableId;
+  private final Queue<Keyspace> left =
+      new ArrayDeque<>(List.of(Keyspaces.ROWS, Keyspaces.CONFLICTS));
+  private Bytes next = Bytes.EMPTY;
+  private Digest digest = Digest.ZERO;
+  private long entries;
+  private long liveRows;
+
+  TableSum(int tableId) {
+    this.tableId = tableId;
+  }
+
+  /** Reads and verifies the next entries, and returns how many bytes that has cost. */
+  long advance(KvSnapshot engine, long bytesMax) {
+    long bytes = 0;
+    while (!isComplete()) {
+      Iterator<KvEntry> rest = engine.ofTable(left.element().family(), tableId, next);
+      while (rest.hasNext()) {
+        KvEntry entry = rest.next();
+        if (bytes >= bytesMax) {
+          next = entry.key();
+          return bytes;
+        }
+        add(left.element(), entry);
+        bytes += ENTRY_BYTES + entry.key().length() + entry.value().length();
+      }
+      left.remove();
+      next = Bytes.EMPTY;
+    }
+    return bytes;
+  }
+
+  private void add(Keyspace keyspace, KvEntry entry) {
+    try {
+      keyspace.verify(entry);
+      digest = digest.plus(keyspace.digest(entry));
+    } catch (FormatException e) {
+      throw StoreException.damaged(keyspace.family(), e);
+    }
+    entries++;
+    if (keyspace.equals(Keyspaces.ROWS) && !RecordCodec.isTombstone(entry.value())) {
+      liveRows++;
+    }
+  }
+
+  boolean isComplete() {
+    return left.isEmpty();
+  }
+
+  /** The number of rows and conflict records. */
+  long entries() {
+    return entries;
+  }
+
+  /** The complete sum. Fails if rows are missing, because all replicas would adopt the error. */
+  Digest digest(PartitionMetadata metadata) {
+    long expected =
+        RowCountKey.ofTable(metadata.parts().rowCounts(), tableId).values().stream()
+            .mapToLong(Long::longValue)
+            .sum();
+    if (liveRows != expected) {
+      throw new IllegalStateException(
+          "this replica is damaged: it has %s of the %s rows of the dropped table %s"
+              .formatted(liveRows, expected, tableId));
+    }
+    return digest;
+  }
+}

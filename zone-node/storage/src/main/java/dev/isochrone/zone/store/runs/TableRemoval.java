@@ -1,0 +1,81 @@
+package dev.isochrone.zone.store.runs;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.Sets;
+import com.google.common.collect.TreeRangeSet;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.zone.store.kv.KvEntry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Removes whole tables from a list of runs. It reads only a few of their entries.
+ *
+ * <pre>
+ *   share of the tables in a stack   the stack
+ *   nothing                          stays
+ *   everything                       leaves the list
+ *   a few entries                    gets a run with their deletions
+ *   more                             is rewritten from the entries around them
+ * </pre>
+ */
+final class TableRemoval {
+  private TableRemoval() {}
+
+  /** Returns the list without these tables, which the caller commits. */
+  static RunList apply(RunList list, Set<Integer> tables, ListEditor editor) throws IOException {
+    if (tables.isEmpty()) {
+      return list;
+    }
+    RangeSet<Bytes> removed = TreeRangeSet.create();
+    tables.forEach(table -> removed.addAll(RunKeys.rangesOf(table)));
+    List<RunStack> stacks = new ArrayList<>();
+    for (int i = 0; i < list.stacks().size(); i++) {
+      RunList stack = RunList.EMPTY.replace(0, 0, list.stacks().subList(i, i + 1));
+      Range<Bytes> keys = keysOf(list, i);
+      Iterator<KvEntry> going = scan(stack, removed.subRangeSet(keys));
+      Iterator<KvEntry> staying = scan(stack, removed.complement().subRangeSet(keys));
+      if (!going.hasNext()) {
+        stacks.addAll(stack.stacks());
+      } else if (staying.hasNext()) {
+        List<KvEntry> deletions = deleteFirst(going, editor.policy().smallBytes());
+        stacks.addAll(
+            going.hasNext()
+                ? editor.cut(list, staying)
+                : editor.add(stack, deletions.iterator()).stacks());
+      }
+    }
+    return new RunList(stacks, list.unconverted(), Sets.union(list.cleared(), tables));
+  }
+
+  private static Range<Bytes> keysOf(RunList list, int position) {
+    List<RunStack> stacks = list.stacks();
+    return Range.closedOpen(
+        position == 0 ? Bytes.EMPTY : stacks.get(position).from(),
+        position + 1 == stacks.size() ? RunKeys.END : stacks.get(position + 1).from());
+  }
+
+  private static Iterator<KvEntry> scan(RunList list, RangeSet<Bytes> keys) {
+    return Iterators.concat(
+        Iterators.transform(
+            keys.asRanges().iterator(),
+            range ->
+                list.scan(range.lowerEndpoint(), range.upperEndpoint(), ScanDirection.ASCENDING)));
+  }
+
+  private static List<KvEntry> deleteFirst(Iterator<KvEntry> entries, long bytesMax) {
+    List<KvEntry> deletions = new ArrayList<>();
+    for (long bytes = 0; bytes < bytesMax && entries.hasNext(); ) {
+      KvEntry entry = entries.next();
+      deletions.add(new KvEntry(entry.key(), Bytes.EMPTY));
+      bytes += entry.key().length() + entry.value().length();
+    }
+    return deletions;
+  }
+}
