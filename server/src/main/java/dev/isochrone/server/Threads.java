@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
  * never keeps the process alive.
  */
 public final class Threads {
+  /** The size of a pool whose reads wait for the disk, which serves many at once. */
+  public static final int DISK_READERS = 8;
+
   private static final Logger LOG = LoggerFactory.getLogger(Threads.class);
 
   private static final long IDLE_SECONDS_MAX = 10;

@@ -74,7 +74,8 @@ public final class Gateway {
    * @param directory supplies the current directory; called for each request
    * @param sessionIds supplies a new session id on each call, unique among all nodes
    * @param budget limits the writes that wait for their answers
-   * @param historyReads runs reads of the past, which block on the disk; it may reject them
+   * @param historyReads runs reads of the past and of uncached rows, which block on the disk; it
+   *     may reject them
    */
   public Gateway(
       LocalNode localNode,

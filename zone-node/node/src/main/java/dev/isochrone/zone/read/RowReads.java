@@ -52,6 +52,7 @@ public final class RowReads {
   private final RegionReads regionReads;
   private final Moments moments;
   private final PastReads pastReads;
+  private final Executor disk;
 
   public RowReads(
       LocalNode localNode,
@@ -61,7 +62,8 @@ public final class RowReads {
       Answers answers,
       TrafficMeter traffic,
       ResponseBatch responseBatch,
-      Executor historyReads) {
+      Executor disk) {
+    this.disk = disk;
     this.router = router;
     this.replicas = replicas;
     this.replicaStaleness = replicaStaleness;
@@ -81,7 +83,7 @@ public final class RowReads {
             moments,
             localNode.sealer(),
             answers,
-            new HistoryThreads(historyReads));
+            new HistoryThreads(disk));
   }
 
   /** Reads one row with the requested consistency. */
@@ -145,6 +147,7 @@ public final class RowReads {
   public void readAll(List<PendingRead> pendingReads, ReadCallback callback) {
     Directory directory = router.directory();
     List<LeaderRead> waiting = new ArrayList<>();
+    DiskGets fromDisk = new DiskGets(disk, responseBatch, callback);
     for (int i = 0; i < pendingReads.size(); i++) {
       PendingRead pending = withCompleteKey(directory, pendingReads.get(i));
       ReadRequest request = pending.request();
@@ -153,11 +156,20 @@ public final class RowReads {
       if (located instanceof Outcome.Refused<LocatedRow> refused) {
         callback.onResult(i, refused.as());
       } else {
-        Optional<LeaderRead> leaderRead =
-            startRead(i, ((Outcome.Done<LocatedRow>) located).value(), pending, callback);
-        leaderRead.ifPresent(waiting::add);
+        int index = i;
+        LocatedRow row = ((Outcome.Done<LocatedRow>) located).value();
+        if (startsOnDisk(row, request)) {
+          fromDisk.add(
+              index,
+              () ->
+                  startRead(index, row, pending, callback)
+                      .ifPresent(read -> confirm(read, List.of(read), callback)));
+        } else {
+          startRead(index, row, pending, callback).ifPresent(waiting::add);
+        }
       }
     }
+    fromDisk.start();
     // Usually all reads have the same partition and level, so that one round is enough.
     while (!waiting.isEmpty()) {
       LeaderRead first = waiting.get(0);
@@ -165,6 +177,18 @@ public final class RowReads {
       waiting.removeIf(read -> read.canShareRoundWith(first) && round.add(read));
       confirm(first, round, callback);
     }
+  }
+
+  /** Whether a read tries the local copy without a confirmation, and that needs the disk. */
+  private boolean startsOnDisk(LocatedRow row, ReadRequest request) {
+    return switch (request.levelFor(row.table()).consistency()) {
+      case EVENTUAL, BOUNDED_STALENESS, SESSION ->
+          replicas
+              .findReadable(row.partition().id())
+              .filter(replica -> replica.store().needsDisk(row.place().key()))
+              .isPresent();
+      default -> false;
+    };
   }
 
   private PendingRead withCompleteKey(Directory directory, PendingRead read) {
@@ -190,10 +214,19 @@ public final class RowReads {
         first
             .replica()
             .confirmLeadership(first.level())
-            .thenAccept(
-                refusal ->
-                    responseBatch.run(
-                        () -> round.forEach(read -> serveDecided(read, refusal, callback))));
+            .thenAccept(refusal -> responseBatch.run(() -> serveAll(round, refusal, callback)));
+  }
+
+  private void serveAll(List<LeaderRead> round, Optional<Refusal> refusal, ReadCallback callback) {
+    DiskGets fromDisk = new DiskGets(disk, responseBatch, callback);
+    for (LeaderRead read : round) {
+      if (refusal.isEmpty() && read.replica().store().needsDisk(read.row().place().key())) {
+        fromDisk.add(read.index(), () -> serveDecided(read, refusal, callback));
+      } else {
+        serveDecided(read, refusal, callback);
+      }
+    }
+    fromDisk.start();
   }
 
   /** Waits for a prepare that writes the row, because other partitions may show its commit. */

@@ -27,7 +27,7 @@ public record ScanLimits(
     int examinedRowsMax) {
 
   public static final ScanLimits DEFAULT =
-      new ScanLimits(64, 2, Duration.ofMinutes(1), 1_000, 1 << 20, 20_000);
+      new ScanLimits(64, 4, Duration.ofMinutes(1), 1_000, 1 << 20, 20_000);
 
   public ScanLimits {
     if (openMax < 1

@@ -24,11 +24,13 @@
  * <h2>Before the commit</h2>
  *
  * <p>The coordinator reads from leaders at one time, the snapshot, and remembers the version of
- * each row and a digest of each range ({@code Reads}). With READ COMMITTED, reads without locks
- * have snapshots of their own, and are validated only on request. Writes wait in the {@code
- * WriteBuffer}. A row lock is only in its leader's memory. It makes other writers wait instead of
- * fail, but safety does not depend on it: if the lock is lost and the row changes, the commit
- * fails. A new leader collects the locks from their coordinators ({@code LockRecovery}).
+ * each row and a digest of each range ({@code Reads}). Of a range that it reads in the order of
+ * keys ({@code OrderedScan}), it remembers only the part that its pages covered. With READ
+ * COMMITTED, reads without locks have snapshots of their own, and are validated only on request.
+ * Writes wait in the {@code WriteBuffer}. A row lock is only in its leader's memory. It makes other
+ * writers wait instead of fail, but safety does not depend on it: if the lock is lost and the row
+ * changes, the commit fails. A new leader collects the locks from their coordinators ({@code
+ * LockRecovery}).
  *
  * <h2>The commit</h2>
  *

@@ -62,7 +62,6 @@ import dev.isochrone.zone.store.history.HistoryConfig;
 import dev.isochrone.zone.store.history.IndexCache;
 import dev.isochrone.zone.store.history.MemoryHistoryFiles;
 import dev.isochrone.zone.store.history.TableWindows;
-import dev.isochrone.zone.store.kv.MemoryEngine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,6 +92,7 @@ public final class GatewayFixture implements AutoCloseable {
 
   final SingleMemberGroup.Settings group = new SingleMemberGroup.Settings();
   final RecordingForwarder forwarder = new RecordingForwarder();
+  final ColdEngine engine = new ColdEngine();
   final PartitionReplica replica;
   public final Gateway gateway;
   boolean isDiskFull;
@@ -302,7 +302,7 @@ public final class GatewayFixture implements AutoCloseable {
   private PartitionReplica openReplica() throws IOException {
     PartitionStore store =
         PartitionStore.open(
-            new MemoryEngine(),
+            engine,
             new HistoryConfig(
                 new MemoryHistoryFiles(),
                 Keyring.of(),

@@ -285,6 +285,11 @@ public final class PartitionStore implements AutoCloseable {
     }
   }
 
+  /** Whether {@link #newest} is likely to read a file. Never blocks. */
+  public boolean needsDisk(StoredKey key) {
+    return source.view().newest(key) == null && engine.needsDisk(key);
+  }
+
   /**
    * Takes a snapshot of all rows after the last completed entry. Waits for the entry that is being
    * applied, so the apply thread and event loops must not call it.

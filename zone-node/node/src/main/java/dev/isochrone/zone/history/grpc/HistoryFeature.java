@@ -50,13 +50,16 @@ public record HistoryFeature(
     Supplier<String> requestIds,
     RowViews views)
     implements NodeFeature {
-  private static final int THREADS = 4;
+
   private static final int WAITING_MAX = 4_096;
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
-  /** The threads that read and purge history, so that no event loop waits for the disk. */
+  /**
+   * The threads that read uncached rows, and read and purge history, so that no event loop waits
+   * for the disk.
+   */
   public static ExecutorService newThreads(NodeId node) {
-    return Threads.workers("history-reads-" + node, THREADS, WAITING_MAX);
+    return Threads.workers("history-reads-" + node, Threads.DISK_READERS, WAITING_MAX);
   }
 
   @Override

@@ -50,8 +50,12 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
     this.node = node;
     this.leaders = new PartitionLeaders(node.directory(), node.self().id());
     this.timer = Threads.scheduler("pauses-" + node.self().id());
-    this.disk = Threads.worker("snapshots-" + node.self().id(), TransactionLimits.OPEN_MAX);
-    this.spills = Threads.worker("spills-" + node.self().id(), 2 * TransactionLimits.OPEN_MAX);
+    this.disk =
+        Threads.workers(
+            "snapshots-" + node.self().id(), Threads.DISK_READERS, TransactionLimits.OPEN_MAX);
+    this.spills =
+        Threads.workers(
+            "spills-" + node.self().id(), Threads.DISK_READERS, 2 * TransactionLimits.OPEN_MAX);
   }
 
   @Override

@@ -52,7 +52,7 @@ import java.util.Set;
 public record SnapshotReads(
     Homes homes, LocalReplicas replicas, TransactionEnvironment environment) {
 
-  /** More rows are read on the disk thread, because the apply thread may be the caller. */
+  /** More rows are read on a disk thread, because the apply thread may be the caller. */
   private static final int KEYS_AT_ONCE_MAX = 16;
 
   /** A scan passes rows of other homes, so this bounds its time. */
@@ -243,11 +243,12 @@ public record SnapshotReads(
   }
 
   /**
-   * Most rows have not changed since the snapshot, so their newest versions need no other thread.
+   * Most rows have not changed since the snapshot, so their newest versions need no other thread if
+   * they are in memory.
    */
   private Step<Reply> get(PartitionReplica leader, List<StoredKey> keys, View view)
       throws RefusedException {
-    if (keys.size() <= KEYS_AT_ONCE_MAX) {
+    if (keys.size() <= KEYS_AT_ONCE_MAX && keys.stream().noneMatch(leader.store()::needsDisk)) {
       List<KeyedRow> newest = rows(leader, keys, HlcTimestamp.MAX);
       if (newest.stream().noneMatch(each -> each.row().time().isAfter(view.at()))) {
         return Step.done(view.reply(newest));

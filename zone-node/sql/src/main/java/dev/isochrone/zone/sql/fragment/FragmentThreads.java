@@ -21,6 +21,9 @@ import java.util.function.Supplier;
 public final class FragmentThreads implements Executor, AutoCloseable {
   static final int COUNT = Runtime.getRuntime().availableProcessors();
 
+  /** Even on one processor, a page that waits for the disk must not hold up all others. */
+  private static final int THREADS_MIN = 2;
+
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
   private static final ThreadMXBean CLOCKS = ManagementFactory.getThreadMXBean();
   private static final int REST_PER_WAIT = 8;
@@ -40,7 +43,10 @@ public final class FragmentThreads implements Executor, AutoCloseable {
     this.node = node;
     this.replicas = replicas;
     this.threads =
-        Threads.workers("fragments-" + node.self().id(), COUNT, TransactionLimits.OPEN_MAX);
+        Threads.workers(
+            "fragments-" + node.self().id(),
+            Math.max(COUNT, THREADS_MIN),
+            TransactionLimits.OPEN_MAX);
   }
 
   @Override

@@ -38,6 +38,13 @@ public interface KvEngine extends AutoCloseable {
   }
 
   /**
+   * Whether {@link #row} is likely to read a file. False if the engine can't tell. Never blocks.
+   */
+  default boolean needsDisk(StoredKey key) {
+    return false;
+  }
+
+  /**
    * Writes the batch atomically. On return it survives a power loss. May block on the disk.
    *
    * @throws StoreException if the batch could not be written or synced. It is then unknown whether

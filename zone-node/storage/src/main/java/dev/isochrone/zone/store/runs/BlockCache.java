@@ -43,6 +43,11 @@ final class BlockCache {
     return blocks.getIfPresent(new Place(run, handle.offset()));
   }
 
+  /** Unlike {@link #find}, it counts neither as a hit nor as a use. */
+  boolean contains(long run, BlockHandle handle) {
+    return blocks.asMap().containsKey(new Place(run, handle.offset()));
+  }
+
   void add(long run, BlockHandle handle, Block block) {
     blocks.put(new Place(run, handle.offset()), block);
   }

@@ -97,6 +97,29 @@ final class Run {
     return data.key(position).equals(key) ? data.value(position) : null;
   }
 
+  /** Where a get finds its answer. */
+  enum Location {
+    ABSENT,
+    CACHE,
+    FILE
+  }
+
+  /** Follows the path of {@link #get} as far as it is cached. */
+  Location locate(Bytes key, long hash) {
+    int number = root.seek(key);
+    if (number == root.size()) {
+      return Location.ABSENT;
+    }
+    Section section = sections.get(number);
+    if (section == null) {
+      return Location.FILE;
+    } else if (!section.filter().mayContain(hash)) {
+      return Location.ABSENT;
+    }
+    BlockHandle data = childOf(section.index(), section.index().seek(key));
+    return files.cache().contains(number(), data) ? Location.CACHE : Location.FILE;
+  }
+
   /** The entries at or above the bound if ascending, and those below it if descending. Lazy. */
   Iterator<KvEntry> scan(Bytes bound, ScanDirection direction) {
     return new Scan(bound, direction);

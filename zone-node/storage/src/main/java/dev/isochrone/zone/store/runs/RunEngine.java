@@ -80,6 +80,12 @@ final class RunEngine implements FileEngine {
   }
 
   @Override
+  public boolean needsDisk(StoredKey key) {
+    RunList list = commits.list();
+    return list.isComplete() && list.needsDisk(RunKeys.of(ColumnFamily.ROWS, key.bytes()));
+  }
+
+  @Override
   public void write(KvBatch batch) {
     write(batch, () -> {});
   }

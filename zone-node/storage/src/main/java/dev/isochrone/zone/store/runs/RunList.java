@@ -90,6 +90,10 @@ record RunList(List<RunStack> stacks, Optional<Bytes> unconverted, Set<Integer> 
     return stacks.isEmpty() ? Optional.empty() : stacks.get(positionOf(key)).get(key, caches);
   }
 
+  boolean needsDisk(Bytes key) {
+    return !stacks.isEmpty() && stacks.get(positionOf(key)).needsDisk(key);
+  }
+
   /** The entries at or above {@code from} and below {@code to}. Lazy. */
   Iterator<KvEntry> scan(Bytes from, Bytes to, ScanDirection direction) {
     if (stacks.isEmpty() || from.compareTo(to) >= 0) {

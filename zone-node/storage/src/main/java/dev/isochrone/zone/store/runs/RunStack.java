@@ -49,6 +49,18 @@ record RunStack(Bytes from, List<Run> runs) {
     return Optional.empty();
   }
 
+  /** Whether {@link #get} would read a file, unless a filter errs. */
+  boolean needsDisk(Bytes key) {
+    long hash = BloomFilter.hash(key);
+    for (Run run : runs) {
+      Run.Location location = run.locate(key, hash);
+      if (location != Run.Location.ABSENT) {
+        return location == Run.Location.FILE;
+      }
+    }
+    return false;
+  }
+
   /** The newest entry of each key, including deletions; see {@link Run#scan}. */
   Iterator<KvEntry> scan(Bytes bound, ScanDirection direction) {
     return MergingIterator.of(

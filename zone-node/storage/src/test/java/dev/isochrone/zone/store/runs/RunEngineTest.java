@@ -168,6 +168,25 @@ class RunEngineTest {
   }
 
   @Test
+  void needsDisk_beforeEachGet_predictsItsMisses() {
+    RandomGenerator random = Samples.random(1);
+    mayConvert = true;
+    try (RunEngine engine = open()) {
+      List<KvChange> changes = new ArrayList<>();
+      IntStream.range(0, 100).forEach(n -> replace(key(n), bytes(random, 500), random, changes));
+      engine.write(KvBatch.of(changes));
+      assertThat(engine.needsDisk(key(1))).isTrue();
+
+      for (int n = 0; n < 100; n++) {
+        long misses = engine.cacheCounts().misses();
+        boolean needsDisk = engine.needsDisk(key(n));
+        assertThat(engine.row(key(n), /* caches= */ true)).isPresent();
+        assertThat(needsDisk).isEqualTo(engine.cacheCounts().misses() > misses);
+      }
+    }
+  }
+
+  @Test
   void scan_runOfManySections_beginsAtEveryBoundInBothDirections() throws IOException {
     List<KvEntry> entries =
         IntStream.range(0, 9_000).mapToObj(n -> new KvEntry(number(2 * n + 1), number(n))).toList();
