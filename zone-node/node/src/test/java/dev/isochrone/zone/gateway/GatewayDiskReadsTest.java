@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.zone.history.grpc.HistoryFeature;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.store.kv.StoreException;
@@ -28,6 +30,7 @@ class GatewayDiskReadsTest {
     ExecutorService threads = HistoryFeature.newThreads(TwoRegions.SELF);
     var begun = new CompletableFuture<Boolean>();
     var released = new CompletableFuture<Boolean>();
+    RequestHeader header = header().withSessionToken(SessionToken.empty(TwoRegions.CLUSTER));
     Thread caller = Thread.currentThread();
     try (GatewayFixture node = GatewayFixture.open()) {
       node.historyReads = threads;
@@ -38,11 +41,11 @@ class GatewayDiskReadsTest {
             released.join();
           });
       node.engine.diskReads.add(() -> {});
-      var held = node.read("FR/1", level, header());
+      var held = node.read("FR/1", level, header);
       assertThat(begun).succeedsWithin(DEADLINE);
       assertThat(held).isNotDone();
 
-      assertThat(node.read("FR/2", level, header()))
+      assertThat(node.read("FR/2", level, header))
           .succeedsWithin(DEADLINE)
           .isInstanceOf(Outcome.Done.class);
       released.complete(true);

@@ -463,9 +463,7 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public boolean canScanInOrder(TableSpec table) {
-    return FormatFeature.ORDERED_READS.isOn(context.node().formatLevel())
-        && isStrong()
-        && table.attributes().isTransactional();
+    return FormatFeature.ORDERED_READS.isOn(context.node().formatLevel());
   }
 
   @Override
@@ -476,6 +474,9 @@ final class NodeTransaction implements StoreTransaction {
     }
     grants.scan(table, wanted, guard, options.level());
     List<ScanRange> ranges = possible(table, wanted);
+    if (isPlainRead(table)) {
+      return plain.scanInOrder(table, ranges, order, chosenLevel());
+    }
     Transaction.View view = view(table, guard);
     var scan =
         new OrderedScan(

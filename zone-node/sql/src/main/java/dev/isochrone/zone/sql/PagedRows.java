@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The rows of a scan, read page by page. It holds nothing open, so it needs no close. */
 final class PagedRows extends AbstractIterator<Row> {
   /** Pages begin small, because a query with a limit may need no more. */
-  private static final int FIRST_PAGE_ROWS = 256;
+  static final int FIRST_PAGE_ROWS = 256;
 
   /** Reads pages. */
   @FunctionalInterface
@@ -24,6 +24,7 @@ final class PagedRows extends AbstractIterator<Row> {
   /** Some rows, and the token of the next page; it is empty at the end. */
   record Page(List<Row> rows, Bytes resume) {}
 
+  private final int firstPageRows;
   private final Source source;
   private Iterator<Row> rows = Collections.emptyIterator();
   private Bytes resume = Bytes.EMPTY;
@@ -31,13 +32,18 @@ final class PagedRows extends AbstractIterator<Row> {
   private int count;
 
   PagedRows(Source source) {
+    this(FIRST_PAGE_ROWS, source);
+  }
+
+  PagedRows(int firstPageRows, Source source) {
+    this.firstPageRows = firstPageRows;
     this.source = source;
   }
 
   @Override
   protected @Nullable Row computeNext() {
     while (!rows.hasNext() && hasNextPage) {
-      Page page = source.read(resume, Math.max(FIRST_PAGE_ROWS, 4 * count));
+      Page page = source.read(resume, Math.max(firstPageRows, 4 * count));
       count = Math.min(count + page.rows().size(), TransactionLimits.ROWS_PER_STATEMENT_MAX);
       rows = page.rows().iterator();
       resume = page.resume();

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql;
 
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
@@ -33,6 +34,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.store.Traffic;
 import dev.isochrone.zone.routing.Moments;
@@ -114,7 +116,7 @@ final class PlainRows {
   }
 
   private HlcTimestamp safeTime(TableSpec table, ScanRange range) {
-    return page(table, range, ReadLevel.SNAPSHOT, Bytes.EMPTY, 1).header().at();
+    return page(table, range, ReadLevel.SNAPSHOT, Optional.empty(), Bytes.EMPTY, 1).header().at();
   }
 
   /** The first rows of the local copy, without those that have siblings. */
@@ -227,6 +229,35 @@ final class PlainRows {
 
   /** Scans a range. An empty level is the table's default, but with the connection's writes. */
   Iterator<Row> scan(TableSpec table, ScanRange range, Optional<ReadLevel> wanted) {
+    return new PagedRows(pages(table, range, wanted, Optional.empty()));
+  }
+
+  /** The same for disjoint ranges, in the order of their keys. */
+  Iterator<Row> scanInOrder(
+      TableSpec table,
+      List<ScanRange> ranges,
+      StoreTransaction.Order order,
+      Optional<ReadLevel> wanted) {
+    int rowsExpected = Math.min(order.rowsExpected(), PagedRows.FIRST_PAGE_ROWS);
+    return Iterators.mergeSorted(
+        Lists.transform(
+            ranges,
+            range ->
+                new PagedRows(
+                    1 + rowsExpected / ranges.size(),
+                    pages(
+                        table,
+                        range,
+                        wanted,
+                        Optional.of(new ScanRequest.Order(order.direction()))))),
+        order.comparator());
+  }
+
+  private PagedRows.Source pages(
+      TableSpec table,
+      ScanRange range,
+      Optional<ReadLevel> wanted,
+      Optional<ScanRequest.Order> order) {
     boolean isInPartitionKey =
         range.prefix().filter(key -> key.parts().size() >= table.partitionKeyColumns()).isPresent();
     ReadLevel byDefault = ReadLevel.ofScan(table, isInPartitionKey);
@@ -238,24 +269,29 @@ final class PlainRows {
                 byDefault.equals(ReadLevel.EVENTUAL) && hasWritten
                     ? ReadLevel.of(Consistency.SESSION)
                     : byDefault);
-    return new PagedRows(
-        (resume, rowsMax) -> {
-          ScanPage<ScannedRow> page = page(table, range, level, resume, rowsMax);
-          return new PagedRows.Page(Lists.transform(page.rows(), PlainRows::row), page.resume());
-        });
+    return (resume, rowsMax) -> {
+      ScanPage<ScannedRow> page = page(table, range, level, order, resume, rowsMax);
+      return new PagedRows.Page(Lists.transform(page.rows(), PlainRows::row), page.resume());
+    };
   }
 
   private ScanPage<ScannedRow> page(
-      TableSpec table, ScanRange range, ReadLevel level, Bytes resume, int rowsMax) {
+      TableSpec table,
+      ScanRange range,
+      ReadLevel level,
+      Optional<ScanRequest.Order> order,
+      Bytes resume,
+      int rowsMax) {
     context.requireCurrent(table);
     ScanRequest request =
         new ScanRequest(
-            header(Optional.of(level)),
-            table.name(),
-            range,
-            Optional.of(level),
-            new ScanRequest.Limits(rowsMax, 0),
-            token(resume));
+                header(Optional.of(level)),
+                table.name(),
+                range,
+                Optional.of(level),
+                new ScanRequest.Limits(rowsMax, 0),
+                token(resume))
+            .withOrder(order);
     long start = waiter.ticker().nanos();
     ScanPage<ScannedRow> page =
         SqlErrors.valueOf(waiter.repeat(deadline -> context.scans().apply(request)));

@@ -7,7 +7,6 @@ import com.google.common.primitives.Ints;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
@@ -34,11 +33,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,21 +152,13 @@ public final class OrderedScan {
       var range = new OrderedSource.Range(sources.size(), skippedBytes, request.direction());
       // Within a partition key both orders agree. That by slot is cheaper, but stores only ascend
       // it.
-      StoredKeyRange byTuple = byTuple(table.id(), bounds);
+      StoredKeyRange byTuple = bounds.byTuple(table.id());
       StoredKeyRange cheapest = location.partitionKey().isPresent() ? location.keys() : byTuple;
       StoredKeyRange stored = request.direction() == ScanDirection.ASCENDING ? cheapest : byTuple;
       homes.forEach(home -> sources.add(Stored.of(range, home.origin(), location, stored)));
       sources.add(Written.of(range, cheapest, statements.writes()));
     }
     return sources;
-  }
-
-  private static StoredKeyRange byTuple(int tableId, ScanRange range) {
-    Function<Optional<Key>, StoredKeyRange> startingWith =
-        key -> StoredKeyRange.ofTuples(tableId, key.map(KeyTuple::encode).orElse(Bytes.EMPTY));
-    StoredKeyRange keys =
-        startingWith.apply(range.prefix()).atOrAbove(startingWith.apply(range.from()).from());
-    return range.to().isEmpty() ? keys : keys.below(startingWith.apply(range.to()).from());
   }
 
   private void route(List<OrderedSource> sources, Routes routes) throws RefusedException {
