@@ -140,6 +140,12 @@ class DecodersTest {
         return ResumeToken.decode(bytes).encode();
       }
     },
+    RESUME_TOKEN_AFTER_A_KEY("resume-token-key.hex") {
+      @Override
+      Bytes decodeAndEncode(Bytes bytes) throws FormatException {
+        return ResumeToken.decode(bytes).encode();
+      }
+    },
     RESUME_TOKEN_AT_A_SLOT("resume-token-slot.hex") {
       @Override
       Bytes decodeAndEncode(Bytes bytes) throws FormatException {

@@ -5,8 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.RowScan;
+import dev.isochrone.client.ScanOptions;
 import dev.isochrone.client.Table;
+import dev.isochrone.client.Transaction;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyText;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.conformance.CaseFile;
 import dev.isochrone.sql.conformance.GeneratedStatements;
@@ -18,6 +29,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -74,6 +86,50 @@ class NodeConformanceTest {
       List<String> mismatches =
           CaseFile.read(path).mismatches(sql.connection(), CaseFile.Case::ours);
       assertThat(mismatches).withFailMessage(() -> String.join("\n", mismatches)).isEmpty();
+    }
+  }
+
+  @Test
+  void scanInOrder_inJavaAndTheCommandLine_followsThePrimaryKey() throws Exception {
+    try (Sql sql = cluster.connectSql(Cluster.EU);
+        IsochroneClient client = cluster.connect(Cluster.EU)) {
+      sql.run("CREATE TABLE t (id bigserial PRIMARY KEY)");
+      sql.run("INSERT INTO t SELECT generate_series(1, 40)");
+      Table table = client.table("t");
+      ScanOptions up = ScanOptions.DEFAULT.withPageSize(2).inOrder(ScanDirection.ASCENDING);
+      ScanOptions down = up.inOrder(ScanDirection.DESCENDING);
+      ScanRange range = ScanRange.ALL.from(Key.of(8L)).to(Key.of(13L));
+
+      for (ReadLevel level :
+          List.of(
+              ReadLevel.of(Consistency.STRONG),
+              ReadLevel.asOf(Cluster.now()),
+              ReadLevel.EVENTUAL)) {
+        assertThat(keys(table.scan(range, up.withLevel(level)))).isEqualTo("8 9 10 11 12");
+        assertThat(keys(table.scan(ScanRange.ALL, down.withLevel(level).withLimit(3))))
+            .isEqualTo("40 39 38");
+      }
+      try (Transaction transaction = client.begin()) {
+        for (long id = 3; id < 40; id++) {
+          transaction.delete(table, new KeyForm.Typed(Key.of(id)));
+        }
+        transaction.put(table, new KeyForm.Typed(Key.of(50L)), Document.EMPTY);
+        assertThat(keys(transaction.scan(table, ScanRange.ALL, down))).isEqualTo("50 40 2 1");
+        assertThat(keys(transaction.scan(table, ScanRange.ALL, up))).isEqualTo("1 2 40 50");
+      }
+      assertThat(
+              cluster.run(Cluster.EU, "scan t --order desc --to 11 --limit 2", any -> {}).output())
+          .matches("10 .*\n9 .*\n2 rows.*--resume .*\n");
+    }
+  }
+
+  private static String keys(RowScan scan) throws RefusedException {
+    try (scan) {
+      StringJoiner keys = new StringJoiner(" ");
+      for (var row = scan.next(); row.isPresent(); row = scan.next()) {
+        keys.add(KeyText.format(row.get().key()));
+      }
+      return keys.toString();
     }
   }
 

@@ -4,6 +4,8 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.scan.ResumeToken;
 import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.placement.Layout;
@@ -17,6 +19,11 @@ import java.util.Optional;
  * @param whole has its level, and its moment if it reads the past
  */
 public record ScanParts(ScanRequest whole, int tableId, List<ScanRequest.Part> parts) {
+  public static final Refusal NEEDS_UPGRADE =
+      Refusal.of(
+          RefusalCode.NOT_SUPPORTED,
+          "a scan in the order of keys needs format level 4. Upgrade all servers, then run 'isochrone upgrade finalize'");
+
   static ScanParts of(LocatedScan scan, Layout layout) {
     int tableId = scan.table().id();
     return new ScanParts(

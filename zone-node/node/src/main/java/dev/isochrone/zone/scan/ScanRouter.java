@@ -109,8 +109,7 @@ final class ScanRouter {
     }
     return request.order().isPresent()
             && !FormatFeature.ORDERED_READS.isOn(context.formatLevel().getAsInt())
-        ? notSupported(
-            "a scan in the order of keys needs format level 4. Upgrade all servers, then run 'isochrone upgrade finalize'")
+        ? Optional.of(ScanParts.NEEDS_UPGRADE)
         : Optional.empty();
   }
 

@@ -346,7 +346,7 @@ public final class Transaction {
    */
   public CompletableFuture<Outcome<Page>> scan(
       TableName table, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline) {
-    View view = resume.isEmpty() ? newView() : lastView;
+    View view = viewOfPage(resume);
     Statements scan = view.statements;
     return readPage(
         view, deadline, () -> scan.scan(scan.table(table), range, resume, rowsMax, deadline));
@@ -358,6 +358,11 @@ public final class Transaction {
     Statements scan = view.statements;
     return readPage(
         view, deadline, () -> scan.scan(scan.current(table), range, resume, rowsMax, deadline));
+  }
+
+  /** The pages of a scan share their view. */
+  View viewOfPage(Bytes resume) {
+    return resume.isEmpty() ? newView() : lastView;
   }
 
   private CompletableFuture<Outcome<Page>> readPage(

@@ -12,6 +12,7 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -31,6 +32,7 @@ import dev.isochrone.wire.KeyWire;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.RefusalWire;
 import dev.isochrone.wire.RequestWire;
+import dev.isochrone.wire.ScanOrderWire;
 import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.TransactionWire;
 import dev.isochrone.zone.feature.NodeParts;
@@ -40,6 +42,7 @@ import dev.isochrone.zone.routing.RowViews;
 import dev.isochrone.zone.routing.ShownRows;
 import dev.isochrone.zone.routing.TableLookup;
 import dev.isochrone.zone.transaction.coordinator.Coordinator;
+import dev.isochrone.zone.transaction.coordinator.OrderedPage;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.coordinator.Transaction.RowName;
 import java.time.Duration;
@@ -194,10 +197,11 @@ final class StatementRunner {
         return switch (statement.getStatementCase()) {
           case BEGIN -> begin(statement.getBegin());
           case GET -> get(statement.getGet());
-          case SCAN -> scan(statement.getScan());
+          case SCAN -> scan(statement.getScan(), Optional.empty());
           case SCAN_IN_ORDER ->
-              throw Refusal.of(RefusalCode.NOT_SUPPORTED, "a transaction can't scan in order")
-                  .asException();
+              scan(
+                  statement.getScanInOrder().getScan(),
+                  Optional.of(ScanOrderWire.direction(statement.getScanInOrder().getDescending())));
           case LOOKUP -> lookUp(statement.getLookup());
           case PUT -> put(statement.getPut());
           case DELETE -> delete(statement.getDelete());
@@ -289,16 +293,20 @@ final class StatementRunner {
           .thenApply(outcome -> outcome.map(read -> toResult(read).build()));
     }
 
-    private CompletableFuture<Outcome<StatementResult>> scan(Statement.Scan scan)
-        throws RefusedException {
+    private CompletableFuture<Outcome<StatementResult>> scan(
+        Statement.Scan scan, Optional<ScanDirection> order) throws RefusedException {
       ScanRequest plain =
           ScanWire.fromProto(TransactionWire.toPlainScan(scan), () -> "scan").orThrow();
       Bytes resume = ProtoBytes.fromProto(scan.getResumeToken());
       ShownRows shown = shownRows(plain.table());
       int pageRows = shown.pageRows(plain.limits().pageRows());
-      return begun()
-          .scan(plain.table(), plain.range(), resume, pageRows, deadline)
-          .thenApply(
+      CompletableFuture<Outcome<Transaction.Page>> read =
+          order.isPresent()
+              ? new OrderedPage(
+                      begun(), plain.table(), plain.range(), order.get(), resume, pageRows)
+                  .read(deadline)
+              : begun().scan(plain.table(), plain.range(), resume, pageRows, deadline);
+      return read.thenApply(
               outcome ->
                   shown.show(
                       outcome,
