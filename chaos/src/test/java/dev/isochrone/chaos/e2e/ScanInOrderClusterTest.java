@@ -76,7 +76,7 @@ class ScanInOrderClusterTest {
       ThreeRegionCluster.await().until(cluster::hasLeaders);
       List<String> nodes = addresses(cluster, EU);
       create(nodes.get(0), "carts --policy lww");
-      create(nodes.get(0), "orders --home eu-west --copies eu-west");
+      create(nodes.get(0), "orders --by-hash eu-west=1 --copies none");
       try (var client =
           IsochroneClient.connect(
               ClientConfig.forEndpoints(nodes.get(0)).withTimeout(Duration.ofMinutes(1)))) {

@@ -15,7 +15,8 @@ public record Filter(Node input, List<Scalar> scalars) implements Stage {
 
   @Override
   public Cursor open(Execution run) {
-    return Cursors.where(input.open(run), () -> run.holds(scalars));
+    Rescans rescans = run.once(this, () -> new Rescans(input, scalars, run));
+    return rescans.findHashed().orElseGet(() -> rescans.filter(input.open(run)));
   }
 
   @Override

@@ -25,6 +25,19 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
   /** Spreads the hash codes of small numbers: 2^32 divided by the golden ratio. */
   private static final int SPREAD = 0x9E3779B9;
 
+  /** Collects the rows that pass through the slots. */
+  record Builder(RowIndex.Builder rows, List<ValueSlot> slots, List<Scalar> keys) {
+    void add(Execution run) {
+      rows.add(
+          hash(keys, run.evaluate(keys)),
+          ValueCodec.writeRow(new ByteWriter(), run.evaluate(slots)).toBytes());
+    }
+
+    HashTable build() {
+      return new HashTable(rows.build(), slots, keys);
+    }
+  }
+
   /** Takes all rows of a cursor. */
   public static HashTable build(
       Node.Cursor input,
@@ -32,13 +45,11 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
       List<Scalar> keys,
       Execution run,
       Memory.Account memory) {
-    RowIndex.Builder rows = new RowIndex.Builder(memory);
+    Builder table = new Builder(new RowIndex.Builder(memory, Long.MAX_VALUE), slots, keys);
     while (input.next()) {
-      rows.add(
-          hash(keys, run.evaluate(keys)),
-          ValueCodec.writeRow(new ByteWriter(), run.evaluate(slots)).toBytes());
+      table.add(run);
     }
-    return new HashTable(rows.build(), slots, keys);
+    return table.build();
   }
 
   /** The rows whose keys equal these values. Null equals nothing. */

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,11 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
   public Cursor open(Execution run) {
     Progress progress = run.once(this, Progress::new);
     if (!progress.isHashed) {
+      Rescans rescans = run.once(progress, () -> new Rescans(scan, conditions, run));
+      Optional<Cursor> hashed = rescans.findHashed();
+      if (hashed.isPresent()) {
+        return hashed.get();
+      }
       Lookup lookup = path().evaluate(run);
       List<@Nullable Object[]> fetched =
           lookup.prefixes().size() == 1
@@ -80,7 +86,7 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
             fetched == null
                 ? scan.open(lookup, run)
                 : Cursors.over(fetched.iterator(), outputs(), run);
-        return Cursors.where(rows, () -> run.holds(conditions));
+        return rescans.filter(rows);
       }
     }
     return byHash.open(run);

@@ -42,11 +42,14 @@ public abstract class RowIndex {
   /** Collects rows. */
   static final class Builder {
     private final Memory.Account memory;
+    private final long bytesMax;
     private ImmutableIntArray.Builder hashes = ImmutableIntArray.builder();
     private List<Bytes> rows = new ArrayList<>();
     private @Nullable Sorter overflow;
 
-    Builder(Memory.Account memory) {
+    /** It spills beyond so many bytes, or earlier if its memory is full. */
+    Builder(Memory.Account memory, long bytesMax) {
+      this.bytesMax = bytesMax;
       this.memory = memory;
     }
 
@@ -58,7 +61,7 @@ public abstract class RowIndex {
       hashes.add(hash);
       rows.add(row);
       memory.add(ROW_BYTES + row.length());
-      if (memory.isFull()) {
+      if (memory.isFull() || memory.bytes() > bytesMax) {
         spill();
       }
     }

@@ -16,13 +16,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /**
- * Orders the inputs of inner joins by rules, without statistics: next comes the input that the rows
- * so far narrow most. Among equals, it prefers the one that the others could narrow least, and then
- * the written order.
+ * Orders the inputs of inner joins by rules, without statistics: of the inputs with the best {@link
+ * JoinLink}, next comes the one that the rows so far narrow most. Among equals, it prefers the one
+ * that the others could narrow least, and then the written order.
  */
 final class JoinOrder {
+  /** How many inputs it tries as the first one. */
+  private static final int STARTS_MAX = 8;
+
   /** An input, and the conditions that can be tested once it is joined. */
   record Step(Node input, List<Scalar> conditions, boolean isByKey) {}
 
@@ -39,6 +43,8 @@ final class JoinOrder {
   private final Set<ValueSlot> missing = new HashSet<>();
 
   private final Set<ValueSlot> joined = new HashSet<>();
+  private boolean isOneRow = true;
+  private int penalty;
 
   JoinOrder(IndexChoice indexes, Environment environment, List<Node> nodes, List<Scalar> scalars) {
     this.indexes = indexes;
@@ -49,15 +55,39 @@ final class JoinOrder {
     inputs.forEach(input -> missing.addAll(input.outputs()));
   }
 
-  List<Step> steps() {
+  /** If the best first input leads to a loop or a product, it tries the next best ones. */
+  static List<Step> best(
+      IndexChoice indexes, Environment environment, List<Node> nodes, List<Scalar> scalars) {
+    List<Step> best = List.of();
+    int least = Integer.MAX_VALUE;
+    int starts = nodes.size() > 2 ? Math.min(nodes.size(), STARTS_MAX) : 1;
+    for (int start = 0; start < starts && least > 0; start++) {
+      JoinOrder order = new JoinOrder(indexes, environment, nodes, scalars);
+      List<Step> steps = order.steps(start);
+      if (order.penalty < least) {
+        least = order.penalty;
+        best = steps;
+      }
+    }
+    return best;
+  }
+
+  private Stream<Input> candidates() {
+    return inputs.stream().filter(input -> Collections.disjoint(missing, input.needs()));
+  }
+
+  private List<Step> steps(int start) {
     List<Step> steps = new ArrayList<>();
+    if (start > 0) {
+      candidates()
+          .sorted(worth().reversed())
+          .skip(start)
+          .findFirst()
+          .map(this::join)
+          .ifPresent(steps::add);
+    }
     while (!inputs.isEmpty()) {
-      steps.add(
-          join(
-              inputs.stream()
-                  .filter(input -> Collections.disjoint(missing, input.needs()))
-                  .reduce(BinaryOperator.maxBy(worth()))
-                  .orElseThrow()));
+      steps.add(join(candidates().reduce(BinaryOperator.maxBy(worth())).orElseThrow()));
     }
     return steps;
   }
@@ -70,18 +100,36 @@ final class JoinOrder {
   private Step join(Input next) {
     List<Condition> ready = readyWith(next);
     boolean isByKey = reach(next.node(), ready).compareTo(Reach.INDEX_PREFIX) >= 0;
+    penalty += link(next).penalty();
+    isOneRow = isOneRow && JoinLink.isOneRow(next.node(), scalarsOf(ready), indexes);
     inputs.remove(next);
     conditions.removeAll(new HashSet<>(ready));
     missing.removeAll(next.outputs());
     joined.addAll(next.outputs());
-    return new Step(next.node(), ready.stream().map(Condition::scalar).toList(), isByKey);
+    return new Step(next.node(), scalarsOf(ready), isByKey);
+  }
+
+  private static List<Scalar> scalarsOf(List<Condition> some) {
+    return some.stream().map(Condition::scalar).toList();
+  }
+
+  private JoinLink link(Input input) {
+    return isOneRow
+        ? JoinLink.DIRECT
+        : JoinLink.of(input.node(), scalarsOf(readyWith(input)), joined, indexes);
   }
 
   /** An input that depends on outer rows can't be hashed, so it comes as early as possible. */
   private Comparator<Input> worth() {
-    return Comparator.<Input, Boolean>comparing(input -> !input.needs().isEmpty())
+    return Comparator.<Input, JoinLink>comparing(this::link)
+        .reversed()
+        .thenComparing(input -> !input.needs().isEmpty())
         .thenComparing(input -> !multipliesRows(input))
         .thenComparing(input -> reach(input.node(), readyWith(input)))
+        .thenComparing(
+            input ->
+                readyWith(input).stream()
+                    .anyMatch(each -> JoinLink.isKey(each.scalar(), input.outputs())))
         .thenComparing(input -> reach(input.node(), conditions), Comparator.reverseOrder());
   }
 

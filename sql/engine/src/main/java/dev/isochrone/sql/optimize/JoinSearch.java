@@ -2,6 +2,7 @@ package dev.isochrone.sql.optimize;
 
 import com.google.common.base.Equivalence;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import dev.isochrone.sql.fragment.Colocation;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.KeyLookup;
@@ -26,8 +27,9 @@ import java.util.Set;
 import java.util.function.BinaryOperator;
 
 /**
- * Searches for the cheapest order of inner joins, by {@link Costs}. The first input is streamed,
- * and each other one is hashed or looked up. After each step it keeps only the cheapest beginnings.
+ * Searches for the cheapest order of inner joins, by {@link Costs}, among those with the best
+ * {@link JoinLink}s. The first input is streamed, and each other one is hashed or looked up. After
+ * each step it keeps only the cheapest beginnings.
  */
 final class JoinSearch {
   private static final int INPUTS_MAX = 12;
@@ -36,12 +38,16 @@ final class JoinSearch {
   /** Below this, no order is much worse than another. */
   private static final double TABLE_ROWS_MIN = 1_000;
 
+  private static final Comparator<Order> BEST_FIRST =
+      Comparator.comparingInt(Order::penalty).thenComparingDouble(Order::cost);
+
   /**
    * Some inputs in their order.
    *
    * @param rows how many there are after each input
+   * @param isOneRow whether they certainly have at most one row
    */
-  record Order(List<Node> inputs, List<Double> rows, double cost) {
+  record Order(List<Node> inputs, List<Double> rows, double cost, int penalty, boolean isOneRow) {
     private double lastRows() {
       return rows.isEmpty() ? 1 : rows.get(rows.size() - 1);
     }
@@ -74,7 +80,7 @@ final class JoinSearch {
                         && estimates.tableRows(scan.table()) >= TABLE_ROWS_MIN)) {
       return Optional.empty();
     }
-    List<Order> orders = List.of(new Order(List.of(), List.of(), 0));
+    List<Order> orders = List.of(new Order(List.of(), List.of(), 0, 0, /* isOneRow= */ true));
     for (int step = 0; step < inputs.size(); step++) {
       context.checkCancelled();
       Map<BitSet, Order> longer = new LinkedHashMap<>();
@@ -82,17 +88,10 @@ final class JoinSearch {
         BitSet joined = signature(order, inputs);
         for (int i = joined.nextClearBit(0); i < inputs.size(); i = joined.nextClearBit(i + 1)) {
           Order next = extend(order, inputs.get(i));
-          longer.merge(
-              signature(next, inputs),
-              next,
-              BinaryOperator.minBy(Comparator.comparingDouble(Order::cost)));
+          longer.merge(signature(next, inputs), next, BinaryOperator.minBy(BEST_FIRST));
         }
       }
-      orders =
-          longer.values().stream()
-              .sorted(Comparator.comparingDouble(Order::cost))
-              .limit(BEGINNINGS_MAX)
-              .toList();
+      orders = longer.values().stream().sorted(BEST_FIRST).limit(BEGINNINGS_MAX).toList();
     }
     return Optional.of(orders.get(0));
   }
@@ -119,6 +118,11 @@ final class JoinSearch {
         (own.containsAll(condition.needs()) ? local : joining).add(condition.scalar());
       }
     }
+    List<Scalar> usable = Cursors.concat(local, joining);
+    JoinLink link =
+        order.isOneRow()
+            ? JoinLink.DIRECT
+            : JoinLink.of(input, usable, Sets.difference(all, own), indexes);
     double outer = order.lastRows();
     double filtered = estimates.rows(input) * estimates.selectivity(local);
     double candidates =
@@ -133,15 +137,15 @@ final class JoinSearch {
                   ? (outer + filtered) * Costs.HASHED_ROW
                   : 0);
       cost =
-          Math.min(
-              cost + built + outer * Costs.PROBE,
-              lookupCost(order, input, Cursors.concat(local, joining), joining));
+          Math.min(cost + built + outer * Costs.PROBE, lookupCost(order, input, usable, joining));
     }
     double rows = Math.max(1, outer * filtered * estimates.selectivity(joining));
     return new Order(
         Cursors.concat(order.inputs(), List.of(input)),
         Cursors.concat(order.rows(), List.of(rows)),
-        order.cost() + cost + candidates * Costs.PROBE);
+        order.cost() + cost + candidates * Costs.PROBE,
+        order.penalty() + link.penalty(),
+        order.isOneRow() && JoinLink.isOneRow(input, usable, indexes));
   }
 
   /** The cost of reading an input once. */

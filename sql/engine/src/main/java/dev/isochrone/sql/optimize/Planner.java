@@ -4,10 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import dev.isochrone.sql.operator.Aggregate;
 import dev.isochrone.sql.operator.CommonTable;
+import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Distinct;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.FullJoin;
 import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.JoinConditions;
 import dev.isochrone.sql.operator.KeyLookup;
 import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.Probe;
@@ -23,7 +25,6 @@ import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.ValueSlot;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -106,7 +107,7 @@ public final class Planner {
   }
 
   private Node scan(TableScan scan, List<Scalar> conditions, boolean isRepeated) {
-    TableScan chosen = indexes.apply(scan, conditions);
+    TableScan chosen = isRepeated ? forEachRow(scan, conditions) : indexes.apply(scan, conditions);
     if (!isRepeated || !KeyLookup.canRun(chosen)) {
       return leaf(chosen, conditions, isRepeated);
     }
@@ -119,12 +120,35 @@ public final class Planner {
   }
 
   /**
+   * A range with one end at the outer row has half of the rows, so it must not take the place of an
+   * equality.
+   */
+  private TableScan forEachRow(TableScan scan, List<Scalar> conditions) {
+    TableScan chosen = indexes.apply(scan, conditions);
+    JoinConditions divided = JoinConditions.of(conditions, scan.outputs());
+    List<Scalar> used = chosen.scalars();
+    List<Scalar> ends =
+        divided.rest().stream()
+            .filter(
+                condition ->
+                    Comparison.of(condition, scan.outputs())
+                        .filter(
+                            found -> !found.symbol().equals("=") && used.contains(found.other()))
+                        .isPresent())
+            .toList();
+    if (ends.size() != 1 || used.containsAll(divided.values())) {
+      return chosen;
+    }
+    return forEachRow(scan, conditions.stream().filter(each -> !ends.contains(each)).toList());
+  }
+
+  /**
    * Conditions that read no row, such as {@code 1 = 0}, are tested once, before any row is read.
    */
   private Node filter(Filter filter, List<Scalar> conditions, boolean isRepeated) {
     List<Scalar> all = new ArrayList<>(Simplifier.conditions(filter.scalars()));
     all.addAll(conditions);
-    all.replaceAll(condition -> Unnesting.membership(condition, estimates));
+    all.replaceAll(condition -> Unnesting.membership(condition, filter.input(), estimates));
     List<Scalar> first = take(all, Scalars::isFixed);
     List<Scalar> last = take(all, Scalar::isVolatile);
     Node rows = Filter.of(plan(filter.input(), all, isRepeated), last);
@@ -177,11 +201,8 @@ public final class Planner {
       use.table().planOnce(this::plan);
       return node;
     } else if (node instanceof FullJoin join) {
-      Probe right =
-          probe(
-              arrange(join.right().input()),
-              new ArrayList<>(join.scalars()),
-              join.right().outputs());
+      JoinConditions divided = JoinConditions.of(join.scalars(), join.right().outputs());
+      Probe right = new Probe(arrange(join.right().input()), divided.keys(), divided.values());
       return new FullJoin(arrange(join.left()), right, join.scalars(), join.position());
     } else if (node instanceof Lock lock) {
       return lock.withInput(arrange(lock.input()));
@@ -202,31 +223,10 @@ public final class Planner {
     if (!isRepeated || !node.outerSlots().isEmpty()) {
       return Filter.of(node, conditions);
     }
-    Set<ValueSlot> own = Set.copyOf(node.outputs());
-    List<Scalar> rest = new ArrayList<>(conditions);
-    List<Scalar> local = take(rest, condition -> own.containsAll(Scalars.slots(condition)));
-    Probe probe = probe(Filter.of(node, local), rest, own);
-    return Filter.of(probe, rest);
-  }
-
-  /** Takes the equalities between own and outer values as keys. */
-  private static Probe probe(Node input, List<Scalar> conditions, Collection<ValueSlot> own) {
-    List<Scalar> keys = new ArrayList<>();
-    List<Scalar> values = new ArrayList<>();
-    conditions.removeIf(
-        condition -> {
-          Optional<Comparison> equality =
-              Comparison.of(condition, own)
-                  .filter(
-                      found -> found.isEquality() && own.containsAll(Scalars.slots(found.own())));
-          equality.ifPresent(
-              found -> {
-                keys.add(found.own());
-                values.add(found.other());
-              });
-          return equality.isPresent();
-        });
-    return new Probe(input, keys, values);
+    JoinConditions divided = JoinConditions.of(conditions, node.outputs());
+    return Filter.of(
+        new Probe(Filter.of(node, divided.local()), divided.keys(), divided.values()),
+        divided.rest());
   }
 
   private Node project(Project project, List<Scalar> conditions, boolean isRepeated) {
@@ -273,7 +273,7 @@ public final class Planner {
     join.inputs().forEach(input -> flatten(input, inputs, conditions));
     conditions.addAll(outerConditions);
     List<Scalar> last = take(conditions, Scalar::isVolatile);
-    List<JoinOrder.Step> byRules = new JoinOrder(indexes, context, inputs, conditions).steps();
+    List<JoinOrder.Step> byRules = JoinOrder.best(indexes, context, inputs, conditions);
     List<Scalar> early = new ArrayList<>(conditions);
     List<Scalar> costly = take(early, Scalars::isCorrelated);
     Optional<JoinSearch.Order> cheapest =
@@ -284,10 +284,29 @@ public final class Planner {
       return Filter.of(inOrder(cheapest.get(), early, costly), last);
     }
     Node joined = null;
+    List<Scalar> above = new ArrayList<>();
     for (JoinOrder.Step step : byRules) {
-      joined = extend(joined, step, isRepeated);
+      List<Scalar> now = new ArrayList<>(step.conditions());
+      if (isRepeated && joined != null) {
+        List<ValueSlot> own = Cursors.concat(joined.outputs(), step.input().outputs());
+        above.addAll(takeOuterEqualities(now, step.input(), own));
+      }
+      joined = extend(joined, step.input(), now, isRepeated);
     }
-    return Filter.of(requireNonNull(joined), last);
+    return Filter.of(Filter.of(requireNonNull(joined), above), last);
+  }
+
+  /**
+   * Takes the equalities with outer rows that don't help to find the rows of an input. A filter
+   * above the join can hash by them.
+   */
+  private List<Scalar> takeOuterEqualities(
+      List<Scalar> conditions, Node input, List<ValueSlot> own) {
+    List<Scalar> inner = conditions.stream().filter(each -> !JoinLink.isKey(each, own)).toList();
+    boolean isFound = JoinLink.isOneRow(input, inner, indexes);
+    return take(
+        conditions,
+        each -> JoinLink.isKey(each, own) && (isFound || !JoinLink.isKey(each, input.outputs())));
   }
 
   /** Costly conditions wait for the step with the fewest rows. */
@@ -298,7 +317,8 @@ public final class Planner {
     order.inputs().forEach(input -> missing.addAll(input.outputs()));
     Node joined = null;
     for (int i = 0; i < steps.size(); i++) {
-      joined = extend(joined, steps.get(i), /* isRepeated= */ false);
+      joined =
+          extend(joined, steps.get(i).input(), steps.get(i).conditions(), /* isRepeated= */ false);
       steps.get(i).input().outputs().forEach(missing::remove);
       if (order.rows().get(i) <= Collections.min(order.rows().subList(i, steps.size()))) {
         joined =
@@ -308,8 +328,9 @@ public final class Planner {
     return requireNonNull(joined);
   }
 
-  private Node extend(@Nullable Node joined, JoinOrder.Step step, boolean isRepeated) {
-    Node next = plan(step.input(), step.conditions(), isRepeated || joined != null);
+  private Node extend(
+      @Nullable Node joined, Node input, List<Scalar> conditions, boolean isRepeated) {
+    Node next = plan(input, conditions, isRepeated || joined != null);
     return joined == null ? next : new Join(joined, next, /* isOuter= */ false);
   }
 

@@ -4,6 +4,8 @@ import dev.isochrone.sql.fragment.Remote;
 import dev.isochrone.sql.operator.Aggregate;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Distinct;
+import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.Probe;
@@ -78,29 +80,41 @@ final class Unnesting {
   }
 
   /**
-   * Turns a condition {@code IN (SELECT ...)} into a semi-join if the subquery is large. One that
-   * locks rows stays an array, which the recheck of a changed row shares.
+   * Turns a condition {@code IN (SELECT ...)} into a semi-join if the subquery is large, or runs
+   * for each row that it filters. One that locks rows stays an array, which the recheck of a
+   * changed row shares.
    */
-  static Scalar membership(Scalar condition, Estimates estimates) {
-    boolean isLarge =
-        condition instanceof Quantified each
-            && !each.isAll()
-            && each.operator().name().equals("=")
-            && !each.isVolatile()
-            && !Scalars.isFixed(each.left())
-            && each.array() instanceof Subquery subquery
-            && subquery.kind() == Subquery.Kind.ARRAY
-            && subquery.outerSlots().isEmpty()
-            && subquery.plan().allNodes().anyMatch(Remote.class::isInstance)
-            && subquery.plan().allNodes().noneMatch(Lock.class::isInstance)
-            && estimates.rows(subquery.plan()) > ARRAY_ROWS_MAX;
-    if (!isLarge) {
+  static Scalar membership(Scalar condition, Node input, Estimates estimates) {
+    if (!(condition instanceof Quantified each && each.array() instanceof Subquery values)
+        || each.isAll()
+        || !each.operator().name().equals("=")
+        || each.isVolatile()
+        || Scalars.isFixed(each.left())
+        || values.kind() != Subquery.Kind.ARRAY
+        || values.plan().allNodes().anyMatch(Lock.class::isInstance)) {
       return condition;
     }
-    Subquery values = (Subquery) condition.operands().get(1);
-    return Subquery.of(
-        Subquery.Kind.EXISTS,
-        new Probe(values.plan(), List.of(values.value()), condition.operands().subList(0, 1)),
-        values.value());
+    Node plan = values.plan();
+    if (readsSameRow(each.left(), values, input)) {
+      Scalar isEqual = new Scalar.Call(each.operator(), List.of(each.left(), values.value()));
+      return Subquery.of(Subquery.Kind.EXISTS, new Filter(plan, List.of(isEqual)), values.value());
+    }
+    boolean isLarge =
+        values.outerSlots().isEmpty()
+            && plan.allNodes().anyMatch(Remote.class::isInstance)
+            && estimates.rows(plan) > ARRAY_ROWS_MAX;
+    return isLarge
+        ? Subquery.of(
+            Subquery.Kind.EXISTS,
+            new Probe(plan, List.of(values.value()), List.of(each.left())),
+            values.value())
+        : condition;
+  }
+
+  /** If they read different tables of a join, the array can be the keys of a lookup. */
+  private static boolean readsSameRow(Scalar value, Subquery subquery, Node input) {
+    return (input instanceof Join || input instanceof Filter)
+        ? input.inputs().stream().anyMatch(each -> readsSameRow(value, subquery, each))
+        : (Scalars.readsAny(value, input.outputs()) && Scalars.readsAny(subquery, input.outputs()));
   }
 }

@@ -74,6 +74,11 @@ public final class Memory {
     return total;
   }
 
+  /** Whether it has a file. */
+  public boolean canSpill() {
+    return workBytes != Long.MAX_VALUE;
+  }
+
   public long peakBytes() {
     return peak;
   }

@@ -1,0 +1,92 @@
+package dev.isochrone.sql.optimize;
+
+import dev.isochrone.sql.operator.Aggregate;
+import dev.isochrone.sql.operator.CommonTable;
+import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.operator.IndexPath;
+import dev.isochrone.sql.operator.JoinConditions;
+import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.ValueSlot;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * How an input of a join finds the partners of the rows before it, from best to worst. No estimate
+ * counts here.
+ */
+enum JoinLink {
+  /** By an equality, or one of the sides has at most one row. */
+  DIRECT(0),
+  /** It tests all pairs. */
+  LOOP(1),
+  /** All pairs are partners. */
+  PRODUCT(2);
+
+  private final int penalty;
+
+  JoinLink(int penalty) {
+    this.penalty = penalty;
+  }
+
+  /** An order of joins with a smaller sum is better, whatever its cost. */
+  int penalty() {
+    return penalty;
+  }
+
+  /**
+   * The link of an input that follows many rows.
+   *
+   * @param conditions those that can be tested once it is joined
+   */
+  static JoinLink of(
+      Node input, List<Scalar> conditions, Set<ValueSlot> joined, IndexChoice indexes) {
+    List<ValueSlot> own = input.outputs();
+    List<Scalar> joining =
+        conditions.stream().filter(each -> Scalars.readsAny(each, joined)).toList();
+    if (joining.stream().anyMatch(each -> isKey(each, own))
+        || isOneRow(input, conditions, indexes)) {
+      return DIRECT;
+    }
+    Node read = input instanceof TableScan scan ? indexes.apply(scan, conditions) : input;
+    boolean isSearched =
+        read instanceof TableScan scan
+            ? scan.path().stream()
+                .flatMap(path -> path.equalities().stream())
+                .anyMatch(each -> Scalars.readsAny(each.value(), joined))
+            : read.outerSlots().stream().anyMatch(joined::contains);
+    return isSearched ? DIRECT : joining.isEmpty() ? PRODUCT : LOOP;
+  }
+
+  /** Whether a condition is an equality between these slots and others. */
+  static boolean isKey(Scalar condition, Collection<ValueSlot> own) {
+    return !JoinConditions.of(List.of(condition), own).keys().isEmpty();
+  }
+
+  /** Whether it is certain that at most one row meets the conditions. */
+  static boolean isOneRow(Node node, List<Scalar> conditions, IndexChoice indexes) {
+    if (node instanceof TableScan scan) {
+      return indexes
+          .choose(scan, conditions)
+          .filter(
+              path ->
+                  path.isWhole()
+                      && path.index().isUnique()
+                      && path.equalities().stream().noneMatch(IndexPath.Equality::isAny))
+          .isPresent();
+    } else if (node instanceof Filter filter) {
+      return isOneRow(filter.input(), filter.scalars(), indexes);
+    } else if (node instanceof Project project) {
+      return isOneRow(project.input(), List.of(), indexes);
+    } else if (node instanceof CommonTable.Use use) {
+      return isOneRow(use.table().plan(), List.of(), indexes);
+    }
+    return (node instanceof Aggregate aggregate && aggregate.keys().isEmpty())
+        || (node instanceof Values values && values.rows().size() <= 1);
+  }
+}

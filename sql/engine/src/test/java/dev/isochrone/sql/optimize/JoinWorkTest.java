@@ -1,0 +1,97 @@
+package dev.isochrone.sql.optimize;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.spill.SpillSpace;
+import dev.isochrone.sql.store.MemoryStore;
+import dev.isochrone.sql.write.TestSession;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Counts the rows that joins handle: under a timeout, a statement reads the clock for each of them.
+ */
+@Tag("ci")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class JoinWorkTest {
+  private static final int ROWS = 1_000;
+
+  private final MemoryStore store = new MemoryStore();
+  private TestSession session;
+  private long work;
+
+  @BeforeAll
+  void fill(@TempDir Path dir) {
+    session =
+        new TestSession(
+            store, new Engine(() -> 0, () -> work++, new Random(1)::nextLong, new SpillSpace(dir)));
+    session.run(
+        """
+    CREATE TABLE t (id int PRIMARY KEY, k int, tenant int, at int);
+    CREATE INDEX ON t (tenant);
+    CREATE INDEX ON t (at);
+    INSERT INTO t SELECT g, g, g %% 2, g FROM generate_series(1, %s) g;
+    SET statement_timeout = '1h';
+    SET isochrone.push_down = off"""
+            .formatted(ROWS));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+"""
+1000 | t a LEFT JOIN t b ON b.id = a.k JOIN t c ON c.id = coalesce(b.k, a.k)
+1000 | t c LEFT JOIN (t a LEFT JOIN t b ON b.id = a.k) ON c.k = coalesce(b.k, a.k)
+500 | t c, t a, t b WHERE a.k = b.k AND c.k = a.k + b.k
+500 | t a, t b, t c WHERE a.tenant = 0 AND b.tenant = 0 AND a.k <= b.k AND c.k = a.k AND c.k = b.k
+1000 | t a, t b, t c WHERE a.id IN (SELECT k FROM t) AND b.id IN (SELECT k FROM t) AND c.k = a.k AND c.k = b.k
+1000 | generate_series(1, 1000) a, generate_series(1, 1000) b, t WHERE t.k = a AND t.id = b
+1000 | (WITH w AS (TABLE t) SELECT FROM w a, w b, t WHERE t.k = a.k AND t.id = b.k) q
+1000 | t a JOIN t b ON b.tenant = a.tenant AND b.k = a.k
+500 | t a JOIN t b ON b.tenant = a.id % 2 AND b.k = a.k AND b.k + a.k > 1000
+1000 | t a LEFT JOIN t b ON b.at >= a.at AND b.k = a.k
+990 | t a WHERE EXISTS (SELECT FROM t b WHERE b.tenant = a.tenant AND b.k = a.k AND b.k > 10)
+3 | t a WHERE NOT EXISTS (SELECT FROM t b WHERE b.tenant = a.tenant AND b.k = nullif(a.k, 900) + 2)
+1000 | t a WHERE k IN (SELECT k FROM t b WHERE b.tenant = a.tenant)
+500 | t a WHERE EXISTS (SELECT FROM t b JOIN t c ON c.k = b.k WHERE b.k + c.k = a.k)
+1000 | t a WHERE EXISTS (SELECT FROM t b JOIN t c ON c.id = b.k WHERE b.tenant = a.tenant AND c.k = a.k)
+1000 | t a, LATERAL (SELECT DISTINCT k FROM t WHERE tenant = a.tenant) b WHERE b.k = a.k
+""")
+  void join_withAnEquality_isLinearWhateverTheSampleSays(String count, String from) {
+    String query = "SELECT count(*) FROM " + from;
+    for (double error : List.of(0.001, 1.0, 1_000.0)) {
+      store.inflate(error);
+      session.run("ANALYZE t");
+      String plan = String.join("\n", session.run("EXPLAIN " + query));
+      long before = work;
+
+      assertThat(session.run(query)).containsExactly(count);
+      assertThat(work - before)
+          .as("estimates times %s:%n%s", error, plan)
+          .isBetween(1L * ROWS, 64L * ROWS);
+    }
+  }
+
+  @Test
+  void join_groupsThatTogetherExceedTheMemory_spillsThem() {
+    long before = work;
+
+    assertThat(
+            session.run(
+                """
+    SELECT count(*), sum(length(pad)) FROM (SELECT g % 400 AS tenant, g / 400 AS k FROM generate_series(0, 7999) g OFFSET 0) a,
+      LATERAL (SELECT id - 1 AS n, repeat('x', 2000 + 0 * a.tenant) AS pad FROM t WHERE id + 0 <= 50 OFFSET 0) b WHERE n = k"""))
+        .containsExactly("8000|16000000");
+    assertThat(work - before).isLessThan(8_000 * 50 / 2);
+  }
+}
