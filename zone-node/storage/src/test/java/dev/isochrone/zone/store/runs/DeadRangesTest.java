@@ -28,9 +28,14 @@ import dev.isochrone.zone.store.RecoveryPoints;
 import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.checkpoint.FileOperations;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvBatch;
+import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.memory.SkippingRows;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -62,6 +67,19 @@ class DeadRangesTest {
   private PartitionStore store;
   private long index;
 
+  /** The metadata of these tests has no digest that a scrub could compare. */
+  private static final class NoDigest implements ContentDigest {
+    @Override
+    public Digest of(ColumnFamily family, KvEntry entry) {
+      return Digest.ZERO;
+    }
+
+    @Override
+    public Digest expected(KvSnapshot store) {
+      return Digest.ZERO;
+    }
+  }
+
   @BeforeEach
   void open(@TempDir Path directory) {
     RunFiles files =
@@ -71,10 +89,8 @@ class DeadRangesTest {
             new MemoryEngine(),
             files,
             new RunEngine.Config(
-                MergePolicy.DEFAULT,
-                () -> true,
-                MaintenanceBudget.offline(),
-                ContentDigest.OF_PARTITION));
+                MergePolicy.DEFAULT, () -> true, MaintenanceBudget.offline(), new NoDigest()));
+    engine.write(KvBatch.of(List.of())); // The first write gives an empty store runs.
     store =
         PartitionStore.open(
             engine,
