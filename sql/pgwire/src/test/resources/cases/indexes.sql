@@ -240,3 +240,52 @@ DELETE FROM p WHERE a = 1;
 --> DELETE 1
 TABLE c;
 --> a int4 | n int8
+-- The stored texts bind to what ON CONFLICT repeats.
+CREATE TABLE w (v varchar(9), n bigint, d numeric(4,1), b boolean, day date, a int[], c char(2));
+--> CREATE TABLE
+INSERT INTO w VALUES ('x', 1, 1, true, '2021-01-01', '{1}', 'y');
+--> INSERT 0 1
+CREATE UNIQUE INDEX ON w (v) WHERE v IN ('x', 'y') AND v NOT IN ('a', 'b') AND v LIKE 'x%';
+--> CREATE INDEX
+INSERT INTO w TABLE w ON CONFLICT (v) WHERE v IN ('x', 'y') AND v NOT IN ('a', 'b') AND v LIKE 'x%' DO NOTHING;
+--> INSERT 0 0
+CREATE UNIQUE INDEX ON w (n) WHERE b IS TRUE AND b IS NOT FALSE AND n IS DISTINCT FROM 2;
+--> CREATE INDEX
+INSERT INTO w TABLE w ON CONFLICT (n) WHERE b IS TRUE AND b IS NOT FALSE AND n IS DISTINCT FROM 2 DO NOTHING;
+--> INSERT 0 0
+CREATE UNIQUE INDEX ON w (coalesce(n, -1), coalesce(v, ''), nullif(d, 0)) WHERE d BETWEEN 0 AND 2.5;
+--> CREATE INDEX
+INSERT INTO w TABLE w ON CONFLICT (coalesce(n, -1), coalesce(v, ''), nullif(d, 0)) WHERE d BETWEEN 0 AND 2.5 DO NOTHING;
+--> INSERT 0 0
+CREATE UNIQUE INDEX ON w ((CASE v WHEN 'x' THEN n END), (a[1]), (v::char(3))) WHERE day >= '2020-01-01';
+--> CREATE INDEX
+INSERT INTO w TABLE w ON CONFLICT ((CASE v WHEN 'x' THEN n END), (a[1]), (v::char(3))) WHERE day >= '2020-01-01' DO NOTHING;
+--> INSERT 0 0
+CREATE UNIQUE INDEX ON w (trim(v), md5(v), left(v, 2), substring(v FROM 1 FOR 2), (-d)) WHERE c = 'y' AND n IN (1, 2);
+--> CREATE INDEX
+INSERT INTO w TABLE w ON CONFLICT (trim(v), md5(v), left(v, 2), substring(v FROM 1 FOR 2), (-d)) WHERE c = 'y' AND n IN (1, 2) DO NOTHING;
+--> INSERT 0 0
+CREATE UNIQUE INDEX ON w (date_trunc('month', day::timestamp), least(n, 5000000000)) WHERE a @> '{1}' OR NOT b;
+--> CREATE INDEX
+INSERT INTO w TABLE w ON CONFLICT (date_trunc('month', day::timestamp), least(n, 5000000000)) WHERE a @> '{1}' OR NOT b DO NOTHING;
+--> INSERT 0 0
+CREATE MATERIALIZED VIEW m AS SELECT v FROM w;
+--> SELECT 1
+CREATE UNIQUE INDEX ON m (upper(v));
+--> CREATE INDEX
+INSERT INTO w (v) VALUES ('X');
+--> INSERT 0 1
+REFRESH MATERIALIZED VIEW m;
+--> ERROR 23505
+DROP MATERIALIZED VIEW m;
+--> DROP MATERIALIZED VIEW
+ALTER TABLE w RENAME v TO "V";
+--> ALTER TABLE
+ALTER TABLE w RENAME day TO since;
+--> ALTER TABLE
+ALTER TABLE w ADD UNIQUE (d) DEFERRABLE, ADD PRIMARY KEY ("V");
+--> ALTER TABLE
+REINDEX TABLE w;
+--> REINDEX
+UPDATE w SET d = 1;
+--> ERROR 23505

@@ -11,6 +11,8 @@
 \df
 \dT
 \dT+ mood
+CREATE UNIQUE INDEX by_mail ON customers (lower(email) text_pattern_ops DESC, (extra ->> 'n')) INCLUDE (tags) WHERE id > 0;
+\d by_mail
 \d customers
 \d+ customers
 \d+ orders

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.Supplier;
 
 /** The steps that change definitions. They have few names, so that each is used again and again. */
 final class Migrations {
@@ -146,6 +147,33 @@ final class Migrations {
             "UNIQUE (" + column + ")",
             "CHECK (((id <> 5) OR (" + column + " IS NULL)))");
     life.both(table.add(life.pick(rules, rule -> !table.rules().containsKey(rule))));
+  }
+
+  /** Each rule is spelled as the catalog prints it. */
+  static void addIndex(Life life) {
+    Relation table = life.table();
+    Supplier<String> column = () -> life.pick(table.fields()).name();
+    String keys =
+        life.choose.of(
+            "(%s)",
+            "(%s DESC)",
+            "(%s DESC NULLS LAST, id)",
+            "(%s NULLS FIRST, id DESC)",
+            "(((id %% 3)), %s)",
+            "(COALESCE(%s, %1$s))");
+    String rule =
+        (life.choose.oneIn(3) ? Relation.UNIQUE_INDEX : Relation.INDEX)
+            + keys.formatted(column.get())
+            + life.choose.of("", " INCLUDE (" + column.get() + ")")
+            + life.choose.of(
+                "", "", " WHERE (id > 1)", " WHERE (" + column.get() + " IS NOT NULL)");
+    if (!table.rules().containsKey(rule)) {
+      life.both(table.add(rule));
+    }
+  }
+
+  static void reindex(Life life) {
+    life.both("REINDEX TABLE " + life.table().name());
   }
 
   static void addForeignKey(Life life) {

@@ -31,9 +31,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The steps that read in other ways than the comparison after each step. */
 final class Reads {
+  /** Matches an index of all rows whose first key is a column. */
+  private static final Pattern BY_COLUMN =
+      Pattern.compile("(?:UNIQUE |USING btree )+\\((\\w)\\b(?!.*WHERE).*");
+
   private Reads() {}
 
   static void get(Life life) throws RefusedException {
@@ -81,11 +87,45 @@ final class Reads {
     return rows;
   }
 
+  /** Reads first rows in some orders, which the table's key or its indexes may serve. */
+  static void readInOrder(Life life) {
+    Relation table = life.table();
+    life.block(Stream.generate(() -> orderedQuery(life, table)).limit(10).toList());
+  }
+
+  /** It returns only what it sorts by, so ties can't differ. */
+  private static String orderedQuery(Life life, Relation table) {
+    Relation.Column column = life.pick(table.columns());
+    String key = life.choose.of("%s", "%s", "%s", "COALESCE(%s, %1$s)").formatted(column.name());
+    String value = Row.literal(Optional.of(column.type().value(life.choose)));
+    String test =
+        life.choose.of(
+            "true",
+            key + life.choose.of(" IS NULL", " IS NOT NULL"),
+            key + life.choose.of(" < ", " <= ", " = ", " >= ", " > ") + value,
+            "(%s, id) %s (%s, 2)".formatted(key, life.choose.of("<", ">="), value));
+    String filter =
+        life.choose.of(
+            "true", "id > 2", "id % 3 = 1", life.pick(table.columns()).name() + " IS NOT NULL");
+    String order = life.choose.of("", " DESC", " NULLS FIRST", " DESC NULLS LAST");
+    String tie = life.choose.of("", ", 2", ", 2 DESC");
+    return "SELECT %s%s FROM %s WHERE %s AND %s ORDER BY 1%s%s LIMIT %s"
+        .formatted(
+            key,
+            tie.isEmpty() ? "" : ", id",
+            table.name(),
+            test,
+            filter,
+            order,
+            tie,
+            1 + life.choose.below(4));
+  }
+
   /** Finds each value of a column through its index. */
   static void lookUp(Life life) throws RefusedException, SQLException {
     Relation table = life.table(Relation::hasKey);
-    String rule = life.pick(table.rules().keySet(), Relation::isIndex);
-    String column = rule.replaceAll(".*\\(|\\)", "");
+    String rule = life.pick(table.rules().keySet(), BY_COLUMN.asMatchPredicate());
+    String column = BY_COLUMN.matcher(rule).replaceFirst("$1");
     String index = requireNonNull(Snapshot.read(life.sql()).get(table.name()).rules().get(rule));
     life.note("look up each value in " + index);
     var byValue = Multimaps.index(table.rows(), row -> row.get(column));

@@ -39,8 +39,9 @@ record Snapshot(List<Relation> relations) {
       SELECT conrelid AS relation, conname::text AS name, pg_get_constraintdef(oid) AS rule FROM pg_constraint WHERE conrelid IN (%1$s)
       UNION ALL
       SELECT indrelid, indexrelid::regclass::text,
-        concat(substring(pg_get_indexdef(indexrelid) FROM 'USING.*'), CASE WHEN NOT indisvalid THEN ' INVALID' END)
-      FROM pg_index WHERE indrelid IN (%1$s) AND NOT indisunique""";
+        concat(CASE WHEN indisunique THEN 'UNIQUE ' END,
+          substring(pg_get_indexdef(indexrelid) FROM 'USING.*'), CASE WHEN NOT indisvalid THEN ' INVALID' END)
+      FROM pg_index WHERE indrelid IN (%1$s) AND indexrelid NOT IN (SELECT conindid FROM pg_constraint)""";
 
   /** Reads the catalog and the rows of either server. */
   static Snapshot read(Sql sql) throws SQLException {

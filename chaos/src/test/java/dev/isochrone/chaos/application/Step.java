@@ -28,6 +28,7 @@ enum Step {
   GET(2, Reads::get),
   SCAN(2, Reads::scan),
   LOOK_UP(3, Reads::lookUp),
+  READ_IN_ORDER(4, Reads::readInOrder),
   WATCH(2, Reads::watch),
   FOLLOW(1, Reads::follow),
 
@@ -43,6 +44,8 @@ enum Step {
   CHANGE_TYPE(1, Migrations::changeType),
   ADD_KEY(4, Migrations::addKey),
   ADD_RULE(2, Migrations::addRule),
+  ADD_INDEX(4, Migrations::addIndex),
+  REINDEX(1, Migrations::reindex),
   ADD_FOREIGN_KEY(3, Migrations::addForeignKey),
   DROP_RULE(2, Migrations::dropRule),
   REPLACE_VIEW(2, Migrations::replaceView),

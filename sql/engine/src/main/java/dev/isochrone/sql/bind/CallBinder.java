@@ -151,8 +151,12 @@ record CallBinder(ExprBinder exprs) {
                     family.contains(first.type().withoutModifier())
                         && family.contains(compared.type().withoutModifier()));
     Scalar result = isKept ? first : compared;
-    return Form.CASE.of(
-        result.type(), List.of(equality, new Scalar.Constant(result.type(), null), result));
+    // A cast gives the null its modifier, so that the printed text binds to an equal scalar.
+    Scalar none =
+        exprs
+            .coercions()
+            .explicit(new Scalar.Constant(result.type().withoutModifier(), null), result.type());
+    return Form.CASE.of(result.type(), List.of(equality, none, result));
   }
 
   private Scalar aggregate(Expr.Call call) {

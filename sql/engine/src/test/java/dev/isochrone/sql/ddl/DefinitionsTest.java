@@ -187,6 +187,29 @@ class DefinitionsTest {
   }
 
   @Test
+  void createIndex_onAFieldOfWholeDocuments_indexesItsStoredText() {
+    create(
+        Layouts.ofSingleRow(
+            1,
+            TableName.parse("t"),
+            Layouts.pinned(store.region()),
+            TableAttributes.DEFAULT.transactional()));
+    session.run(
+        "CREATE UNIQUE INDEX ON t ((doc ->> 'n')); INSERT INTO t VALUES (1, '{\"n\": 1.50}')");
+
+    assertThat(session.stateOf("INSERT INTO t SELECT 2, doc FROM t")).isEqualTo("23505");
+  }
+
+  @Test
+  void createIndex_homeColumnIsNoPlainKey_isRefusedWithResidencyByHome() {
+    session.run(
+        "CREATE TABLE t (r text, a int) WITH (home_column = r, residency = 'by-home:eu,us')");
+
+    assertThat(session.stateOf("CREATE INDEX ON t (lower(r), a) INCLUDE (r) WHERE r <> ''"))
+        .isEqualTo("42501");
+  }
+
+  @Test
   void createIndex_tableDeclaredOutsideSql_indexesIt() {
     TableSpec empty =
         Layouts.ofSingleRow(

@@ -123,6 +123,27 @@ class UndropTest {
   }
 
   @Test
+  void run_typeOfAPredicateIsRenamed_keepsTheIndex() {
+    session.run(
+        "CREATE UNIQUE INDEX ON users (lower(mail)) WHERE s = 'new'; DROP TABLE orders, users; ALTER TYPE state RENAME TO phase");
+
+    undrop("users");
+
+    assertThat(session.stateOf("INSERT INTO users (mail) VALUES ('A')")).isEqualTo("23505");
+  }
+
+  @Test
+  void run_typeOfAPredicateIsPurged_leavesTheIndexOut() {
+    session.run(
+        "CREATE UNIQUE INDEX i ON users (lower(mail)) WHERE s = 'new'; DROP TABLE orders, users; DROP TYPE state");
+    store.purge(oldest("sql_type_state").id());
+
+    assertThat(undrop("users")).anyMatch(note -> note.contains("the index i"));
+    assertThat(store.tables().all()).as("the table, its sequence and its other index").hasSize(3);
+    session.run("INSERT INTO users (mail, s) VALUES ('A', 'new')");
+  }
+
+  @Test
   void run_formBeforeARewrite_takesThePlaceOfItsDroppedSuccessor() {
     session.run(
         "CREATE VIEW ids AS SELECT id FROM users; ALTER TABLE users ALTER mail TYPE int USING id");

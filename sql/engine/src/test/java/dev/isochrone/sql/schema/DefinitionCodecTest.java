@@ -191,6 +191,26 @@ class DefinitionCodecTest {
     assertThat(DefinitionCodec.decode(golden, id -> MOOD)).isEqualTo(definition);
   }
 
+  @Test
+  void codec_withIndexShape_matchesTheGoldenFile() throws FormatException, IOException {
+    Bytes golden = golden("sql-definition-with-index-shape.hex");
+    var shape =
+        new IndexShape(
+            List.of(
+                new IndexShape.Term(1, Optional.empty(), Optional.of("o")),
+                new IndexShape.Term(0, Optional.of("-a"), Optional.empty())),
+            List.of(1),
+            Optional.of("a>0"));
+    Part index =
+        new Part.Indexed(1, "i", List.of(1), true, Index.Kind.UNIQUE, List.of(3, 0), 0)
+            .withEntries(9, Optional.of(shape));
+    var table = TableDefinition.EMPTY.with(SqlColumn.of("a", Types.INT4, 1, "a")).with(index);
+    var definition = new ObjectDefinition(7, TableName.parse("a.b"), "B", new TreeMap<>(), table);
+
+    assertThat(DefinitionCodec.encode(definition, type -> 6).toHex()).isEqualTo(golden.toHex());
+    assertThat(DefinitionCodec.decode(golden, id -> MOOD)).isEqualTo(definition);
+  }
+
   private static Bytes golden(String file) throws IOException {
     String text = Files.readString(Path.of("src/test/resources/golden", file));
     return Bytes.wrap(HexFormat.of().parseHex(text.replaceAll("#.*|\\s", "")));
