@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -204,6 +205,37 @@ class NodeConformanceTest {
       assertThat(one.rows(take)).containsExactlyInAnyOrder("1", "2");
       assertThat(two.rows(take)).containsExactlyInAnyOrder("3", "4");
       one.run("COMMIT");
+    }
+  }
+
+  @Test
+  void query_byOrderOrRange_readsFewRowsAtThePartitions() throws SQLException {
+    try (Sql sql = cluster.connectSql(Cluster.EU)) {
+      sql.run(
+          "CREATE TABLE t (id bigserial PRIMARY KEY, parent bigint, at int, mail text)",
+          "INSERT INTO t SELECT g, g % 2 + 1, g / 2, CASE WHEN g > 3 THEN 'u' || g END FROM generate_series(1, 1200) g",
+          "CREATE INDEX ON t (at); CREATE INDEX ON t (parent, at); CREATE INDEX ON t (mail)");
+      for (String query :
+          List.of(
+              "SELECT * FROM t ORDER BY id DESC LIMIT 20",
+              "SELECT min(id), max(id), min(at), max(at) FROM t",
+              "SELECT * FROM t WHERE id BETWEEN 101 AND 200",
+              "SELECT * FROM t WHERE (at, id) < (550, 1100) ORDER BY at DESC, id DESC LIMIT 20",
+              "SELECT * FROM t WHERE parent IN (1, 2) ORDER BY at DESC LIMIT 20",
+              "SELECT * FROM t WHERE at > 5 ORDER BY mail DESC NULLS LAST LIMIT 20",
+              "SELECT * FROM t p JOIN t c ON c.parent = p.id ORDER BY c.at LIMIT 20",
+              "SELECT * FROM t WHERE mail LIKE 'u12%' OR mail IS NULL OR id = 7",
+              "SELECT * FROM t WHERE parent = 1 ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED")) {
+        String plan = String.join("\n", sql.rows("EXPLAIN ANALYZE " + query));
+        assertThat(
+                Pattern.compile("read (\\d+) row")
+                    .matcher(plan)
+                    .results()
+                    .mapToInt(found -> Integer.parseInt(found.group(1)))
+                    .sum())
+            .as(plan)
+            .isBetween(1, 499);
+      }
     }
   }
 

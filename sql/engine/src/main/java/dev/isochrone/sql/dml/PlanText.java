@@ -6,13 +6,16 @@ import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.fragment.Colocation;
 import dev.isochrone.sql.fragment.Remote;
 import dev.isochrone.sql.operator.CommonTable;
+import dev.isochrone.sql.operator.IndexPath;
 import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.KeyLookup;
 import dev.isochrone.sql.operator.Lock;
+import dev.isochrone.sql.operator.OrderedRead;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.ReadAhead;
 import dev.isochrone.sql.operator.Recursion;
 import dev.isochrone.sql.operator.Scans;
+import dev.isochrone.sql.operator.Shortcut;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Execution;
@@ -139,8 +142,12 @@ final class PlanText {
     } else if (node instanceof Remote remote && !remote.canTravel(run)) {
       add(remote.input(), place);
     } else if (node instanceof Remote remote) {
-      print(remote.describe(scalars), place);
+      print(
+          remote.describe(scalars) + (Remote.source(remote).canTry(run) ? ", for many rows" : ""),
+          place);
       add(remote.input(), place.below(place.isPerRow()).in(Optional.of(remote.input())));
+    } else if (node instanceof Shortcut shortcut) {
+      shortcut(shortcut, place);
     } else if (node instanceof KeyLookup lookup) {
       lookup(lookup, place);
     } else if (node instanceof Lock lock && lock.lockingGet().isPresent()) {
@@ -153,6 +160,24 @@ final class PlanText {
     } else {
       addOther(node, place);
     }
+  }
+
+  /** The round trips are those of the ordered plans. */
+  private void shortcut(Shortcut shortcut, Place place) {
+    if (!shortcut.canTry(run)) {
+      add(shortcut.fallback(), place);
+      return;
+    }
+    Place below = place.below(place.isPerRow());
+    print(shortcut.describe(scalars), place);
+    shortcut.ordered().forEach(plan -> add(plan, below));
+    print("Or, if that reads too many rows", below);
+    PlanText other = new PlanText(run);
+    other.shown.addAll(shown);
+    other.add(shortcut.fallback(), below.below(place.isPerRow()));
+    shown.addAll(other.shown);
+    lines.addAll(other.lines);
+    regions.addAll(other.regions);
   }
 
   private void lookup(KeyLookup lookup, Place place) {
@@ -178,13 +203,15 @@ final class PlanText {
 
   private void addOther(Node node, Place place) {
     String line = node.describe(scalars);
-    if (node instanceof TableScan scan) {
+    Node source = node instanceof OrderedRead ordered ? ordered.scan() : node;
+    if (source instanceof TableScan scan) {
+      line = scan.canTry(run) ? scan.describeTrials(scalars) : line;
       line =
           (lockingGets.contains(scan) ? scan.describe("Lock ", scalars) : line)
               + " at "
               + names(homes(scan));
       int trips = count(scan, /* isAtOnce= */ place.chain().isPresent());
-      needsSurvey |= trips > 0 && scan.isWhole() && place.chain().isPresent();
+      needsSurvey |= trips > 0 && scan.isWhole() && !scan.canTry(run) && place.chain().isPresent();
       roundTripsPerRow += place.isPerRow() ? trips : 0;
       roundTrips += place.isPerRow() ? 0 : trips;
     } else if (node instanceof Lock lock
@@ -230,9 +257,10 @@ final class PlanText {
   private int count(TableScan scan, boolean isAtOnce) {
     regions.addAll(homes(scan));
     int remote = scan.isGet() || isAtOnce ? Math.min(1, remoteCount(scan)) : remoteCount(scan);
-    return remote > 0 && scan.path().filter(path -> !path.index().isKey()).isPresent()
-        ? remote + 1
-        : remote;
+    List<IndexPath> paths = scan.canTry(run) ? scan.trials() : scan.path().stream().toList();
+    int fetches =
+        (int) paths.stream().filter(path -> !path.index().isKey() && !path.isCovered()).count();
+    return remote == 0 ? 0 : remote * Math.max(1, paths.size()) + fetches;
   }
 
   private int remoteCount(TableScan scan) {
@@ -253,7 +281,7 @@ final class PlanText {
                             .noneMatch(
                                 part -> part instanceof Subquery || part instanceof ValueSlot));
     return scan.path()
-        .filter(any -> isKnown)
+        .filter(path -> isKnown && !path.isSpread())
         .map(path -> TableReader.homes(store, path.evaluate(run)))
         .filter(homes -> !homes.isEmpty())
         .orElseGet(() -> scan.homes(run));

@@ -39,7 +39,7 @@ public record Remote(Node input, Set<ValueSlot> needed) implements Stage {
 
   @Override
   public Cursor open(Execution run) {
-    if (!canTravel(run)) {
+    if (!canTravel(run) || source(input).isNarrow(run)) {
       return input.open(run);
     }
     long rowsMax = input instanceof Limit limit ? limit.bounds().end(run) : Long.MAX_VALUE;

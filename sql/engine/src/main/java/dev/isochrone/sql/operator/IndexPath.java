@@ -1,36 +1,59 @@
 package dev.isochrone.sql.operator;
 
 import com.google.common.collect.Lists;
-import com.google.common.collect.Streams;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.operator.PathBound.Side;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.Lookup;
+import dev.isochrone.sql.schema.EntryCodec.Bound;
 import dev.isochrone.sql.schema.Index;
-import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.IntFunction;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What the conditions of a query say about the columns of an index.
  *
- * @param equalities for its leading columns
- * @param from with {@code to}, the inclusive bounds of the next column
+ * @param keys its columns and expressions, over the slots of the scan
+ * @param equalities for its leading keys
+ * @param from with {@code to}, the bounds of the next keys
+ * @param isCovered whether the entries have all values that the query reads
  */
 public record IndexPath(
-    Index index, List<Equality> equalities, Optional<Scalar> from, Optional<Scalar> to) {
+    Index index,
+    List<Scalar> keys,
+    List<Equality> equalities,
+    List<PathBound> from,
+    List<PathBound> to,
+    boolean isCovered) {
   private static final int KEYS_MAX = 1 << 20;
 
   /** A column equals a value, or any element of it. */
   public record Equality(Scalar value, boolean isAny) {
+    /** The column is null. */
+    public static final Equality IS_NULL =
+        new Equality(new Scalar.Constant(Types.VOID, null), /* isAny= */ false);
+
+    public boolean isNullTest() {
+      return value.type().is(Types.VOID);
+    }
+
     List<Object> values(Execution run) {
+      if (isNullTest()) {
+        return List.of(Lookup.NULL);
+      }
       Object result = value.evaluate(run);
       if (!isAny || result == null) {
         return result == null ? List.of() : List.of(result);
@@ -48,7 +71,36 @@ public record IndexPath(
 
   /** Whether it has a value for each column. */
   public boolean isWhole() {
-    return equalities.size() == index.columns().size();
+    return equalities.size() == keys.size()
+        && (index.isKey() || equalities.stream().noneMatch(Equality::isNullTest));
+  }
+
+  /** Whether it lacks a part of the partition key, so that only a read in order can follow it. */
+  public boolean isSpread() {
+    return equalities.size() < index.prefixMin();
+  }
+
+  /** Whether the key after the equalities can't be null. */
+  public boolean excludesNulls() {
+    return !from.isEmpty() || !to.isEmpty();
+  }
+
+  /** How many ends of its range have a value: 0 to 2. */
+  public int boundedSides() {
+    return (int)
+        Stream.of(from, to)
+            .filter(side -> side.stream().flatMap(PathBound::scalars).findAny().isPresent())
+            .count();
+  }
+
+  /** The path for a query that reads only these positions of a row. */
+  IndexPath reading(List<Integer> positions) {
+    // Locks and writes read the row's key, and need the row itself.
+    boolean covers =
+        !index.isKey()
+            && !positions.contains(index.table().columns().size())
+            && index.covers(positions);
+    return new IndexPath(index, keys, equalities, from, to, covers);
   }
 
   /** The lookup for the current row. It has no prefix if a value is null. */
@@ -64,33 +116,48 @@ public record IndexPath(
             "the lists of the query name more than %s keys of %s", KEYS_MAX, index.name());
       }
     }
-    Optional<Object> first = from.map(bound -> bound.evaluate(run));
-    Optional<Object> last = to.map(bound -> bound.evaluate(run));
-    boolean hasNullBound = first.isEmpty() != from.isEmpty() || last.isEmpty() != to.isEmpty();
+    if (!excludesNulls()) {
+      return new Lookup(
+          index, Lists.cartesianProduct(choices), Optional.empty(), Optional.empty(), isCovered);
+    }
+    List<Scalar> next = keys.subList(equalities.size(), keys.size());
+    Optional<Bound> first = Side.LOWER.tightest(from, next, run);
+    Optional<Bound> last = Side.UPPER.tightest(to, next, run);
+    boolean hasNullBound = first.isEmpty() || last.isEmpty();
     return new Lookup(
-        index, hasNullBound ? List.of() : Lists.cartesianProduct(choices), first, last);
+        index, hasNullBound ? List.of() : Lists.cartesianProduct(choices), first, last, isCovered);
+  }
+
+  /** Whether its values are the same throughout a run. */
+  public boolean isFixed() {
+    return scalars().stream().allMatch(Scalars::isFixed);
+  }
+
+  Stream<Scalar> boundValues() {
+    return Stream.concat(from.stream(), to.stream()).flatMap(PathBound::scalars);
   }
 
   List<Scalar> scalars() {
-    return Streams.concat(equalities.stream().map(Equality::value), from.stream(), to.stream())
-        .toList();
+    return Stream.concat(equalities.stream().map(Equality::value), boundValues()).toList();
   }
 
-  String describe(Table table, ScalarText text) {
-    IntFunction<String> column =
-        position -> table.columns().get(index.columns().get(position)).name();
-    List<String> parts = new ArrayList<>();
-    for (Equality equality : equalities) {
+  String describe(ScalarText text) {
+    List<String> names =
+        Lists.transform(keys, key -> key instanceof ValueSlot slot ? slot.name() : text.of(key));
+    Set<String> parts = new LinkedHashSet<>();
+    for (int i = 0; i < equalities.size(); i++) {
+      Equality each = equalities.get(i);
       parts.add(
-          column.apply(parts.size())
-              + (equality.isAny() ? " in " : " = ")
-              + text.of(equality.value()));
+          names.get(i)
+              + (each.isNullTest()
+                  ? " is null"
+                  : (each.isAny() ? " in " : " = ") + text.of(each.value())));
     }
-    from.ifPresent(bound -> parts.add(column.apply(equalities.size()) + " from " + text.of(bound)));
-    to.ifPresent(bound -> parts.add(column.apply(equalities.size()) + " to " + text.of(bound)));
-    return (index.equals(table.primary()) ? "key" : "index " + index.name())
-        + " ("
-        + String.join(", ", parts)
-        + ")";
+    List<String> next = names.subList(equalities.size(), names.size());
+    from.forEach(bound -> parts.add(bound.describe(Side.LOWER, next, text)));
+    to.forEach(bound -> parts.add(bound.describe(Side.UPPER, next, text)));
+    return (index.isKey() ? "key" : "index " + index.name())
+        + (isCovered ? " alone" : "")
+        + (parts.isEmpty() ? "" : " (" + String.join(", ", parts) + ")");
   }
 }

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.operator;
 
-import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.Region;
 import dev.isochrone.sql.plan.Context;
@@ -59,8 +58,7 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
             .flatMap(
                 path ->
                     Streams.concat(
-                        path.from().stream(),
-                        path.to().stream(),
+                        path.boundValues(),
                         path.equalities().stream()
                             .filter(IndexPath.Equality::isAny)
                             .map(IndexPath.Equality::value)))
@@ -106,7 +104,7 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
       last = path().evaluate(run);
       last.prefixes().forEach(prefix -> prefixes.put(hashKey(prefix), prefix));
     }
-    Lookup all = new Lookup(last.index(), List.copyOf(prefixes.values()), last.from(), last.to());
+    Lookup all = last.with(List.copyOf(prefixes.values()));
     Progress progress = run.once(this, Progress::new);
     return !progress.isHashed
         && ((isLast && prefixes.size() < 2)
@@ -120,7 +118,7 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
     lookup.prefixes().forEach(prefix -> fetched.put(hashKey(prefix), new ArrayList<>(1)));
     progress.fetched = Map.of();
     Cursor rows = scan.open(lookup, run);
-    List<ValueSlot> columns = keyColumns();
+    List<Scalar> columns = keyColumns();
     for (int count = 0; rows.next(); count++) {
       if (count == FETCHED_ROWS_MAX || memory.isFull()) {
         memory.clear();
@@ -169,13 +167,12 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
     return scan.path().orElseThrow();
   }
 
-  private List<ValueSlot> keyColumns() {
-    return Lists.transform(
-        path().index().columns().subList(0, path().equalities().size()), outputs()::get);
+  private List<Scalar> keyColumns() {
+    return path().keys().subList(0, path().equalities().size());
   }
 
   private List<@Nullable Object> hashKey(List<Object> prefix) {
-    return Scalars.hashKey(keyColumns(), prefix.toArray());
+    return Scalars.hashKey(keyColumns(), Lookup.values(prefix));
   }
 
   @Override

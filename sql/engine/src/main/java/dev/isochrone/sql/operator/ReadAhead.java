@@ -70,7 +70,8 @@ public record ReadAhead(Node input, Node inner) implements Stage {
     Batches(Execution run) {
       this.run = run;
       this.source = input.open(run);
-      this.batchRows = prefetcher.firstBatchRows(run);
+      this.batchRows =
+          Math.min(prefetcher.firstBatchRows(run), OrderedRead.rowsExpected(input, run));
     }
 
     @Override

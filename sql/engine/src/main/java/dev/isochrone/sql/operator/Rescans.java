@@ -163,6 +163,7 @@ final class Rescans {
                 node ->
                     node instanceof Lock
                         || node instanceof Given
+                        || node instanceof OrderedRead
                         || node instanceof Recursion.WorkScan);
   }
 }

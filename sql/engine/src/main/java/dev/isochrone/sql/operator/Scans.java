@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -21,6 +22,16 @@ public record Scans(List<TableScan> all) {
     List<TableScan> all = new ArrayList<>();
     add(plan, Sets.newIdentityHashSet(), all);
     return new Scans(all);
+  }
+
+  /** The scan with which a plan begins, unless its first rows are not those of a table. */
+  public static Optional<TableScan> first(Node plan) {
+    return plan.allNodes()
+        .map(node -> node instanceof KeyLookup lookup ? lookup.scan() : node)
+        .filter(node -> node.inputs().isEmpty() && !node.outputs().isEmpty())
+        .findFirst()
+        .filter(TableScan.class::isInstance)
+        .map(TableScan.class::cast);
   }
 
   private static void add(Node node, Set<Node> seen, List<TableScan> all) {

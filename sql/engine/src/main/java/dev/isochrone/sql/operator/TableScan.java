@@ -1,5 +1,6 @@
 package dev.isochrone.sql.operator;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.sql.plan.Execution;
@@ -8,36 +9,45 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.Lookup;
+import dev.isochrone.sql.read.LookupRanges;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Reads a table: all of it, or by an index. It may return more rows than its conditions allow, so a
  * filter follows.
  *
  * @param outputs one for each column, and one for the row's key
+ * @param trials paths that together have its rows; it reads by them if a {@link Trial} finds few
  * @param homeValues what the conditions say about the {@link Table#homeColumn}
  */
 public record TableScan(
     Table table,
     List<ValueSlot> outputs,
     Optional<IndexPath> path,
+    List<IndexPath> trials,
     Optional<IndexPath.Equality> homeValues)
     implements Node {
   /** Without push-down, each value of the home column costs a scan of its home. */
   private static final int HOME_VALUES_MAX = 16;
 
   public TableScan(Table table, List<ValueSlot> outputs) {
-    this(table, outputs, Optional.empty(), Optional.empty());
+    this(table, outputs, Optional.empty(), List.of(), Optional.empty());
   }
 
   @Override
   public Cursor open(Execution run) {
+    if (isNarrow(run)) {
+      return Cursors.over(trial(run).rows(), outputs, run);
+    }
     return path.isPresent()
         ? open(path.get().evaluate(run), run)
         : Cursors.over(reader(run).scan(table, homeRanges(run), Guard.NONE), outputs, run);
@@ -49,19 +59,56 @@ public record TableScan(
         : Cursors.over(reader(run).find(table, lookup, Guard.NONE), outputs, run);
   }
 
-  private static TableReader reader(Execution run) {
+  /** Whether it reads by its trials in this run. The first call reads some rows. */
+  public boolean isNarrow(Execution run) {
+    return canTry(run) && trial(run).isNarrow();
+  }
+
+  /** Whether it has trials, and the transaction can follow them. */
+  public boolean canTry(Execution run) {
+    return !trials.isEmpty()
+        && trials.stream().allMatch(each -> mayFollow(each, run))
+        && trials.stream()
+            .allMatch(
+                each ->
+                    each.isSpread()
+                        ? TableReader.canFindInOrder(each.index(), run.context().transaction())
+                        : TableReader.canUse(each.index(), run.context().transaction()));
+  }
+
+  /** A path that does not name its homes needs the right to read all of them. */
+  boolean mayFollow(IndexPath other, Execution run) {
+    return namesHomes(other) || run.context().store().canRead(table.spec());
+  }
+
+  /** Whether a path reads only the homes that the conditions allow. */
+  public boolean namesHomes(IndexPath other) {
+    return other.index().prefixMin() > 0 && (homeValues.isPresent() || !other.isSpread());
+  }
+
+  /** Whether its rows have homes by their values, and it reads only some of these homes. */
+  public boolean isConfined() {
+    return homeValues.isPresent()
+        || (!table.spec().placement().rule().columns().isEmpty()
+            && path.filter(this::namesHomes).isPresent());
+  }
+
+  private Trial trial(Execution run) {
+    return run.once(this, () -> new Trial(this, run));
+  }
+
+  static TableReader reader(Execution run) {
     return new TableReader(run.context().transaction(), run.context());
   }
 
-  /** Whether it reads all rows of some homes. */
+  /** Whether it may read all rows of some homes. */
   public boolean isWhole() {
     return path.isEmpty();
   }
 
   /** Ranges that contain its rows. Its path, if it has one, must be that of the table's key. */
   public List<ScanRange> ranges(Execution run) {
-    return path.map(index -> TableReader.ranges(index.evaluate(run)))
-        .orElseGet(() -> homeRanges(run));
+    return path.map(index -> LookupRanges.of(index.evaluate(run))).orElseGet(() -> homeRanges(run));
   }
 
   /** Ranges that name the homes of its rows, whatever its path. */
@@ -91,13 +138,29 @@ public record TableScan(
     return isGet() && path.orElseThrow().equalities().stream().noneMatch(IndexPath.Equality::isAny);
   }
 
-  public TableScan through(Optional<IndexPath> other, Optional<IndexPath.Equality> otherHomes) {
-    return new TableScan(table, outputs, other, otherHomes);
+  /** The scan for a query that reads only these slots. A union of paths needs whole rows. */
+  public TableScan reading(Set<ValueSlot> read) {
+    if (isGet()) {
+      return this;
+    }
+    List<Integer> positions =
+        IntStream.range(0, outputs.size())
+            .filter(i -> read.contains(outputs.get(i)))
+            .boxed()
+            .toList();
+    return new TableScan(
+        table,
+        outputs,
+        path.map(each -> each.reading(positions)),
+        trials.size() == 1 ? List.of(trials.get(0).reading(positions)) : trials,
+        homeValues);
   }
 
   @Override
   public List<Scalar> scalars() {
-    return path.map(IndexPath::scalars).orElse(List.of());
+    return Stream.concat(path.stream(), trials.stream())
+        .flatMap(each -> each.scalars().stream())
+        .toList();
   }
 
   @Override
@@ -106,6 +169,16 @@ public record TableScan(
   }
 
   public String describe(String verb, ScalarText text) {
-    return verb + table.name() + path.map(index -> " by " + index.describe(table, text)).orElse("");
+    return verb + table.name() + path.map(index -> " by " + index.describe(text)).orElse("");
+  }
+
+  /** Its line in {@code EXPLAIN} if it {@linkplain #canTry can try}. */
+  public String describeTrials(ScalarText text) {
+    return "Look up "
+        + table.name()
+        + " by "
+        + String.join(" and ", Lists.transform(trials, each -> each.describe(text)))
+        + path.map(each -> ", or by " + each.describe(text)).orElse(", or scan")
+        + " for many rows";
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.optimize;
 
+import dev.isochrone.sql.operator.PathBound;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
@@ -21,11 +22,14 @@ import java.util.stream.Stream;
  * @param isAny whether the other value is an array, of which any element may be equal
  */
 record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
+  static final String IS_NULL = "is null";
+  static final String IS_NOT_NULL = "is not null";
+
   private static final Map<String, String> MIRRORS =
       Map.of("=", "=", "<", ">", "<=", ">=", ">", "<", ">=", "<=");
 
   /** A lookup reads all combinations of its lists, so long ones cost more than they save. */
-  private static final int ALTERNATIVES_MAX = 30;
+  static final int ALTERNATIVES_MAX = 30;
 
   static Optional<Comparison> of(Scalar condition, Collection<ValueSlot> slots) {
     boolean isAny =
@@ -56,7 +60,7 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
     if (!(condition instanceof Scalar.Special or)
         || or.form() != Form.OR
         || or.operands().size() > ALTERNATIVES_MAX) {
-      return of(condition, slots).stream();
+      return of(condition, slots).or(() -> ofTest(condition)).stream();
     }
     Map<Scalar, List<Scalar>> values = new LinkedHashMap<>();
     for (Scalar alternative : or.operands()) {
@@ -84,16 +88,57 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
                     /* isAny= */ true));
   }
 
+  /** The other conditions that an index serves: tests of nulls and booleans, and patterns. */
+  private static Optional<Comparison> ofTest(Scalar condition) {
+    List<Scalar> operands = condition.operands();
+    if (condition instanceof Scalar.Call call && call.routine().name().equals(PathBound.LIKE)) {
+      Scalar pattern = operands.get(1);
+      boolean isOpen =
+          pattern instanceof Scalar.Constant constant
+              && constant.value() instanceof String text
+              && PathBound.fixedStart(text).isEmpty();
+      return (operands.get(0).type().is(Types.TEXT) && Scalars.isFixed(pattern) && !isOpen)
+          ? plain(operands.get(0), PathBound.LIKE, pattern)
+          : Optional.empty();
+    } else if (is(Form.IS_NULL, condition) || is(Form.IS_NOT_NULL, condition)) {
+      return plain(
+          operands.get(0),
+          is(Form.IS_NULL, condition) ? IS_NULL : IS_NOT_NULL,
+          Scalar.Constant.TRUE);
+    } else if (!is(Form.NOT, condition)) {
+      return plain(condition, "=", Scalar.Constant.TRUE);
+    }
+    // IS TRUE and IS FALSE are bound as IS NOT DISTINCT FROM.
+    Scalar negated = operands.get(0);
+    return (is(Form.IS_DISTINCT, negated)
+            && negated.operands().get(1) instanceof Scalar.Constant constant
+            && constant.value() != null)
+        ? plain(negated.operands().get(0), "=", constant)
+        : plain(negated, "=", new Scalar.Constant(Types.BOOL, false));
+  }
+
+  private static Optional<Comparison> plain(Scalar own, String symbol, Scalar other) {
+    return Optional.of(new Comparison(own, symbol, other, /* isAny= */ false));
+  }
+
+  static boolean is(Form form, Scalar scalar) {
+    return scalar instanceof Scalar.Special special && special.form() == form;
+  }
+
   boolean isEquality() {
     return symbol.equals("=") && !isAny;
   }
 
+  boolean isOf(Scalar key) {
+    return isKey(own, key);
+  }
+
   /**
-   * Whether the own value is this column, compared as its index compares it. Only {@code char}
-   * ignores trailing spaces.
+   * Whether a value is this column or expression, compared as its index compares it. Only {@code
+   * char} ignores trailing spaces.
    */
-  boolean isOf(ValueSlot column) {
-    return Scalars.withoutRelabels(own).equals(column)
-        && own.type().is(Types.BPCHAR) == column.type().is(Types.BPCHAR);
+  static boolean isKey(Scalar value, Scalar key) {
+    return Scalars.withoutRelabels(value).equals(Scalars.withoutRelabels(key))
+        && value.type().is(Types.BPCHAR) == key.type().is(Types.BPCHAR);
   }
 }

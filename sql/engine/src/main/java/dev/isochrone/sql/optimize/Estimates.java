@@ -11,6 +11,7 @@ import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.Shortcut;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Context;
@@ -79,6 +80,9 @@ final class Estimates {
   }
 
   private double compute(Node node) {
+    if (node instanceof Shortcut shortcut) {
+      return rows(shortcut.fallback());
+    }
     List<Double> inputs = node.inputs().stream().map(this::rows).toList();
     if (node instanceof TableScan scan) {
       IntStream.range(0, scan.table().columns().size())

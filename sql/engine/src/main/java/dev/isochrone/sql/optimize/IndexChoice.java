@@ -1,13 +1,16 @@
 package dev.isochrone.sql.optimize;
 
+import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.IndexPath;
 import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Subquery;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,6 +31,17 @@ final class IndexChoice {
     KEY
   }
 
+  /** Each {@code OR} costs a search for each of its alternatives. */
+  private static final int UNIONS_MAX = 4;
+
+  private static final Comparator<IndexPath> WORTH =
+      Comparator.<IndexPath, Reach>comparing(path -> reach(path.index().table(), path))
+          .thenComparingLong(IndexChoice::selectiveEqualities)
+          .thenComparingInt(IndexPath::boundedSides)
+          .thenComparing(path -> path.index().isPartial())
+          .thenComparingInt(path -> path.equalities().size())
+          .thenComparing(path -> !path.isSpread());
+
   private final Set<Integer> distantTables;
 
   IndexChoice(Set<Integer> distantTables) {
@@ -47,30 +61,95 @@ final class IndexChoice {
             .filter(found -> found.symbol().equals("=") && isFreeOfRows(found.other()))
             .map(found -> new IndexPath.Equality(found.other(), found.isAny()))
             .findFirst();
-    return scan.through(choose(scan, conditions), homes);
+    Optional<IndexPath> best = choose(scan, conditions);
+    Optional<IndexPath> sure =
+        best.filter(path -> reach(scan.table(), path) != Reach.RANGE || !path.isFixed());
+    List<IndexPath> trials = List.of();
+    if (sure.isEmpty()
+        || (reach(scan.table(), sure.get()) == Reach.INDEX_PREFIX && sure.get().isFixed())) {
+      trials =
+          union(scan, conditions, best).orElse(sure.isEmpty() ? best.stream().toList() : List.of());
+    }
+    // An index without the home column could lead a query out of its homes.
+    boolean leavesHomes =
+        homes.isPresent()
+            && trials.stream()
+                .anyMatch(path -> path.index().prefixMin() == 0 && path.boundedSides() == 0);
+    return new TableScan(
+        scan.table(), scan.outputs(), sure, leavesHomes ? List.of() : trials, homes);
   }
 
   Optional<IndexPath> choose(TableScan scan, List<Scalar> conditions) {
-    List<Comparison> usable = new ArrayList<>();
-    for (Scalar condition : conditions) {
-      Comparison.impliedBy(condition, scan.outputs())
-          .filter(found -> maySend(scan.table(), found.other()))
-          .forEach(usable::add);
+    IndexPaths paths = paths(scan, conditions);
+    List<IndexPath> useful = new ArrayList<>();
+    for (Index index : scan.table().indexes()) {
+      Optional<IndexPath> path = paths.of(index).filter(IndexChoice::narrows);
+      if (index.isKey() && path.filter(IndexPath::isWhole).isPresent()) {
+        return path;
+      }
+      path.ifPresent(useful::add);
     }
-    Comparator<IndexPath> worth =
-        Comparator.<IndexPath, Reach>comparing(path -> reach(scan.table(), path))
-            .thenComparing(path -> path.equalities().size());
-    return scan.table().indexes().stream()
-        .filter(Index::isPlain)
-        .flatMap(index -> path(scan, index, usable).stream())
-        .reduce(BinaryOperator.maxBy(worth));
+    return useful.stream().reduce(BinaryOperator.maxBy(WORTH));
+  }
+
+  IndexPaths paths(TableScan scan, List<Scalar> conditions) {
+    return new IndexPaths(scan, conditions, value -> maySend(scan.table(), value));
+  }
+
+  private static boolean narrows(IndexPath path) {
+    return path.isSpread()
+        ? (path.isFixed() && (selectiveEqualities(path) > 0 || path.boundedSides() > 0))
+        : (!path.equalities().isEmpty() || path.excludesNulls() || path.index().isPartial());
+  }
+
+  /** A path for each alternative of an {@code OR}, if they all beat the best single path. */
+  private Optional<List<IndexPath>> union(
+      TableScan scan, List<Scalar> conditions, Optional<IndexPath> single) {
+    List<Scalar> others =
+        conditions.stream().filter(each -> !Comparison.is(Form.OR, each)).toList();
+    for (Scalar or :
+        conditions.stream()
+            .filter(each -> Comparison.is(Form.OR, each))
+            .limit(UNIONS_MAX)
+            .toList()) {
+      List<List<Scalar>> alternatives = IndexPaths.alternatives(or);
+      List<IndexPath> paths =
+          alternatives.stream()
+              .flatMap(each -> choose(scan, Cursors.concat(each, others)).stream())
+              .filter(
+                  path -> path.isFixed() && single.stream().allMatch(rival -> beats(path, rival)))
+              .toList();
+      if (paths.size() == alternatives.size()) {
+        return Optional.of(paths);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * A range also beats an equally good one that spans all alternatives, and the gaps between them.
+   */
+  private static boolean beats(IndexPath path, IndexPath rival) {
+    boolean hasGaps =
+        rival.boundedSides() == 2
+            && rival.from().stream().allMatch(bound -> bound.alternatives().size() > 1);
+    return WORTH.compare(path, rival) >= (hasGaps ? 0 : 1);
+  }
+
+  /** The equalities that probably exclude most rows, unlike those of nulls, booleans and homes. */
+  static long selectiveEqualities(IndexPath path) {
+    return path.equalities().stream()
+        .skip((path.isSpread() && path.index().table().homeColumn().isPresent()) ? 1 : 0)
+        .filter(each -> !each.isNullTest() && !each.value().type().is(Types.BOOL))
+        .count();
   }
 
   static Reach reach(Table table, IndexPath path) {
     if (path.isWhole() && path.index().isUnique()) {
       return path.index().equals(table.primary()) ? Reach.KEY : Reach.UNIQUE;
     }
-    return path.equalities().isEmpty() ? Reach.RANGE : Reach.INDEX_PREFIX;
+    boolean hasPrefix = path.index().isKey() ? !path.isSpread() : selectiveEqualities(path) > 0;
+    return hasPrefix ? Reach.INDEX_PREFIX : Reach.RANGE;
   }
 
   /** Whether values from rows must not be sent to a table's homes. */
@@ -85,36 +164,5 @@ final class IndexChoice {
   static boolean isFreeOfRows(Scalar value) {
     return Scalars.parts(value)
         .noneMatch(part -> part instanceof ValueSlot || part instanceof Subquery);
-  }
-
-  private static Optional<IndexPath> path(
-      TableScan scan, Index index, List<Comparison> comparisons) {
-    List<IndexPath.Equality> equalities = new ArrayList<>();
-    List<Comparison> bounds = List.of();
-    for (int position : index.columns()) {
-      List<Comparison> ofColumn =
-          comparisons.stream().filter(each -> each.isOf(scan.outputs().get(position))).toList();
-      Optional<Comparison> equal =
-          ofColumn.stream()
-              .filter(each -> each.symbol().equals("="))
-              .min(Comparator.comparing(Comparison::isAny));
-      if (equal.isEmpty()) {
-        bounds = ofColumn;
-        break;
-      }
-      equalities.add(new IndexPath.Equality(equal.get().other(), equal.get().isAny()));
-    }
-    boolean isUseful =
-        equalities.size() >= index.prefixMin() && !(equalities.isEmpty() && bounds.isEmpty());
-    return isUseful
-        ? Optional.of(new IndexPath(index, equalities, bound(bounds, ">"), bound(bounds, "<")))
-        : Optional.empty();
-  }
-
-  private static Optional<Scalar> bound(List<Comparison> bounds, String direction) {
-    return bounds.stream()
-        .filter(each -> each.symbol().startsWith(direction))
-        .map(Comparison::other)
-        .findFirst();
   }
 }

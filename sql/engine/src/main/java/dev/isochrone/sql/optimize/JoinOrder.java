@@ -72,6 +72,18 @@ final class JoinOrder {
     return best;
   }
 
+  /** The steps that begin with the table of a column, if that can come first. */
+  List<Step> stepsFrom(ValueSlot column) {
+    List<Step> steps = new ArrayList<>();
+    candidates()
+        .filter(input -> input.node().allNodes().anyMatch(node -> node.outputs().contains(column)))
+        .findFirst()
+        .map(this::join)
+        .ifPresent(steps::add);
+    steps.addAll(steps(0));
+    return steps;
+  }
+
   private Stream<Input> candidates() {
     return inputs.stream().filter(input -> Collections.disjoint(missing, input.needs()));
   }

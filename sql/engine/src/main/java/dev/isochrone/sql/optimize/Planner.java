@@ -11,6 +11,7 @@ import dev.isochrone.sql.operator.FullJoin;
 import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.JoinConditions;
 import dev.isochrone.sql.operator.KeyLookup;
+import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
@@ -46,17 +47,26 @@ public final class Planner {
   public static final String REWRITE = "isochrone.rewrite";
 
   /** A condition moves through a projection only while it stays this small. */
-  private static final int PARTS_MAX = 256;
+  static final int PARTS_MAX = 256;
 
   private final Context context;
   private final IndexChoice indexes;
   private final Estimates estimates;
 
+  /** If present, joins begin with the table of this column, so that they keep its order. */
+  private final Optional<ValueSlot> leading;
+
   /** Values from rows are never sent to the tables with these OIDs. */
   public Planner(Set<Integer> distantTables, Context context) {
+    this(context, new IndexChoice(distantTables), new Estimates(context), Optional.empty());
+  }
+
+  private Planner(
+      Context context, IndexChoice indexes, Estimates estimates, Optional<ValueSlot> leading) {
     this.context = context;
-    this.indexes = new IndexChoice(distantTables);
-    this.estimates = new Estimates(context);
+    this.indexes = indexes;
+    this.estimates = estimates;
+    this.leading = leading;
   }
 
   /** Plans a query or subquery. */
@@ -103,7 +113,21 @@ public final class Planner {
       return scan(scan, conditions, isRepeated);
     }
     List<Scalar> rest = new ArrayList<>(conditions);
-    return leaf(Unnesting.aggregate(planInputs(narrow(node, rest)), context), rest, isRepeated);
+    Node planned = Unnesting.aggregate(planInputs(narrow(node, rest)), context);
+    if (planned instanceof Limit limit) {
+      planned = new Shortcuts(indexes, estimates).of(limit, column -> replan(node, column));
+    } else if (planned instanceof Aggregate aggregate) {
+      planned = new Shortcuts(indexes, estimates).of(aggregate);
+    }
+    return leaf(planned, rest, isRepeated);
+  }
+
+  /** It does not nest, because each level would double the work. */
+  private Optional<Node> replan(Node node, ValueSlot column) {
+    return leading.isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            new Planner(context, indexes, estimates, Optional.of(column)).planInputs(node));
   }
 
   private Node scan(TableScan scan, List<Scalar> conditions, boolean isRepeated) {
@@ -187,7 +211,7 @@ public final class Planner {
     return slots.containsAll(Scalars.slots(condition)) && !Scalars.hasSubquery(condition);
   }
 
-  private static Map<ValueSlot, Scalar> pair(List<ValueSlot> slots, List<? extends Scalar> values) {
+  static Map<ValueSlot, Scalar> pair(List<ValueSlot> slots, List<? extends Scalar> values) {
     Map<ValueSlot, Scalar> pairs = new HashMap<>();
     for (int i = 0; i < slots.size(); i++) {
       pairs.put(slots.get(i), values.get(i));
@@ -273,11 +297,14 @@ public final class Planner {
     join.inputs().forEach(input -> flatten(input, inputs, conditions));
     conditions.addAll(outerConditions);
     List<Scalar> last = take(conditions, Scalar::isVolatile);
-    List<JoinOrder.Step> byRules = JoinOrder.best(indexes, context, inputs, conditions);
+    List<JoinOrder.Step> byRules =
+        leading.isPresent()
+            ? new JoinOrder(indexes, context, inputs, conditions).stepsFrom(leading.get())
+            : JoinOrder.best(indexes, context, inputs, conditions);
     List<Scalar> early = new ArrayList<>(conditions);
     List<Scalar> costly = take(early, Scalars::isCorrelated);
     Optional<JoinSearch.Order> cheapest =
-        isRepeated || byRules.stream().allMatch(JoinOrder.Step::isByKey)
+        isRepeated || leading.isPresent() || byRules.stream().allMatch(JoinOrder.Step::isByKey)
             ? Optional.empty()
             : new JoinSearch(context, indexes, estimates, early).best(inputs);
     if (cheapest.isPresent()) {

@@ -5,7 +5,9 @@ import dev.isochrone.sql.fragment.Portable;
 import dev.isochrone.sql.fragment.Remote;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.KeyLookup;
 import dev.isochrone.sql.operator.Limit;
+import dev.isochrone.sql.operator.OrderedRead;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.operator.ReadAhead;
@@ -36,7 +38,13 @@ record Pruning(IndexChoice indexes) {
     Set<ValueSlot> read = new HashSet<>(needed);
     read.addAll(own.readSlots());
     List<Node> inputs = own.inputs().stream().map(input -> prune(input, read)).toList();
-    if (own instanceof Remote) {
+    if (own instanceof TableScan scan) {
+      return scan.reading(read);
+    } else if (own instanceof OrderedRead scan) {
+      return scan.reading(read);
+    } else if (own instanceof KeyLookup lookup) {
+      return new KeyLookup(lookup.scan().reading(read), lookup.conditions(), inputs.get(0));
+    } else if (own instanceof Remote) {
       return new Remote(inputs.get(0), needed);
     } else if (own instanceof Sort sort) {
       return new Sort(inputs.get(0), sort.keys(), among(sort.outputs(), needed), sort.top());

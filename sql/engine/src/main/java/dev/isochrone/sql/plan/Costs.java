@@ -23,5 +23,8 @@ public final class Costs {
   /** A key that a partition looks up in its own rows. */
   public static final double COLOCATED_KEY = 4;
 
+  /** So many keys are always worth getting, however cheap a scan may be. */
+  public static final int FEW_KEYS = 500;
+
   private Costs() {}
 }

@@ -7,6 +7,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.schema.EntryCodec;
@@ -16,6 +17,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Order;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Type;
@@ -30,14 +32,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads tables in a transaction, lazily and in no useful order. A row has the table's columns,
- * followed by its {@link Key}.
+ * Reads tables in a transaction, lazily. A row has the table's columns, followed by its {@link
+ * Key}.
  */
 public final class TableReader {
+  /** The rows that a lookup first fetches for each prefix, because its caller may stop early. */
+  public static final int FIRST_BATCH_ROWS = 128;
+
   /** The keys of one get. */
   private static final int BATCH_KEYS_MAX = 1_000;
 
@@ -61,29 +65,60 @@ public final class TableReader {
     }
     Index index = lookup.index();
     int length = lookup.prefixes().get(0).size();
-    Lookup bounded = bounded(lookup);
-    boolean hasBound = bounded.from().isPresent() || bounded.to().isPresent();
-    if (!canUse(index, transaction) || length < index.prefixMin() || (length == 0 && !hasBound)) {
+    boolean isNarrowed =
+        length > 0 || lookup.from().isPresent() || lookup.to().isPresent() || index.isPartial();
+    if (!canUse(index, transaction) || length < index.prefixMin() || !isNarrowed) {
       return scan(table, guard);
     } else if (!index.isKey()) {
-      return findByEntries(table, bounded, guard);
+      return findByEntries(table, lookup, guard);
     }
     return length == index.columns().size()
         ? fetch(table, keys(lookup, each -> key(index, each)).iterator(), guard)
-        : scan(table, ranges(lookup), guard);
+        : scan(table, LookupRanges.of(lookup), guard);
+  }
+
+  /** Whether {@link #findInOrder} works, and costs only as much as the rows that are taken. */
+  public static boolean canFindInOrder(Index index, StoreTransaction transaction) {
+    return canUse(index, transaction) && transaction.canScanInOrder(spec(index));
+  }
+
+  /**
+   * Reads at least the rows of a lookup in the order of its index. The table's key needs no
+   * partition key here. Empty if a value is too long for an entry.
+   */
+  public Optional<Iterator<@Nullable Object[]>> findInOrder(
+      Lookup lookup, ScanDirection direction, int rowsExpected) {
+    Table table = lookup.index().table();
+    return keysInOrder(lookup, direction, rowsExpected)
+        .map(
+            found ->
+                lookup.index().isKey()
+                    ? decode(table, found)
+                    : inBatches(
+                        found,
+                        rowsExpected,
+                        2,
+                        batch -> fetchByEntries(table, lookup, batch, Guard.NONE)));
+  }
+
+  /** The same without fetching the rows that entries name. */
+  public Optional<Iterator<Row>> keysInOrder(
+      Lookup lookup, ScanDirection direction, int rowsExpected) {
+    List<ScanRange> ranges = LookupRanges.of(lookup);
+    int skipped = lookup.index().isKey() ? 0 : lookup.index().entries().skipped();
+    if (skipped > 0 && ranges.contains(ScanRange.ALL)) {
+      return Optional.empty();
+    }
+    Order order = new Order(skipped, direction, rowsExpected);
+    return Optional.of(
+        ranges.isEmpty()
+            ? Collections.emptyIterator()
+            : transaction.scanInOrder(spec(lookup.index()), ranges, order, Guard.NONE));
   }
 
   /** Entries agree with their rows only in a strong snapshot. */
   public static boolean canUse(Index index, StoreTransaction transaction) {
     return index.isKey() || transaction.isStrong();
-  }
-
-  private static Lookup bounded(Lookup lookup) {
-    int length = lookup.prefixes().get(0).size();
-    return length < lookup.index().columns().size()
-            && KeyValues.keepsOrder(type(lookup.index(), length))
-        ? lookup
-        : Lookup.of(lookup.index(), lookup.prefixes());
   }
 
   /** Returns the rows in the order of the keys. */
@@ -112,16 +147,10 @@ public final class TableReader {
           index.isKey()
               ? store.homes(rows, Optional.of(key(index, prefix).prefix(index.prefixMin())))
               : store.homes(
-                  index.entries().spec(), Optional.of(index.entries().partitionKey(prefix))));
+                  index.entries().spec(),
+                  Optional.of(index.entries().partitionKey(prefix.subList(0, index.prefixMin())))));
     }
     return homes;
-  }
-
-  /** The ranges of a lookup by a part of the table's key. */
-  public static List<ScanRange> ranges(Lookup lookup) {
-    return keys(lookup, each -> key(lookup.index(), each)).stream()
-        .flatMap(prefix -> range(bounded(lookup), prefix).stream())
-        .toList();
   }
 
   /** The ranges of the rows with these values of the {@link Table#homeColumn}. */
@@ -135,48 +164,14 @@ public final class TableReader {
         .toList();
   }
 
-  private static Optional<ScanRange> range(Lookup lookup, Key prefix) {
-    Type type = type(lookup.index(), prefix.parts().size());
-    Optional<KeyPart> from = lookup.from().map(value -> KeyValues.encode(type, value));
-    Optional<KeyPart> to = lookup.to().flatMap(value -> successor(KeyValues.encode(type, value)));
-    if (from.isPresent() && to.isPresent() && !from.get().sortsBefore(to.get())) {
-      return Optional.empty();
-    }
-    Function<KeyPart, Key> extend =
-        next -> new Key(Stream.concat(prefix.parts().stream(), Stream.of(next)).toList());
-    return Optional.of(
-        storable(new ScanRange(Optional.of(prefix), from.map(extend), to.map(extend))));
-  }
-
-  /** The next greater component. Types that rarely have ranges get none, so the range is open. */
-  private static Optional<KeyPart> successor(KeyPart part) {
-    if (part instanceof KeyPart.Int64 number && number.value() < Long.MAX_VALUE) {
-      return Optional.of(new KeyPart.Int64(number.value() + 1));
-    } else if (part instanceof KeyPart.Timestamp at && at.micros() < Long.MAX_VALUE) {
-      return Optional.of(new KeyPart.Timestamp(at.micros() + 1));
-    } else if (part instanceof KeyPart.Date date && date.epochDay() < Integer.MAX_VALUE) {
-      return Optional.of(new KeyPart.Date(date.epochDay() + 1));
-    }
-    return part instanceof KeyPart.Text text
-        ? Optional.of(new KeyPart.Text(text.value() + '\0'))
-        : Optional.empty();
-  }
-
-  /** Leaves out bounds that are longer than any key. */
-  private static ScanRange storable(ScanRange range) {
-    return new ScanRange(
-        range.prefix(), range.from().filter(KeyValues::fits), range.to().filter(KeyValues::fits));
-  }
-
   private Iterator<@Nullable Object[]> findByEntries(Table table, Lookup lookup, Guard guard) {
-    Index index = lookup.index();
     if (guard != Guard.PRESENCE) {
-      return rowsOf(table, index, entries(lookup, guard), guard);
+      return rowsOf(table, lookup, entries(lookup, guard), guard);
     }
     // The holder for which a row's lock has waited may have changed the entry.
     for (List<Row> entries = Lists.newArrayList(entries(lookup, guard)); ; ) {
       List<@Nullable Object[]> rows =
-          Lists.newArrayList(rowsOf(table, index, entries.iterator(), guard));
+          Lists.newArrayList(rowsOf(table, lookup, entries.iterator(), guard));
       List<Row> now = Lists.newArrayList(entries(lookup, guard));
       if (now.equals(entries)) {
         return rows.iterator();
@@ -186,16 +181,25 @@ public final class TableReader {
   }
 
   private Iterator<@Nullable Object[]> rowsOf(
-      Table table, Index index, Iterator<Row> entries, Guard guard) {
+      Table table, Lookup lookup, Iterator<Row> entries, Guard guard) {
     return inBatches(
         entries,
-        batch -> {
-          var rows = get(table, batch.stream().map(EntryCodec::rowOf).toList(), guard);
-          return IntStream.range(0, batch.size())
-              .mapToObj(i -> rows.get(i).filter(row -> hasEntry(index, row, batch.get(i).key())))
-              .flatMap(Optional::stream)
-              .iterator();
-        });
+        FIRST_BATCH_ROWS * lookup.prefixes().size(),
+        8,
+        batch -> fetchByEntries(table, lookup, batch, guard));
+  }
+
+  private Iterator<@Nullable Object[]> fetchByEntries(
+      Table table, Lookup lookup, List<Row> entries, Guard guard) {
+    Index index = lookup.index();
+    if (lookup.isCovered()) {
+      return Iterators.transform(entries.iterator(), index::coveredRow);
+    }
+    var rows = get(table, entries.stream().map(EntryCodec::rowOf).toList(), guard);
+    return IntStream.range(0, entries.size())
+        .mapToObj(i -> rows.get(i).filter(row -> hasEntry(index, row, entries.get(i).key())))
+        .flatMap(Optional::stream)
+        .iterator();
   }
 
   /** Whether a row is indexed under this key. If not, an entry that names it is left over. */
@@ -216,6 +220,7 @@ public final class TableReader {
     EntryCodec codec = index.entries();
     if (index.isUnique()
         && !index.isDeferrable()
+        && !lookup.prefixes().get(0).contains(Lookup.NULL)
         && lookup.prefixes().get(0).size() == index.columns().size()) {
       return inBatches(
           keys(lookup, codec::uniqueKey).iterator(),
@@ -227,29 +232,17 @@ public final class TableReader {
                   .flatMap(Optional::stream)
                   .iterator());
     }
-    List<ScanRange> ranges =
-        lookup.prefixes().stream()
-            .flatMap(
-                prefix ->
-                    codec
-                        .ranges(
-                            prefix,
-                            lookup.from().map(TableReader::inclusive),
-                            lookup.to().map(TableReader::inclusive))
-                        .stream())
-            .filter(range -> range.prefix().filter(KeyValues::fits).isPresent())
-            .distinct()
-            .toList();
-    boolean isStorable = ranges.stream().allMatch(range -> storable(range).equals(range));
-    // Without their bounds, ranges could overlap.
-    return read(codec.spec(), isStorable ? ranges : List.of(ScanRange.ALL), guard);
+    return read(codec.spec(), LookupRanges.of(lookup), guard);
   }
 
   /** Reads at least the rows of these ranges, each once. */
   public Iterator<@Nullable Object[]> scan(Table table, List<ScanRange> ranges, Guard guard) {
 
-    return Iterators.transform(
-        read(table.spec(), ranges, guard), row -> table.codec().decode(row.key(), row.document()));
+    return decode(table, read(table.spec(), ranges, guard));
+  }
+
+  private static Iterator<@Nullable Object[]> decode(Table table, Iterator<Row> rows) {
+    return Iterators.transform(rows, row -> table.codec().decode(row.key(), row.document()));
   }
 
   private Iterator<Row> read(TableSpec table, List<ScanRange> ranges, Guard guard) {
@@ -268,8 +261,15 @@ public final class TableReader {
 
   private static <T, R> Iterator<R> inBatches(
       Iterator<T> inputs, Function<List<T>, Iterator<R>> read) {
+    return inBatches(inputs, BATCH_KEYS_MAX, 1, read);
+  }
+
+  private static <T, R> Iterator<R> inBatches(
+      Iterator<T> inputs, int firstSize, int growth, Function<List<T>, Iterator<R>> read) {
     return Iterators.concat(
         new Iterator<Iterator<R>>() {
+          private int size = Math.min(firstSize, BATCH_KEYS_MAX);
+
           @Override
           public boolean hasNext() {
             return inputs.hasNext();
@@ -278,7 +278,9 @@ public final class TableReader {
           @Override
           public Iterator<R> next() {
             // Iterators.partition would allocate a whole batch for a single key.
-            return read.apply(Lists.newArrayList(Iterators.limit(inputs, BATCH_KEYS_MAX)));
+            List<T> batch = Lists.newArrayList(Iterators.limit(inputs, size));
+            size = Math.min(growth * size, BATCH_KEYS_MAX);
+            return read.apply(batch);
           }
         });
   }
@@ -294,16 +296,12 @@ public final class TableReader {
   public static Key key(Index index, List<Object> values) {
     List<KeyPart> parts = new ArrayList<>(values.size());
     for (int i = 0; i < values.size(); i++) {
-      parts.add(KeyValues.encode(type(index, i), values.get(i)));
+      parts.add(KeyValues.encode(index.keys().get(i).type(), values.get(i)));
     }
     return new Key(parts);
   }
 
-  private static Type type(Index index, int position) {
-    return index.keys().get(position).type();
-  }
-
-  private static EntryCodec.Bound inclusive(Object value) {
-    return new EntryCodec.Bound(List.of(value), /* isInclusive= */ true);
+  private static TableSpec spec(Index index) {
+    return index.isKey() ? index.table().spec() : index.entries().spec();
   }
 }

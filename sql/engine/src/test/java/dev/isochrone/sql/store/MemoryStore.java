@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,9 @@ public final class MemoryStore implements Store {
   private int waiting;
   private int failovers;
   private volatile double sampledShare = 1;
+  final AtomicLong rowsRead = new AtomicLong();
+  volatile boolean canScanInOrder = true;
+  private volatile boolean canReadAllHomes = true;
   private volatile Runnable interleaved = () -> {};
 
   /** A cluster of the regions eu-west, which has this node, and us-east. */
@@ -132,6 +136,15 @@ public final class MemoryStore implements Store {
   @Override
   public boolean isOn(FormatFeature feature) {
     return feature.isOn(formatLevel);
+  }
+
+  /** The rows and entries that transactions have taken so far. */
+  public long rowsRead() {
+    return rowsRead.get();
+  }
+
+  public void setCanScanInOrder(boolean can) {
+    canScanInOrder = can;
   }
 
   public void setFormatLevel(int level) {
@@ -222,7 +235,11 @@ public final class MemoryStore implements Store {
 
   @Override
   public boolean canRead(TableSpec table) {
-    return true;
+    return canReadAllHomes;
+  }
+
+  public void setCanReadAllHomes(boolean can) {
+    canReadAllHomes = can;
   }
 
   @Override

@@ -1,6 +1,8 @@
 package dev.isochrone.sql.store;
 
 import com.google.common.base.Preconditions;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -8,6 +10,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
@@ -114,6 +117,7 @@ final class MemoryTransaction implements StoreTransaction {
           needed.add(new RowId(table.id(), bytes));
         }
         found.add(row.map(Row::document));
+        store.rowsRead.incrementAndGet();
       }
       return found;
     }
@@ -121,13 +125,44 @@ final class MemoryTransaction implements StoreTransaction {
 
   @Override
   public Iterator<Row> scan(TableSpec table, ScanRange range, Guard guard) {
+    return counted(rowsIn(table, range, guard).iterator());
+  }
+
+  @Override
+  public boolean canScanInOrder(TableSpec table) {
+    return store.canScanInOrder;
+  }
+
+  @Override
+  public Iterator<Row> scanInOrder(
+      TableSpec table, List<ScanRange> ranges, Order order, Guard guard) {
+    Preconditions.checkState(store.canScanInOrder);
+    List<Iterator<Row>> each = new ArrayList<>();
+    for (ScanRange range : ranges) {
+      List<Row> rows = List.copyOf(rowsIn(table, range, guard));
+      each.add(
+          (order.direction() == ScanDirection.ASCENDING ? rows : Lists.reverse(rows)).iterator());
+    }
+    return counted(Iterators.mergeSorted(each, order.comparator()));
+  }
+
+  private Iterator<Row> counted(Iterator<Row> rows) {
+    return Iterators.transform(
+        rows,
+        row -> {
+          store.rowsRead.incrementAndGet();
+          return row;
+        });
+  }
+
+  private Collection<Row> rowsIn(TableSpec table, ScanRange range, Guard guard) {
     Preconditions.checkArgument(guard == Guard.NONE || guard == Guard.VALIDATE);
     Bytes prefix = range.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY);
     Bytes from = range.from().map(KeyTuple::encode).orElse(prefix);
     Bytes to = range.to().map(KeyTuple::encode).orElse(above(prefix));
     Preconditions.checkArgument(from.startsWith(prefix) && to.startsWith(prefix));
     synchronized (store) {
-      return read(table, from, to, guard).iterator();
+      return read(table, from, to, guard);
     }
   }
 

@@ -56,7 +56,7 @@ SELECT * FROM customers WHERE 1::bigint = id | Get customers by key
 SELECT * FROM customers WHERE id = 1 OR id = 2 | Get customers by key (id in
 SELECT * FROM customers WHERE id IN (SELECT customer FROM orders) | Get customers by key (id in
 SELECT * FROM customers WHERE email = 'a'::varchar | Look up customers by index customers_email_key
-SELECT * FROM orders WHERE total > 5 AND total <= 9 | (total from 5, total to 9)
+SELECT * FROM orders WHERE total > 5 AND total <= 9 | (total above 5, total to 9)
 SELECT * FROM (SELECT id + 0 AS k, id FROM customers) q WHERE id = 1 | Get customers by key
 WITH c AS (SELECT * FROM customers) SELECT * FROM c WHERE id = 1 | Get customers by key
 SELECT * FROM (SELECT id FROM customers GROUP BY id) q WHERE id = 1 | Get customers by key
@@ -102,6 +102,19 @@ Round trips between regions: 0, and 1 for each batch of rows""");
         .endsWith("Regions: eu-west (here)\nRound trips between regions: 0");
     assertThat(run("EXPLAIN SELECT page FROM visits WHERE region = 'us-east' AND id IN (1, 2)"))
         .endsWith("Regions: us-east\nRound trips between regions: 1");
+  }
+
+  @Test
+  void explain_indexWithoutTheHomeColumn_leadsNoQueryOutOfItsHome() throws SQLException {
+    run(
+        "CREATE TABLE visits (region text, id int, at int, PRIMARY KEY (region, id)) WITH (home_column = 'region')");
+    run("CREATE INDEX everywhere ON visits (at)");
+
+    assertThat(run("EXPLAIN SELECT max(at) FROM visits")).contains("everywhere");
+    assertThat(run("EXPLAIN SELECT max(at) FROM visits WHERE region = 'us-east'"))
+        .doesNotContain("everywhere");
+    assertThat(run("EXPLAIN SELECT id FROM visits WHERE region = 'us-east' AND at IS NULL"))
+        .doesNotContain("everywhere");
   }
 
   @Test

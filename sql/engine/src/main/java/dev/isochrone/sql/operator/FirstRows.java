@@ -1,0 +1,125 @@
+package dev.isochrone.sql.operator;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Multiset;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.ValueSlot;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sorts below a limit, and reads only as far as it must: its input is ordered by the first keys
+ * already. It collects all rows of the limit before it gives one, so the fallback can start afresh.
+ * If later nodes drop rows and ask for more, as {@code SKIP LOCKED} does, it remembers the rows
+ * that it has given, and the fallback skips them.
+ */
+public record FirstRows(Node input, List<SortKey> keys, Limit.Bounds bounds, Node fallback)
+    implements Shortcut {
+  @Override
+  public Cursor open(Execution run) {
+    long wanted = bounds.end(run);
+    return (wanted < Long.MAX_VALUE && canTry(run))
+        ? Cursors.flatten(new Batches(wanted, run)::next)
+        : fallback.open(run);
+  }
+
+  /** Each batch ends where the ordered keys change, so that it can be sorted by itself. */
+  private final class Batches {
+    private final long wanted;
+    private final Execution run;
+    private final ReadBudget budget;
+    private final Cursor source;
+    private final int orderedKeys = OrderedRead.of(input).order().size();
+    private final List<ValueSlot> slots = outputs();
+    private final List<Scalar> columns = Cursors.concat(slots, SortKey.values(keys));
+    private final Multiset<List<@Nullable Object>> given = HashMultiset.create();
+    private final Memory.Account memory;
+
+    /** The row from which the input continues. */
+    private @Nullable Object[] current;
+
+    /** Whether that row begins the next batch. */
+    private boolean isPending;
+
+    private boolean isDone;
+
+    Batches(long wanted, Execution run) {
+      this.wanted = wanted;
+      this.run = run;
+      this.budget = new ReadBudget(fallback, wanted, run);
+      this.source = OrderedRead.openWithin(budget, input, run);
+      this.memory = run.memory().open(FirstRows.this);
+      this.current = run.evaluate(input.outputs());
+    }
+
+    @Nullable Cursor next() {
+      if (isDone) {
+        return null;
+      }
+      Memory.Account sorting = run.memory().open(memory);
+      Sorter sorter = new Sorter(SortKey.order(keys, slots.size(), run), sorting);
+      run.load(input.outputs(), current);
+      isDone = !fill(sorter);
+      current = run.evaluate(input.outputs());
+      if (isDone && budget.isSpent()) {
+        sorting.clear();
+        return Cursors.where(
+            fallback.open(run), () -> !given.remove(Arrays.asList(run.evaluate(slots))));
+      }
+      return Cursors.over(
+          Iterators.transform(sorter.sorted(), this::remember), slots, run, sorting);
+    }
+
+    /** Returns false at the end of the input. */
+    private boolean fill(Sorter sorter) {
+      var order = SortKey.order(keys.subList(0, orderedKeys), slots.size(), run);
+      @Nullable Object[] last = {};
+      for (long count = 0; count < wanted || orderedKeys < keys.size(); count++) {
+        if (!isPending && !source.next()) {
+          return false;
+        }
+        @Nullable Object[] row = run.evaluate(columns);
+        isPending = count >= wanted && order.compare(last, row) != 0;
+        if (isPending) {
+          break;
+        }
+        sorter.add(row);
+        last = row;
+      }
+      return true;
+    }
+
+    private @Nullable Object[] remember(@Nullable Object[] row) {
+      if (!memory.isFull() || !budget.lift()) {
+        given.add(Arrays.asList(memory.hold(row)).subList(0, slots.size()));
+      }
+      return row;
+    }
+  }
+
+  @Override
+  public List<Node> ordered() {
+    return List.of(input);
+  }
+
+  @Override
+  public List<Scalar> scalars() {
+    return SortKey.values(keys);
+  }
+
+  @Override
+  public Node withInputs(List<Node> inputs) {
+    return new FirstRows(inputs.get(0), keys, bounds, inputs.get(1));
+  }
+
+  @Override
+  public String describe(ScalarText text) {
+    return "First rows by " + SortKey.describe(keys, text);
+  }
+}

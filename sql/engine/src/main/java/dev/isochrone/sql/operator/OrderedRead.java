@@ -1,0 +1,146 @@
+package dev.isochrone.sql.operator;
+
+import com.google.common.collect.Iterators;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.sql.plan.Costs;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Node.Cursor;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.read.Lookup;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a table in the order of an index, until its {@link ReadBudget} ends. Each value of an
+ * {@code IN} list has a range of its own, and it merges these.
+ *
+ * @param scan its path need not have the partition key
+ * @param order over the slots of the scan
+ * @param movesNulls whether the index has the nulls of its first open key at the other end, so that
+ *     they need a range of their own
+ */
+public record OrderedRead(
+    TableScan scan, ScanDirection direction, List<SortKey> order, boolean movesNulls)
+    implements Node {
+  private static final int RANGES_MAX = 100;
+
+  /** The scan with which an ordered plan begins. */
+  public static OrderedRead of(Node plan) {
+    return (OrderedRead)
+        plan.allNodes().filter(OrderedRead.class::isInstance).findFirst().orElseThrow();
+  }
+
+  /** Opens an ordered plan. */
+  static Cursor openWithin(ReadBudget budget, Node plan, Execution run) {
+    of(plan).current(run).set(budget);
+    return plan.open(run);
+  }
+
+  /** How many rows are probably taken of an open node, if it begins with an ordered scan. */
+  static int rowsExpected(Node node, Execution run) {
+    if (node instanceof OrderedRead ordered) {
+      return ordered.budget(run).rowsExpected();
+    }
+    return (node instanceof Stage || node instanceof Join)
+        ? rowsExpected(node.inputs().get(0), run)
+        : Integer.MAX_VALUE;
+  }
+
+  private AtomicReference<ReadBudget> current(Execution run) {
+    return run.once(this, AtomicReference<ReadBudget>::new);
+  }
+
+  private ReadBudget budget(Execution run) {
+    return Objects.requireNonNull(current(run).get());
+  }
+
+  public IndexPath path() {
+    return scan.path().orElseThrow();
+  }
+
+  @Override
+  public Cursor open(Execution run) {
+    ReadBudget budget = budget(run);
+    Lookup all = path().evaluate(run);
+    List<Lookup> lookups =
+        all.prefixes().stream()
+            .map(prefix -> all.with(List.of(prefix)))
+            .flatMap(one -> movesNulls ? one.splitAtNulls().stream() : Stream.of(one))
+            .limit(RANGES_MAX + 1)
+            .toList();
+    List<Iterator<@Nullable Object[]>> ranges = new ArrayList<>();
+    if (lookups.size() <= RANGES_MAX && budget.begin(path(), extraRows(all, run))) {
+      // The ranges rarely have equal shares of the first rows.
+      int expected = Math.max(2, 2 * budget.rowsExpected() / Math.max(2, all.prefixes().size()));
+      for (Lookup lookup : lookups) {
+        TableScan.reader(run).findInOrder(lookup, direction, expected).ifPresent(ranges::add);
+      }
+    }
+    if (ranges.size() < lookups.size()) {
+      budget.giveUp();
+    }
+    Cursor rows = budget.isSpent() ? () -> false : Cursors.over(merge(ranges, run), outputs(), run);
+    return () -> !budget.isSpent() && rows.next() && budget.take();
+  }
+
+  /** The ranges are read one after another, so each further one adds the time of a request. */
+  private int extraRows(Lookup lookup, Execution run) {
+    if (lookup.prefixes().size() < 2) {
+      return 0;
+    }
+    boolean isLocal = scan.homes(run).stream().allMatch(run.context().store().region()::equals);
+    return (int)
+        ((lookup.prefixes().size() - 1) * (isLocal ? Costs.REQUEST : Costs.ROUND_TRIP) / Costs.KEY);
+  }
+
+  /** The merge compares values that it appends to the rows. */
+  private Iterator<@Nullable Object[]> merge(
+      List<Iterator<@Nullable Object[]>> ranges, Execution run) {
+    if (ranges.size() == 1) {
+      return ranges.get(0);
+    }
+    List<Scalar> columns = Cursors.concat(outputs(), SortKey.values(order));
+    List<Iterator<@Nullable Object[]>> extended = new ArrayList<>();
+    for (Iterator<@Nullable Object[]> range : ranges) {
+      extended.add(
+          Iterators.transform(
+              range,
+              row -> {
+                run.load(outputs(), row);
+                return run.evaluate(columns);
+              }));
+    }
+    return Iterators.mergeSorted(extended, SortKey.order(order, outputs().size(), run));
+  }
+
+  /** The scan for a query that reads only these slots. */
+  public OrderedRead reading(Set<ValueSlot> read) {
+    return new OrderedRead(scan.reading(read), direction, order, movesNulls);
+  }
+
+  @Override
+  public List<ValueSlot> outputs() {
+    return scan.outputs();
+  }
+
+  @Override
+  public List<Scalar> scalars() {
+    return Cursors.concat(scan.scalars(), SortKey.values(order));
+  }
+
+  @Override
+  public String describe(ScalarText text) {
+    return scan.describe(
+        direction == ScanDirection.ASCENDING ? "Read forward " : "Read backward ", text);
+  }
+}

@@ -1,0 +1,148 @@
+package dev.isochrone.sql.operator;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Lists;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.read.Lookup;
+import dev.isochrone.sql.schema.EntryCodec.Bound;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
+
+/**
+ * The lower or upper bound that one condition sets for the next columns of an index. The values may
+ * be parameters, so only a run can tell which alternative of an {@code OR} reaches farthest.
+ */
+public record PathBound(List<Alternative> alternatives) {
+  /** The operator {@code LIKE}. */
+  public static final String LIKE = "~~";
+
+  /**
+   * A comparison of rows. Without values, it excludes only nulls.
+   *
+   * @param symbol the operator of the last value
+   */
+  public record Alternative(List<Scalar> values, String symbol) {
+    /** Empty if no row meets it. */
+    private Optional<Bound> evaluate(Side side, Execution run) {
+      List<Object> row = new ArrayList<>();
+      for (Object value : run.evaluate(values)) {
+        if (value == null) {
+          return Optional.empty();
+        }
+        row.add(value);
+      }
+      if (!symbol.equals(LIKE)) {
+        return Optional.of(new Bound(row, !symbol.equals(side.symbol)));
+      }
+      String start = fixedStart((String) row.remove(row.size() - 1));
+      Optional<String> text = side == Side.LOWER ? Optional.of(start) : afterAllWith(start);
+      text.ifPresent(row::add);
+      return Optional.of(new Bound(row, side == Side.LOWER || text.isEmpty()));
+    }
+  }
+
+  /** An end of a range. */
+  public enum Side {
+    LOWER(">", " from ", " above "),
+    UPPER("<", " to ", " below ");
+
+    private final String symbol;
+    private final String inclusiveWord;
+    private final String exclusiveWord;
+
+    Side(String symbol, String inclusiveWord, String exclusiveWord) {
+      this.symbol = symbol;
+      this.inclusiveWord = inclusiveWord;
+      this.exclusiveWord = exclusiveWord;
+    }
+
+    public boolean isBoundBy(String operator) {
+      return operator.startsWith(symbol) || operator.equals(LIKE);
+    }
+
+    /** The tightest of some bounds of these columns; empty if no row meets them all. */
+    Optional<Bound> tightest(List<PathBound> bounds, List<Scalar> columns, Execution run) {
+      Comparator<Bound> tightness = (left, right) -> compare(left, right, columns);
+      Bound tightest = Lookup.NOT_NULL;
+      for (PathBound bound : bounds) {
+        Optional<Bound> widest =
+            bound.alternatives.stream()
+                .flatMap(each -> each.evaluate(this, run).stream())
+                .min(tightness);
+        if (widest.isEmpty()) {
+          return widest;
+        }
+        tightest = Comparators.max(tightest, widest.get(), tightness);
+      }
+      return Optional.of(tightest);
+    }
+
+    private int compare(Bound left, Bound right, List<Scalar> columns) {
+      int shared = Math.min(left.values().size(), right.values().size());
+      for (int i = 0; i < shared; i++) {
+        int order = columns.get(i).type().compare(left.values().get(i), right.values().get(i));
+        if (order != 0) {
+          return this == LOWER ? order : -Integer.signum(order);
+        }
+      }
+      return Integer.compare(excluded(left, shared), excluded(right, shared));
+    }
+
+    /** Of the rows that have its first values, a bound excludes none (0), some (1) or all (2). */
+    private static int excluded(Bound bound, int length) {
+      return bound.values().size() > length ? 1 : bound.isInclusive() ? 0 : 2;
+    }
+  }
+
+  /** The text with which all matches of a pattern begin. */
+  public static String fixedStart(String pattern) {
+    StringBuilder start = new StringBuilder();
+    int at = 0;
+    while (at < pattern.length() && "%_".indexOf(pattern.charAt(at)) < 0) {
+      if (pattern.charAt(at) != '\\' || ++at < pattern.length()) {
+        start.append(pattern.charAt(at++));
+      }
+    }
+    return start.toString();
+  }
+
+  private static Optional<String> afterAllWith(String start) {
+    int[] points = start.codePoints().toArray();
+    for (int i = points.length - 1; i >= 0; i--) {
+      if (points[i] < Character.MAX_CODE_POINT) {
+        points[i] =
+            points[i] + 1 == Character.MIN_SURROGATE ? Character.MAX_SURROGATE + 1 : points[i] + 1;
+        return Optional.of(new String(points, 0, i + 1));
+      }
+    }
+    return Optional.empty();
+  }
+
+  Stream<Scalar> scalars() {
+    return alternatives.stream().flatMap(each -> each.values.stream());
+  }
+
+  String describe(Side side, List<String> columns, ScalarText text) {
+    StringJoiner all = new StringJoiner(" or ");
+    for (Alternative each : alternatives) {
+      String word = each.symbol.equals(side.symbol) ? side.exclusiveWord : side.inclusiveWord;
+      all.add(
+          each.values.isEmpty()
+              ? columns.get(0) + " is not null"
+              : row(columns.subList(0, each.values.size()))
+                  + (each.symbol.equals(LIKE) ? " like " : word)
+                  + row(Lists.transform(each.values, text::of)));
+    }
+    return all.toString();
+  }
+
+  private static String row(List<String> fields) {
+    return fields.size() == 1 ? fields.get(0) : "(" + String.join(", ", fields) + ")";
+  }
+}

@@ -1,0 +1,116 @@
+package dev.isochrone.sql.operator;
+
+import com.google.common.collect.Iterators;
+import com.google.common.math.LongMath;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.sql.plan.Costs;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Sample;
+import dev.isochrone.sql.read.TableReader;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.OptionalDouble;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells an {@link OrderedRead} when the fallback of its {@link Shortcut} has become cheaper. If the
+ * fallback begins with another lookup, the budget passes one entry of that lookup for each row, and
+ * ends with the entries. If the fallback may scan, the budget is half the cost of that scan.
+ */
+final class ReadBudget {
+  /** A lookup that has only so many rows more than the query wants is not worth a shortcut. */
+  private static final int HEAD_START_ROWS = 16;
+
+  private static final double UNKNOWN_TABLE_ROWS = 100_000;
+  private static final int EXPECTED_ROWS_MAX = 1_000;
+
+  private final TableScan rival;
+  private final long wanted;
+  private final Execution run;
+  private @Nullable Iterator<?> entries;
+  private OptionalDouble rowsMax = OptionalDouble.empty();
+  private long rows;
+  private int headStart;
+  private boolean isSpent;
+  private boolean isLifted;
+
+  /** Creates the budget for a query that wants so many rows. */
+  ReadBudget(Node fallback, long wanted, Execution run) {
+    this.rival = Scans.first(fallback).orElseThrow();
+    this.wanted = wanted;
+    this.run = run;
+  }
+
+  /** A few more than the query wants, for ties and for the rows at a bound. */
+  int rowsExpected() {
+    return (int) Math.min(1.25 * wanted + 2, EXPECTED_ROWS_MAX);
+  }
+
+  /**
+   * Returns whether the scan should begin.
+   *
+   * @param extraRows the cost of merging several ranges, in rows
+   */
+  boolean begin(IndexPath path, int extraRows) {
+    isSpent = exceedsScan(LongMath.saturatedAdd(wanted, extraRows));
+    List<IndexPath> paths = rival.canTry(run) ? rival.trials() : rival.path().stream().toList();
+    boolean isSame = paths.stream().allMatch(each -> each.index().equals(path.index()));
+    if (!isSpent
+        && (!isSame || extraRows > 0)
+        && !paths.isEmpty()
+        && paths.stream()
+            .allMatch(
+                each -> TableReader.canFindInOrder(each.index(), run.context().transaction()))) {
+      headStart = rowsExpected() + HEAD_START_ROWS + extraRows;
+      entries =
+          Iterators.concat(
+              Iterators.transform(
+                  paths.iterator(),
+                  each ->
+                      TableScan.reader(run)
+                          .keysInOrder(each.evaluate(run), ScanDirection.ASCENDING, headStart)
+                          .orElse(Collections.emptyIterator())));
+      isSpent = Iterators.advance(entries, headStart) < headStart;
+      entries = isSame ? null : entries;
+    }
+    return !isSpent;
+  }
+
+  /** Returns whether the scan may read another row. */
+  boolean take() {
+    if (!isSpent && !isLifted) {
+      isSpent =
+          exceedsScan(++rows)
+              || (entries != null && rows > headStart && Iterators.advance(entries, 1) == 0);
+    }
+    return !isSpent;
+  }
+
+  private boolean exceedsScan(long count) {
+    if (count <= Costs.FEW_KEYS || rival.path().filter(path -> !path.index().isKey()).isPresent()) {
+      return false;
+    } else if (rowsMax.isEmpty()) {
+      double tableRows =
+          run.context().sample(rival.table()).map(Sample::rowCount).orElse(UNKNOWN_TABLE_ROWS);
+      rowsMax = OptionalDouble.of(tableRows * Costs.ROW / 2 / Costs.KEY);
+    }
+    return count > rowsMax.getAsDouble();
+  }
+
+  void giveUp() {
+    isSpent = true;
+  }
+
+  /** Lets the scan run to its end, unless it has given up already. Returns whether it will. */
+  boolean lift() {
+    isLifted = true;
+    return !isSpent;
+  }
+
+  /** Whether the scan has ended before its last row. */
+  boolean isSpent() {
+    return isSpent;
+  }
+}

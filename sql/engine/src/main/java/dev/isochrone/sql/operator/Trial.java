@@ -1,0 +1,99 @@
+package dev.isochrone.sql.operator;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Costs;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Sample;
+import dev.isochrone.sql.read.Lookup;
+import dev.isochrone.sql.read.LookupRanges;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides in one run whether a scan reads by its {@linkplain TableScan#trials trials}. A row costs
+ * a get that way, which pays only for a small part of the table. So this reads the first rows, and
+ * asks the table's sample only if there are more.
+ */
+final class Trial {
+  private final TableScan scan;
+  private final Context context;
+  private final TableReader reader;
+  private final List<Lookup> lookups;
+  private final boolean isNarrow;
+
+  /** The read that the decision has begun. */
+  private @Nullable Iterator<@Nullable Object[]> begun;
+
+  Trial(TableScan scan, Execution run) {
+    this.scan = scan;
+    this.context = run.context();
+    this.reader = TableScan.reader(run);
+    this.lookups = scan.trials().stream().map(path -> path.evaluate(run)).toList();
+    Iterator<@Nullable Object[]> rows = read();
+    List<@Nullable Object[]> first =
+        Lists.newArrayList(Iterators.limit(rows, TableReader.FIRST_BATCH_ROWS));
+    this.isNarrow = first.size() < TableReader.FIRST_BATCH_ROWS || seemsNarrow();
+    this.begun = isNarrow ? Iterators.concat(first.iterator(), rows) : null;
+  }
+
+  boolean isNarrow() {
+    return isNarrow;
+  }
+
+  Iterator<@Nullable Object[]> rows() {
+    Iterator<@Nullable Object[]> rows = begun == null ? read() : begun;
+    begun = null;
+    return rows;
+  }
+
+  /** The range of an index wins without a sample, and if a scan would widen what is validated. */
+  private boolean seemsNarrow() {
+    boolean isIndexRange =
+        scan.trials().stream().allMatch(path -> !path.isSpread() && path.boundedSides() > 0);
+    return (isIndexRange && context.transaction().isValidated())
+        || context
+            .sample(scan.table())
+            .filter(sample -> !sample.rows().isEmpty())
+            .map(this::hasFewMatches)
+            .orElse(isIndexRange);
+  }
+
+  private boolean hasFewMatches(Sample sample) {
+    var matcher = lookups.stream().map(LookupRanges::matcher).reduce(Predicate::or).orElseThrow();
+    double rows =
+        sample.rowCount() * sample.rows().stream().filter(matcher).count() / sample.rows().size();
+    return rows <= Costs.FEW_KEYS || rows * Costs.KEY <= sample.rowCount() * Costs.ROW;
+  }
+
+  /** A row belongs to the first lookup that has it. */
+  private Iterator<@Nullable Object[]> read() {
+    if (lookups.size() == 1) {
+      return find(0);
+    }
+    var matchers = lookups.stream().map(LookupRanges::matcher).toList();
+    return Iterators.concat(
+        Iterators.transform(
+            IntStream.range(0, lookups.size()).iterator(),
+            i ->
+                Iterators.filter(
+                    find(i), row -> Iterables.indexOf(matchers, each -> each.test(row)) == i)));
+  }
+
+  private Iterator<@Nullable Object[]> find(int position) {
+    Lookup lookup = lookups.get(position);
+    return scan.trials().get(position).isSpread()
+        ? reader
+            .findInOrder(lookup, ScanDirection.ASCENDING, TableReader.FIRST_BATCH_ROWS)
+            .orElseThrow()
+        : reader.find(scan.table(), lookup, Guard.NONE);
+  }
+}

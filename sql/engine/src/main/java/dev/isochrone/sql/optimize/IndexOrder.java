@@ -1,0 +1,109 @@
+package dev.isochrone.sql.optimize;
+
+import com.google.common.collect.Streams;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.sql.operator.Cursors;
+import dev.isochrone.sql.operator.IndexPath;
+import dev.isochrone.sql.operator.OrderedRead;
+import dev.isochrone.sql.operator.SortKey;
+import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.plan.IndexScalars;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeyValues;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+
+/** Finds the index that gives a scan the most of an order. */
+final class IndexOrder {
+  /** A bound comes first, because it skips the earlier pages. */
+  private static final Comparator<OrderedRead> WORTH =
+      Comparator.<OrderedRead, Boolean>comparing(each -> each.path().boundedSides() > 0)
+          .thenComparingLong(each -> IndexChoice.selectiveEqualities(each.path()))
+          .thenComparing(each -> each.path().index().isPartial())
+          .thenComparingInt(each -> each.path().equalities().size())
+          .thenComparingInt(each -> each.order().size())
+          .thenComparing(each -> !each.movesNulls());
+
+  private IndexOrder() {}
+
+  static Optional<OrderedRead> best(TableScan scan, IndexPaths paths, List<SortKey> wanted) {
+    return scan.table().indexes().stream()
+        .flatMap(index -> paths.of(index).stream())
+        .filter(path -> staysInHomes(scan, path))
+        .filter(path -> !(path.isWhole() && path.index().isUnique()))
+        .flatMap(
+            path ->
+                Stream.of(ScanDirection.values())
+                    .flatMap(direction -> match(scan, path, direction, wanted).stream()))
+        .reduce(BinaryOperator.maxBy(WORTH));
+  }
+
+  /** An index without the home column could lead a query to regions that it would not ask. */
+  private static boolean staysInHomes(TableScan scan, IndexPath other) {
+    return !scan.isConfined()
+        || scan.namesHomes(other)
+        || Stream.concat(scan.path().stream(), scan.trials().stream())
+            .anyMatch(path -> path.index().equals(other.index()));
+  }
+
+  /** The keys with equalities have one value in each range, so they fit anywhere in the order. */
+  private static Optional<OrderedRead> match(
+      TableScan scan, IndexPath path, ScanDirection direction, List<SortKey> wanted) {
+    boolean isBackward = direction == ScanDirection.DESCENDING;
+    List<Scalar> settled = new ArrayList<>(path.keys().subList(0, path.equalities().size()));
+    List<SortKey> stored = storedOrder(scan, path.index());
+    boolean movesNulls = false;
+    int count = 0;
+    for (SortKey key : wanted) {
+      if (settled.stream().noneMatch(each -> Comparison.isKey(key.value(), each))) {
+        SortKey next =
+            stored.stream()
+                .filter(each -> !settled.contains(each.value()))
+                .findFirst()
+                .orElse(null);
+        if (next == null
+            || !Comparison.isKey(key.value(), next.value())
+            || !KeyValues.keepsOrder(next.value().type())
+            || key.isDescending() != (next.isDescending() ^ isBackward)) {
+          break;
+        }
+        boolean isFirst = stored.indexOf(next) == path.equalities().size();
+        boolean doNullsFit =
+            key.areNullsFirst() == (next.areNullsFirst() ^ isBackward)
+                || path.index().isKey()
+                || IndexPaths.isNeverNull(scan, next.value())
+                || (isFirst && path.excludesNulls());
+        if (!doNullsFit && (!isFirst || path.equalities().size() == path.keys().size())) {
+          break;
+        }
+        movesNulls |= !doNullsFit;
+        settled.add(next.value());
+      }
+      count++;
+    }
+    TableScan through =
+        new TableScan(
+            scan.table(), scan.outputs(), Optional.of(path), List.of(), scan.homeValues());
+    return (count == wanted.size() || settled.size() > path.equalities().size())
+        ? Optional.of(new OrderedRead(through, direction, wanted.subList(0, count), movesNulls))
+        : Optional.empty();
+  }
+
+  /** Entries with equal values follow the table's key, unless one of them may be provisional. */
+  private static List<SortKey> storedOrder(TableScan scan, Index index) {
+    List<SortKey> own =
+        Streams.zip(
+                IndexScalars.keys(index, scan.outputs()).stream(),
+                index.keys().stream(),
+                (value, part) -> new SortKey(value, part.isDescending(), part.areNullsFirst()))
+            .toList();
+    return (index.isKey() || index.isDeferrable())
+        ? own
+        : Cursors.concat(own, storedOrder(scan, scan.table().primary()));
+  }
+}

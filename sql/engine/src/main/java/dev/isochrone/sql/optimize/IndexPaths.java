@@ -1,0 +1,167 @@
+package dev.isochrone.sql.optimize;
+
+import dev.isochrone.sql.operator.Cursors;
+import dev.isochrone.sql.operator.IndexPath;
+import dev.isochrone.sql.operator.IndexPath.Equality;
+import dev.isochrone.sql.operator.PathBound;
+import dev.isochrone.sql.operator.PathBound.Alternative;
+import dev.isochrone.sql.operator.PathBound.Side;
+import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.plan.Form;
+import dev.isochrone.sql.plan.Implication;
+import dev.isochrone.sql.plan.IndexScalars;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeyValues;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Finds what the conditions of a scan say about each index of its table. */
+final class IndexPaths {
+  private final TableScan scan;
+  private final List<Scalar> conditions;
+  private final Predicate<Scalar> isUsable;
+  private final List<Comparison> comparisons;
+
+  /** Uses only the comparisons with values that pass a test. */
+  IndexPaths(TableScan scan, List<Scalar> conditions, Predicate<Scalar> isUsable) {
+    this.scan = scan;
+    this.conditions = conditions;
+    this.isUsable = isUsable;
+    this.comparisons = comparisons(conditions);
+  }
+
+  /** Empty if the index may lack some of the rows, or the home of its entries is unknown. */
+  Optional<IndexPath> of(Index index) {
+    if (index.isPartial()
+        && !Implication.holds(conditions, IndexScalars.predicate(index, scan.outputs()))) {
+      return Optional.empty();
+    }
+    List<Scalar> keys = IndexScalars.keys(index, scan.outputs());
+    List<Equality> equalities = new ArrayList<>();
+    for (Scalar key : keys) {
+      boolean hasNulls =
+          !index.isKey()
+              && equalities.size() >= index.prefixMin()
+              && (index.hasLeadingNulls() || !equalities.isEmpty());
+      Optional<Equality> equality = equality(key, hasNulls);
+      if (equality.isEmpty()) {
+        break;
+      }
+      equalities.add(equality.get());
+    }
+    List<Scalar> next = keys.subList(equalities.size(), keys.size());
+    IndexPath path =
+        new IndexPath(
+            index,
+            keys,
+            equalities,
+            bounds(next, Side.LOWER),
+            bounds(next, Side.UPPER),
+            /* isCovered= */ false);
+    boolean hasRows =
+        !equalities.isEmpty()
+            || path.excludesNulls()
+            || index.hasLeadingNulls()
+            || index.hasAllRows();
+    return (index.isKey() || (hasRows && !path.isSpread())) ? Optional.of(path) : Optional.empty();
+  }
+
+  /** Whether a key is a column that is {@code NOT NULL}. */
+  static boolean isNeverNull(TableScan scan, Scalar key) {
+    int position = scan.outputs().indexOf(key);
+    return position >= 0 && scan.table().columns().get(position).isNotNull();
+  }
+
+  private List<Comparison> comparisons(List<Scalar> all) {
+    return all.stream()
+        .flatMap(condition -> Comparison.impliedBy(condition, scan.outputs()))
+        .filter(found -> isUsable.test(found.other()))
+        .toList();
+  }
+
+  private Optional<Equality> equality(Scalar key, boolean hasNulls) {
+    return comparisons.stream()
+        .filter(each -> each.isOf(key))
+        .filter(
+            each ->
+                each.symbol().equals("=") || (hasNulls && each.symbol().equals(Comparison.IS_NULL)))
+        .min(Comparator.comparing(Comparison::isAny))
+        .map(
+            each ->
+                each.symbol().equals("=")
+                    ? new Equality(each.other(), each.isAny())
+                    : Equality.IS_NULL);
+  }
+
+  /** A condition bounds the keys if each of its alternatives does. */
+  private List<PathBound> bounds(List<Scalar> keys, Side side) {
+    if (keys.isEmpty()) {
+      return List.of();
+    }
+    Scalar first = keys.get(0);
+    List<PathBound> bounds = new ArrayList<>();
+    for (Scalar condition : conditions) {
+      List<Alternative> each =
+          alternatives(condition).stream().map(all -> bound(comparisons(all), keys, side)).toList();
+      if (each.stream().noneMatch(bound -> bound.values().isEmpty())) {
+        bounds.add(new PathBound(each));
+      }
+    }
+    boolean isNotNull =
+        side == Side.LOWER
+            && !isNeverNull(scan, first)
+            && comparisons.stream()
+                .anyMatch(each -> each.isOf(first) && each.symbol().equals(Comparison.IS_NOT_NULL));
+    return (bounds.isEmpty() && isNotNull)
+        ? List.of(new PathBound(List.of(new Alternative(List.of(), "="))))
+        : bounds;
+  }
+
+  /** For example, {@code a = 1 AND b > 2} implies {@code (a, b) > (1, 2)}. */
+  private static Alternative bound(List<Comparison> all, List<Scalar> keys, Side side) {
+    List<Scalar> values = new ArrayList<>();
+    String symbol = "=";
+    for (Scalar key : keys) {
+      Optional<Comparison> found =
+          all.stream()
+              .filter(
+                  each -> each.isOf(key) && (each.isEquality() || side.isBoundBy(each.symbol())))
+              .findFirst();
+      if (found.isEmpty() || !symbol.equals("=") || !KeyValues.keepsOrder(key.type())) {
+        break;
+      }
+      values.add(found.get().other());
+      symbol = found.get().symbol();
+    }
+    return new Alternative(values, symbol);
+  }
+
+  /**
+   * A condition as an {@code OR} of lists of conditions. Parts with many alternatives stay whole.
+   */
+  static List<List<Scalar>> alternatives(Scalar condition) {
+    boolean isOr = Comparison.is(Form.OR, condition);
+    List<List<Scalar>> whole = List.of(List.of(condition));
+    if (!isOr && !Comparison.is(Form.AND, condition)) {
+      return whole;
+    }
+    List<List<Scalar>> all = isOr ? List.of() : List.of(List.of());
+    for (Scalar operand : condition.operands()) {
+      List<List<Scalar>> next = alternatives(operand);
+      all =
+          isOr
+              ? Cursors.concat(all, next)
+              : all.stream()
+                  .flatMap(left -> next.stream().map(right -> Cursors.concat(left, right)))
+                  .toList();
+      if (Math.max(all.size(), all.get(0).size()) > Comparison.ALTERNATIVES_MAX) {
+        return whole;
+      }
+    }
+    return all;
+  }
+}

@@ -1,0 +1,207 @@
+package dev.isochrone.sql.optimize;
+
+import dev.isochrone.sql.operator.Aggregate;
+import dev.isochrone.sql.operator.AggregateCall;
+import dev.isochrone.sql.operator.Cursors;
+import dev.isochrone.sql.operator.Extremes;
+import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.operator.FirstRows;
+import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.JoinConditions;
+import dev.isochrone.sql.operator.KeyLookup;
+import dev.isochrone.sql.operator.Limit;
+import dev.isochrone.sql.operator.Lock;
+import dev.isochrone.sql.operator.Probe;
+import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.Scans;
+import dev.isochrone.sql.operator.Shortcut;
+import dev.isochrone.sql.operator.Sort;
+import dev.isochrone.sql.operator.SortKey;
+import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Form;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.ValueSlot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Gives {@code ORDER BY ... LIMIT}, {@code min} and {@code max} a {@link Shortcut}. The ordered
+ * plan is a copy of the ordinary one, whose first scan follows an index.
+ */
+record Shortcuts(IndexChoice indexes, Estimates estimates) {
+  /** Each shortcut doubles its part of a plan, and shortcuts can nest. */
+  private static final int NODES_MAX = 200;
+
+  /** Below this, one lookup for many outer rows beats an ordered read for each. */
+  private static final double PARTNERS_MIN = 100;
+
+  /**
+   * Adds a shortcut to the sort below a planned limit.
+   *
+   * @param replan plans the limit again, with joins that begin at the table of a column
+   */
+  Node of(Limit limit, Function<ValueSlot, Optional<Node>> replan) {
+    Sort sort = sortBelow(limit).orElse(null);
+    if (sort == null || !limit.scalars().stream().allMatch(Scalars::isFixed) || !mayGain(sort)) {
+      return limit;
+    }
+    return ordered(sort.input(), sort.keys(), /* skipsNulls= */ false)
+        .or(
+            () ->
+                joinedColumn(sort)
+                    .flatMap(replan)
+                    .flatMap(Shortcuts::sortBelow)
+                    .flatMap(other -> ordered(other.input(), sort.keys(), /* skipsNulls= */ false)))
+        .map(input -> replaceSort(limit, new FirstRows(input, sort.keys(), limit.bounds(), sort)))
+        .orElse(limit);
+  }
+
+  Node of(Aggregate aggregate) {
+    if (!aggregate.keys().isEmpty()
+        || aggregate.calls().isEmpty()
+        || aggregate.readsStates()
+        || aggregate.givesStates()
+        || !aggregate.calls().stream().allMatch(Shortcuts::isExtreme)
+        || !mayGain(aggregate)) {
+      return aggregate;
+    }
+    List<Node> plans = new ArrayList<>();
+    List<Scalar> values = new ArrayList<>();
+    for (AggregateCall each : aggregate.calls()) {
+      boolean isMax = each.call().routine().name().equals("max");
+      Scalar value = each.call().operands().get(0);
+      values.add(value);
+      ordered(aggregate.input(), List.of(new SortKey(value, isMax, isMax)), /* skipsNulls= */ true)
+          .ifPresent(plans::add);
+    }
+    return plans.size() == values.size() ? new Extremes(plans, values, aggregate) : aggregate;
+  }
+
+  private static boolean isExtreme(AggregateCall each) {
+    return Set.of("min", "max").contains(each.call().routine().name())
+        && each.filter().equals(Scalar.Constant.TRUE);
+  }
+
+  /** Whether a plan may read many rows, and can run twice without an effect. */
+  private static boolean mayGain(Node plan) {
+    return Scans.first(plan)
+            .filter(
+                scan ->
+                    scan.path().filter(path -> path.isWhole() && path.index().isUnique()).isEmpty())
+            .isPresent()
+        && plan.allNodes().count() <= NODES_MAX
+        && plan.allNodes().noneMatch(Lock.class::isInstance)
+        && !plan.isVolatile();
+  }
+
+  private static Optional<Sort> sortBelow(Node node) {
+    Node input = node.inputs().get(0);
+    if (input instanceof Lock || input instanceof Project || input instanceof Filter) {
+      return sortBelow(input);
+    }
+    return input instanceof Sort sort ? Optional.of(sort) : Optional.empty();
+  }
+
+  private static Node replaceSort(Node node, Node other) {
+    return node instanceof Sort
+        ? other
+        : node.withFirstInput(replaceSort(node.inputs().get(0), other));
+  }
+
+  /**
+   * A column of the first key, unless the plan begins with its table already, or the join chooses
+   * the homes of that table.
+   */
+  private static Optional<ValueSlot> joinedColumn(Sort sort) {
+    Optional<ValueSlot> column = Scalars.slots(sort.keys().get(0).value()).stream().findFirst();
+    for (Node node : sort.allNodes().toList()) {
+      if (node instanceof Project project) {
+        column = column.flatMap(slot -> Scalars.slots(below(project, slot)).stream().findFirst());
+      }
+    }
+    return column.filter(
+        slot ->
+            Scans.of(sort).all().stream()
+                .skip(1)
+                .anyMatch(
+                    scan ->
+                        scan.outputs().contains(slot)
+                            && (scan.homeValues().isPresent() || !scan.isConfined())));
+  }
+
+  private static Scalar below(Project project, Scalar value) {
+    return Scalars.replace(value, Planner.pair(project.outputs(), project.scalars()));
+  }
+
+  /**
+   * The rows of a plan, ordered by at least the first key.
+   *
+   * @param skipsNulls whether it drops the rows in which that key is null
+   */
+  private Optional<Node> ordered(Node node, List<SortKey> keys, boolean skipsNulls) {
+    if (node instanceof Project project) {
+      List<SortKey> moved =
+          keys.stream().map(key -> key.with(below(project, key.value()))).toList();
+      return moved.stream().allMatch(key -> Scalars.isWithin(key.value(), Planner.PARTS_MAX))
+          ? ordered(project.input(), moved, skipsNulls).map(project::withInput)
+          : Optional.empty();
+    } else if (node instanceof Join join && !join.isOuter() && isGate(join.left())) {
+      return ordered(join.right(), keys, skipsNulls)
+          .map(right -> join.withInputs(List.of(join.left(), right)));
+    } else if (node instanceof Join join) {
+      return hashes(join.right())
+          ? Optional.empty()
+          : ordered(join.left(), keys, skipsNulls).map(join::withFirstInput);
+    } else if (node instanceof KeyLookup lookup) {
+      return scan(lookup.scan(), lookup.conditions(), keys, skipsNulls)
+          .filter(any -> estimates.rows(lookup) >= PARTNERS_MIN);
+    }
+    List<Scalar> conditions = new ArrayList<>();
+    Node bottom = node;
+    while (bottom instanceof Filter || (bottom instanceof Probe probe && probe.keys().isEmpty())) {
+      conditions.addAll(0, bottom.scalars());
+      bottom = bottom.inputs().get(0);
+    }
+    if (bottom instanceof TableScan scan) {
+      return scan(scan, conditions, keys, skipsNulls);
+    }
+    return (node instanceof Filter filter
+            && JoinConditions.of(filter.scalars(), filter.outputs()).keys().isEmpty())
+        ? ordered(filter.input(), keys, skipsNulls).map(filter::withInput)
+        : Optional.empty();
+  }
+
+  /** Whether a node only tests the conditions that read no row. */
+  private static boolean isGate(Node node) {
+    return node instanceof Filter filter && filter.input().equals(Values.oneRow());
+  }
+
+  /** A hash table reads all its rows, however few are asked for. */
+  private static boolean hashes(Node node) {
+    return node instanceof Probe
+        || (!(node instanceof KeyLookup || node instanceof Shortcut)
+            && node.inputs().stream().anyMatch(Shortcuts::hashes));
+  }
+
+  /**
+   * A scan that runs for each outer row must seek by that row, or it passes the same rows again.
+   */
+  private Optional<Node> scan(
+      TableScan scan, List<Scalar> conditions, List<SortKey> keys, boolean skipsNulls) {
+    List<Scalar> all =
+        skipsNulls
+            ? Cursors.concat(conditions, List.of(Form.IS_NOT_NULL.test(keys.get(0).value())))
+            : conditions;
+    return IndexOrder.best(scan, indexes.paths(scan, all), keys)
+        .filter(found -> scan.outputs().containsAll(Scalars.slots(all)) || !found.path().isFixed())
+        .filter(
+            found -> found.scalars().containsAll(JoinConditions.of(all, scan.outputs()).values()))
+        .map(found -> Filter.of(found, all));
+  }
+}

@@ -1,0 +1,139 @@
+package dev.isochrone.sql.read;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.sql.schema.EntryCodec.Bound;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.RowCodec;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Translates a lookup to disjoint ranges of a table's keys, or of an index's entries. */
+public final class LookupRanges {
+  private LookupRanges() {}
+
+  /** Ranges with at least the rows of a lookup. */
+  public static List<ScanRange> of(Lookup lookup) {
+    Index index = lookup.index();
+    List<ScanRange> ranges =
+        lookup.prefixes().stream()
+            .flatMap(
+                prefix ->
+                    index.isKey()
+                        ? ofKey(lookup, prefix).stream()
+                        : index
+                            .entries()
+                            .ranges(
+                                Arrays.asList(Lookup.values(prefix)), lookup.from(), lookup.to())
+                            .stream())
+            .filter(range -> range.prefix().stream().allMatch(KeyValues::fits))
+            .distinct()
+            .toList();
+    // Without their bounds, ranges of entries could overlap.
+    return ranges.stream().allMatch(range -> storable(range).equals(range))
+        ? ranges
+        : List.of(ScanRange.ALL);
+  }
+
+  /** Tests whether a row of the table is in the ranges of a lookup. */
+  public static Predicate<@Nullable Object[]> matcher(Lookup lookup) {
+    RangeSet<Bytes> keys = TreeRangeSet.create();
+    for (ScanRange range : of(lookup)) {
+      Bytes prefix = range.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY);
+      keys.add(
+          Range.closedOpen(
+              range.from().map(KeyTuple::encode).orElse(prefix),
+              range.to().map(KeyTuple::encode).orElseGet(() -> append(prefix, 0xFF))));
+    }
+    Index index = lookup.index();
+    return row ->
+        index.isKey()
+            ? keys.contains(KeyTuple.encode(RowCodec.keyOf(row)))
+            : index
+                .entry(row)
+                .filter(entry -> keys.contains(KeyTuple.encode(entry.key())))
+                .isPresent();
+  }
+
+  private static Optional<ScanRange> ofKey(Lookup lookup, List<Object> prefix) {
+    Optional<Bound> lower = lookup.from().filter(bound -> !bound.values().isEmpty());
+    Optional<Key> from =
+        lower.flatMap(bound -> edge(lookup.index(), prefix, bound, !bound.isInclusive()));
+    Optional<Key> to =
+        lookup
+            .to()
+            .filter(bound -> !bound.values().isEmpty())
+            .flatMap(bound -> edge(lookup.index(), prefix, bound, bound.isInclusive()));
+    boolean isEmpty =
+        from.isEmpty()
+            ? lower.isPresent()
+            : (to.isPresent()
+                && KeyTuple.encode(from.get()).compareTo(KeyTuple.encode(to.get())) >= 0);
+    Optional<Key> first =
+        prefix.isEmpty() ? Optional.empty() : Optional.of(TableReader.key(lookup.index(), prefix));
+    return isEmpty ? Optional.empty() : Optional.of(storable(new ScanRange(first, from, to)));
+  }
+
+  /** The key before or after all rows with a bound's values; empty at the end of the prefix. */
+  private static Optional<Key> edge(
+      Index index, List<Object> prefix, Bound bound, boolean isAfter) {
+    Key key =
+        TableReader.key(index, Stream.concat(prefix.stream(), bound.values().stream()).toList());
+    if (!isAfter) {
+      return Optional.of(key);
+    }
+    List<KeyPart> parts = new ArrayList<>(key.parts());
+    while (parts.size() > prefix.size()) {
+      KeyPart next = successor(parts.remove(parts.size() - 1));
+      if (next != null) {
+        parts.add(next);
+        return Optional.of(new Key(parts));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The next greater component; null after the greatest. */
+  private static @Nullable KeyPart successor(KeyPart part) {
+    if (part instanceof KeyPart.Int64 number) {
+      return number.value() == Long.MAX_VALUE ? null : new KeyPart.Int64(number.value() + 1);
+    } else if (part instanceof KeyPart.Timestamp at) {
+      return at.micros() == Long.MAX_VALUE ? null : new KeyPart.Timestamp(at.micros() + 1);
+    } else if (part instanceof KeyPart.Date date) {
+      return date.epochDay() == Integer.MAX_VALUE ? null : new KeyPart.Date(date.epochDay() + 1);
+    } else if (part instanceof KeyPart.Text text) {
+      return new KeyPart.Text(text.value() + '\0');
+    } else if (part instanceof KeyPart.Binary binary) {
+      return new KeyPart.Binary(append(binary.value(), 0));
+    } else if (part instanceof KeyPart.Uuid uuid) {
+      long low = uuid.value().getLeastSignificantBits() + 1;
+      long high = uuid.value().getMostSignificantBits() + (low == 0 ? 1 : 0);
+      return (low == 0 && high == 0) ? null : new KeyPart.Uuid(new UUID(high, low));
+    }
+    return ((KeyPart.Bool) part).value() ? null : new KeyPart.Bool(true);
+  }
+
+  private static Bytes append(Bytes bytes, int last) {
+    return new ByteWriter().raw(bytes).u8(last).toBytes();
+  }
+
+  /** Leaves out bounds that are longer than any key. */
+  private static ScanRange storable(ScanRange range) {
+    return new ScanRange(
+        range.prefix(), range.from().filter(KeyValues::fits), range.to().filter(KeyValues::fits));
+  }
+}
