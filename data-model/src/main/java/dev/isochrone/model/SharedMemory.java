@@ -43,6 +43,10 @@ public final class SharedMemory {
       return wanted == size || trySet(this, wanted);
     }
 
+    public long bytes() {
+      return size;
+    }
+
     /** Notes memory that is in use already. */
     public void resize(long bytes) {
       long wanted = bytes - bytes % blockBytes;

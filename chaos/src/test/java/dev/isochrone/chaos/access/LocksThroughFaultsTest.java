@@ -110,6 +110,33 @@ class LocksThroughFaultsTest {
   }
 
   @Test
+  @Tag("full")
+  void namedLocks_throughASplitAKillAndARestart_keepTheirOneHolder() throws Throwable {
+    String tryKey = "SELECT pg_try_advisory_xact_lock(7)";
+    String insert = "SET lock_timeout = 1; INSERT INTO ledger VALUES (2)";
+    try (Sql holder = connect();
+        Sql other = connect(cluster.nodes().get(1))) {
+      holder.run("CREATE TABLE ledger (id int PRIMARY KEY)", "SELECT pg_advisory_lock(7)");
+      afterEachFault(() -> assertThat(other.rows(tryKey)).containsExactly("f"));
+      NodeId third = cluster.nodes().get(2);
+      try (Sql restarted = connect(third)) {
+        assertThat(restarted.rows(tryKey)).containsExactly("f");
+      }
+
+      moveLeader(third);
+      holder.run("BEGIN; LOCK ledger; INSERT INTO ledger VALUES (1)");
+      cluster.kill(third);
+      try {
+        assertThat(other.state(insert)).isEqualTo("55P03");
+        holder.run("COMMIT", "TRUNCATE ledger", "SELECT pg_advisory_unlock(7)");
+        assertThat(other.rows(tryKey)).containsExactly("t");
+      } finally {
+        cluster.start(third);
+      }
+    }
+  }
+
+  @Test
   void skipLocked_ofAnUncommittedInsert_isValidatedWhenSerializable() throws SQLException {
     try (Sql first = connect();
         Sql second = connect()) {
@@ -338,6 +365,10 @@ class LocksThroughFaultsTest {
   }
 
   private Sql connect() throws SQLException {
-    return Sql.connect(cluster.sqlAddress(gateway), "user=teller");
+    return connect(gateway);
+  }
+
+  private Sql connect(NodeId node) throws SQLException {
+    return Sql.connect(cluster.sqlAddress(node), "user=teller");
   }
 }

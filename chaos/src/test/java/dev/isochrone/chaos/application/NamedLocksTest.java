@@ -275,6 +275,33 @@ class NamedLocksTest {
     assertThat(a.rows("TABLE t")).containsExactly("1");
   }
 
+  @Test
+  @Tag("full")
+  void lock_ofARenamedTable_followsTheTableAndNotItsName() throws SQLException {
+    a.run("CREATE TABLE first (id int)", "BEGIN; LOCK first", "ALTER TABLE first RENAME TO second");
+    b.run("CREATE TABLE first (id int)", "SET lock_timeout = 1", "INSERT INTO first VALUES (1)");
+    assertThat(b.state("INSERT INTO second VALUES (1)")).isEqualTo(BUSY);
+    a.run("COMMIT");
+    b.run("INSERT INTO second VALUES (1)");
+  }
+
+  @Test
+  @Tag("full")
+  void truncate_thatReplacesALargeTable_losesNoLaterInsert() throws Exception {
+    a.run(
+        "CREATE TABLE large (id int PRIMARY KEY)",
+        "INSERT INTO large SELECT generate_series(1, 50001)");
+    b.run("BEGIN; INSERT INTO large VALUES (-1)");
+    var truncate = blocked(a, "BEGIN; TRUNCATE large");
+    var queued = blocked(c, "BEGIN; INSERT INTO large VALUES (-2); COMMIT");
+    b.run("COMMIT");
+    assertThat(truncate.get()).isEqualTo(DONE);
+    var late = blocked(b, "INSERT INTO large VALUES (-3)");
+    a.run("COMMIT");
+    assertThat(List.of(queued.get(), late.get())).containsOnly(DONE);
+    assertThat(a.rows("TABLE large")).containsExactlyInAnyOrder("-2", "-3");
+  }
+
   /** Starts statements, and returns once they wait for a lock. */
   private CompletableFuture<String> blocked(Sql sql, String statements) throws SQLException {
     String blockers =

@@ -1,12 +1,15 @@
 package dev.isochrone.sql.activity;
 
-import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Maps;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The sessions of a node, and the totals of their statements. Thread-safe. */
@@ -36,22 +39,38 @@ public final class NodeActivity {
     }
   }
 
-  final Set<SessionActivity> sessions = ConcurrentHashMap.newKeySet();
-  private final Map<Shape, Totals> statements =
-      CacheBuilder.newBuilder().maximumSize(STATEMENTS_MAX).<Shape, Totals>build().asMap();
+  /** Totals, and the number of the last run among all of the node. */
+  private record Counted(Totals totals, long lastRun) {
+    Counted plus(Counted next) {
+      return new Counted(totals.plus(next.totals), next.lastRun);
+    }
+  }
 
-  private final LongAdder calls = new LongAdder();
+  final Set<SessionActivity> sessions = ConcurrentHashMap.newKeySet();
+  private final Map<Shape, Counted> statements = new ConcurrentHashMap<>();
+
+  private final AtomicLong calls = new AtomicLong();
   private final LongAdder nanos = new LongAdder();
 
   void count(Shape shape, Totals run) {
-    statements.merge(shape, run, Totals::plus);
-    calls.add(run.calls());
+    statements.merge(shape, new Counted(run, calls.addAndGet(run.calls())), Counted::plus);
     nanos.add(run.nanos());
+    if (statements.size() > STATEMENTS_MAX) {
+      forgetOldest();
+    }
+  }
+
+  /** Frees a twentieth, so that few statements pay for the sort. */
+  private synchronized void forgetOldest() {
+    statements.entrySet().stream()
+        .sorted(Comparator.comparingLong(each -> -each.getValue().lastRun()))
+        .skip(STATEMENTS_MAX - STATEMENTS_MAX / 20)
+        .forEach(each -> statements.remove(each.getKey()));
   }
 
   /** The number of all statements since the node's start. */
   public long calls() {
-    return calls.sum();
+    return calls.get();
   }
 
   /** The time that they have taken. */
@@ -76,7 +95,7 @@ public final class NodeActivity {
   }
 
   public Map<Shape, Totals> statements() {
-    return Map.copyOf(statements);
+    return Maps.transformValues(new HashMap<>(statements), Counted::totals);
   }
 
   /** Forgets the totals of a user's statements, and returns their number. */

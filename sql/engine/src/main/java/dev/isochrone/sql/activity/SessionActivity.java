@@ -37,6 +37,7 @@ public final class SessionActivity {
 
   // Only for the session's thread.
   private boolean canSignal;
+  private boolean isListed;
   private @Nullable WaitGraph seen;
 
   /**
@@ -128,7 +129,10 @@ public final class SessionActivity {
   public void report(Now next) {
     seen = null;
     now = next;
-    node.sessions.add(this);
+    if (!isListed) {
+      isListed = true;
+      node.sessions.add(this);
+    }
   }
 
   public void count(String shape, NodeActivity.Totals run) {

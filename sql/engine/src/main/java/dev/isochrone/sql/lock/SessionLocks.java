@@ -1,6 +1,7 @@
 package dev.isochrone.sql.lock;
 
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
@@ -85,7 +86,7 @@ public final class SessionLocks {
   }
 
   private boolean isHeld(NamedLock lock) {
-    return ofTransaction.contains(lock) || ofSession.contains(lock);
+    return ofTransaction.contains(lock) || (!lock.name().isTable() && ofSession.contains(lock));
   }
 
   /** Takes back one {@link #lockForSession}. Returns false if there was none. */
@@ -154,7 +155,10 @@ public final class SessionLocks {
 
   private void releaseUnheld(List<NamedLock> locks) {
     if (!locks.isEmpty()) {
-      store.release(locks.stream().filter(lock -> !isHeld(lock)).toList());
+      store.release(
+          Iterables.any(locks, this::isHeld)
+              ? locks.stream().filter(lock -> !isHeld(lock)).toList()
+              : locks);
     }
   }
 }

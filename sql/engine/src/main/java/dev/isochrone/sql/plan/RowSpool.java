@@ -93,7 +93,7 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
 
   @Override
   public Iterator<@Nullable Object[]> iterator() {
-    return from(0);
+    return spilled == 0 ? tail.iterator() : from(0);
   }
 
   /** The rows from this number on. The spool must not change while they are read. */

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,7 +98,7 @@ public record RowLocker(StoreTransaction transaction, Table table) {
   public int claim(List<Key> keys) {
     LockWait first = transaction.canUnlock(table.spec()) ? LockWait.SKIP_LOCKED : LockWait.WAIT;
     List<LockedRow> rows = lock(keys, RowLockMode.WRITE, first);
-    if (rows.stream().anyMatch(LockedRow::isSkipped)) {
+    if (Iterables.any(rows, LockedRow::isSkipped)) {
       giveBack(keys, rows, any -> true); // Waiting with later keys in hand could deadlock.
       rows = lock(keys, RowLockMode.NONE, LockWait.WAIT);
       rows = firstPresent(rows) < 0 ? lock(keys, RowLockMode.WRITE, LockWait.WAIT) : rows;
@@ -178,12 +177,15 @@ public record RowLocker(StoreTransaction transaction, Table table) {
   }
 
   private void giveBack(List<Key> keys, List<LockedRow> rows, Predicate<LockedRow> isUnwanted) {
-    transaction.unlock(
-        table.spec(),
-        IntStream.range(0, keys.size())
-            .filter(i -> rows.get(i).isNew() && isUnwanted.test(rows.get(i)))
-            .mapToObj(keys::get)
-            .toList());
+    List<Key> unwanted = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      if (rows.get(i).isNew() && isUnwanted.test(rows.get(i))) {
+        unwanted.add(keys.get(i));
+      }
+    }
+    if (!unwanted.isEmpty()) {
+      transaction.unlock(table.spec(), unwanted);
+    }
   }
 
   private Optional<@Nullable Object[]> decode(Key key, LockedRow row) {

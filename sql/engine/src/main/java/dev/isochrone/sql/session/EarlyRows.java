@@ -43,6 +43,9 @@ final class EarlyRows {
       while (!hasEnded && !pin.test(result.homes()) && !isLocking) {
         hasEnded = take(rest, Long.MAX_VALUE, BYTES_MAX, first);
       }
+      if (hasEnded) {
+        return new Result(first.iterator(), result.verb(), result.count());
+      }
     } catch (SqlException e) {
       if (!e.isOfData()) {
         throw e;

@@ -3,12 +3,14 @@ package dev.isochrone.sql.session;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.Iterables;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Zones;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -48,14 +50,18 @@ final class Settings {
   private final String user;
   private final Map<String, String> initial = new HashMap<>();
   private final Map<String, String> reported = new HashMap<>();
-  private final Set<String> frozen = new HashSet<>();
+  private final List<Set<String>> frozen = new ArrayList<>();
 
   /** As in PostgreSQL, a custom setting remains, empty, after its value has ended. */
   private final Set<String> custom = new HashSet<>();
 
+  /** The results of {@link #find} since the last change. Each statement asks for several. */
+  private final Map<String, Optional<String>> found = new HashMap<>();
+
   private Snapshot now;
   private Snapshot atBegin;
   private boolean hasChanged = true;
+  private boolean hasUncommitted;
   private boolean areWritesForbidden;
 
   /**
@@ -107,6 +113,7 @@ final class Settings {
   /** Makes all further transactions read-only, whatever their statements say. */
   void forbidWrites() {
     areWritesForbidden = true;
+    found.clear();
   }
 
   boolean areWritesForbidden() {
@@ -114,7 +121,17 @@ final class Settings {
   }
 
   Optional<String> find(String name) {
-    String key = key(name);
+    Optional<String> value = found.getOrDefault(name, Optional.empty());
+    if (value.isEmpty()) {
+      value = lookUp(key(name));
+      if (Setting.ALL.containsKey(name)) {
+        found.put(name, value);
+      }
+    }
+    return value;
+  }
+
+  private Optional<String> lookUp(String key) {
     if (areWritesForbidden && key.equals(Setting.READ_ONLY)) {
       return Optional.of("on");
     }
@@ -148,7 +165,9 @@ final class Settings {
     String key = key(name);
     String value = check(key, text);
     boolean restricts = key.equals(Setting.READ_ONLY) && value.equals("on");
-    if (frozen.contains(key) && !restricts && !value.equals(get(key))) {
+    if (Iterables.any(frozen, names -> names.contains(key))
+        && !restricts
+        && !value.equals(get(key))) {
       throw SqlState.ACTIVE_SQL_TRANSACTION.error(
           "%s must be set before any query of the transaction", key);
     } else if (!Setting.ALL.containsKey(key) && !custom.contains(key)) {
@@ -181,7 +200,9 @@ final class Settings {
 
   /** Refuses changes of these settings until the transaction ends, because it has used them. */
   void freeze(Set<String> names) {
-    frozen.addAll(names);
+    if (!frozen.contains(names)) {
+      frozen.add(names);
+    }
   }
 
   Snapshot snapshot() {
@@ -191,16 +212,19 @@ final class Settings {
   void restore(Snapshot snapshot) {
     hasChanged |= !snapshot.equals(now);
     now = snapshot;
+    hasUncommitted = true;
+    found.clear();
   }
 
   void endTransaction(boolean isCommitted) {
     if (!isCommitted) {
       restore(atBegin);
-    } else if (!now.current().equals(now.committed())) {
+    } else if (hasUncommitted) {
       restore(snapshotOf(now.committed(), now.committed(), user));
     }
     atBegin = now;
     frozen.clear();
+    hasUncommitted = false;
   }
 
   /** Passes on the values that the client must know, and does not know yet. */

@@ -9,9 +9,6 @@ public interface NamedLocks {
   /** The open transactions of a connection that owns locks under this id. */
   Optional<List<TransactionId>> transactionsOf(TransactionId owner);
 
-  /**
-   * Whether a transaction has run beside a lock on this table that its gateway did not know. If
-   * not, its write counts as admitted.
-   */
+  /** Whether a transaction has run beside a lock on this table that its gateway did not know. */
   boolean isFenced(TransactionId writer, int tableId);
 }

@@ -2,6 +2,7 @@ package dev.isochrone.zone.transaction;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
@@ -147,11 +148,8 @@ public final class Transactions {
   private boolean isFenced(TransactionId writer, List<Mutation> rows) {
     NamedLocks locks = namedLocks.orElse(null);
     return locks != null
-        && rows.stream()
-            .filter(row -> !row.isCheck())
-            .map(row -> row.key().tableId())
-            .distinct()
-            .anyMatch(table -> locks.isFenced(writer, table));
+        && Iterables.any(
+            rows, row -> !row.isCheck() && locks.isFenced(writer, row.key().tableId()));
   }
 
   /**

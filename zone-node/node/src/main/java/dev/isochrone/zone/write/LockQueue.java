@@ -14,6 +14,7 @@ import dev.isochrone.zone.partition.rows.Mutation;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -38,12 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class LockQueue {
   private static final Refusal LOCKED =
       Refusal.later(RefusalCode.LOCKED, "an open transaction has locked the row", Duration.ZERO);
-
-  private static final Refusal FULL =
-      Refusal.later(
-          RefusalCode.OVERLOADED,
-          "the transaction has too many locks for the memory that others leave at the leader",
-          Duration.ofMillis(100));
 
   /** The objects of a lock, without the content of its key. */
   private static final int LOCK_BYTES = 224;
@@ -99,12 +94,11 @@ public final class LockQueue {
     }
 
     boolean reserve(List<StoredKey> keys) {
-      return memory.tryResize(
-          bytes
-              + keys.stream()
-                  .filter(key -> !byKey.containsKey(key))
-                  .mapToLong(Places::sizeOf)
-                  .sum());
+      long wanted = bytes;
+      for (StoredKey key : keys) {
+        wanted += byKey.containsKey(key) ? 0 : sizeOf(key);
+      }
+      return memory.tryResize(wanted);
     }
 
     private static int sizeOf(StoredKey key) {
@@ -134,10 +128,17 @@ public final class LockQueue {
     this.newOwner = newOwner;
   }
 
-  /** Refuses further locks to an owner that has too much memory. A first request always fits. */
-  public synchronized Optional<Refusal> reserve(TransactionId owner, List<StoredKey> keys) {
+  /**
+   * Makes room for further locks, or returns the largest owner, for which this one must wait. A
+   * first request always fits.
+   */
+  public synchronized Optional<TransactionId> reserve(TransactionId owner, List<StoredKey> keys) {
     Places places = byOwner.get(owner);
-    return places == null || places.reserve(keys) ? Optional.empty() : Optional.of(FULL);
+    return places == null || places.reserve(keys)
+        ? Optional.empty()
+        : byOwner.entrySet().stream()
+            .max(Comparator.comparingLong(each -> each.getValue().memory.bytes()))
+            .map(Map.Entry::getKey);
   }
 
   /**
@@ -175,11 +176,9 @@ public final class LockQueue {
 
   /** Locks all rows that a commit writes, or none if one would have to wait. */
   public synchronized boolean tryAcquire(TransactionId owner, List<Mutation> mutations) {
-    List<Mutation> missing =
-        mutations.stream()
-            .filter(each -> !each.isCheck() && !holds(owner, each.key(), RowLockMode.WRITE))
-            .toList();
-    if (missing.stream().anyMatch(each -> isBlocked(owner, each.key(), modeOf(each)))) {
+    List<Mutation> missing = new ArrayList<>(mutations);
+    missing.removeIf(each -> each.isCheck() || holds(owner, each.key(), RowLockMode.WRITE));
+    if (Iterables.any(missing, each -> isBlocked(owner, each.key(), modeOf(each)))) {
       return false;
     }
     missing.forEach(each -> restore(owner, each.key(), modeOf(each)));
@@ -199,12 +198,16 @@ public final class LockQueue {
   public synchronized List<TransactionId> holders(
       TransactionId owner, StoredKey key, RowLockMode mode) {
     List<Place> queue = queues.get(key);
-    return queue == null || holds(owner, key, mode)
-        ? List.of()
-        : queue.stream()
-            .filter(place -> place.blocks(owner, mode))
-            .map(place -> place.owner)
-            .toList();
+    if (queue == null || holds(owner, key, mode)) {
+      return List.of();
+    }
+    List<TransactionId> holders = new ArrayList<>();
+    for (Place place : queue) {
+      if (place.blocks(owner, mode)) {
+        holders.add(place.owner);
+      }
+    }
+    return holders;
   }
 
   public synchronized boolean isLocked(StoredKey key) {

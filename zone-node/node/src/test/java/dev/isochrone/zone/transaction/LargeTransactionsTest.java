@@ -63,10 +63,12 @@ class LargeTransactionsTest extends BankFixture {
     Transaction first = begin(banks.eu);
     IntStream.range(0, 20).forEach(any -> done(lockMore(first, BATCH_ROWS)));
     Transaction second = begin(banks.asia);
-    assertThat(lockUntilRefused(second).message()).contains("locks");
+    assertThat(lockUntilRefused(second).message()).contains(first.id().toString());
     done(commit(transfer(banks.asia, ann, bob)));
 
     var waiting = lockMore(second, BATCH_ROWS);
+    banks.pass(Duration.ofMillis(500));
+    assertThat(second.locking().waits().holders()).containsExactly(first.id());
     assertThat(waiting).isNotDone();
     first.rollBack();
     done(waiting);

@@ -2,12 +2,15 @@ package dev.isochrone.zone.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.transaction.coordinator.TableWatch;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +27,29 @@ class NamedLockCommitsTest extends BankFixture {
 
     assertThat(codeOf(commit)).isEqualTo(RefusalCode.TRANSACTION_ENDED);
     assertThat(balances(ann, amy)).containsExactly(10L, 10L);
+  }
+
+  @Test
+  void watch_writeThatNoNodeHasFenced_isSeenWhateverTheClocks() {
+    int table = banks.directory.table(TwoBanks.ACCOUNTS).orElseThrow().id();
+    Set<Origin> homes = Set.of(banks.eu.region.origin(), banks.asia.region.origin());
+    banks.asia.offsetMillis = 400;
+    for (String to : List.of(amy, bob)) {
+      TableWatch watch =
+          done(
+              TableWatch.begin(
+                      banks.asia.transactions.coordinator(), table, homes, banks.deadline())
+                  .future());
+      Transaction locker = banks.eu.begin();
+      done(get(locker, true, ann));
+      done(commit(locker));
+      assertThat(done(watch.isWritten(homes, /* countsGaps= */ true, banks.deadline()).future()))
+          .isFalse();
+
+      done(commit(transfer(banks.eu, ann, to)));
+      assertThat(done(watch.isWritten(homes, /* countsGaps= */ false, banks.deadline()).future()))
+          .isTrue();
+    }
   }
 
   @Test

@@ -1,6 +1,8 @@
 package dev.isochrone.zone.sql;
 
+import com.google.common.collect.Maps;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.sql.store.LockName;
 import dev.isochrone.zone.sql.lock.Claims;
 import dev.isochrone.zone.sql.lock.LockEnvironment;
 import dev.isochrone.zone.sql.lock.LockKeeper;
@@ -8,6 +10,7 @@ import dev.isochrone.zone.transaction.NamedLocks;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
@@ -17,12 +20,18 @@ public final class GatewayLocks implements NamedLocks {
   private static final int POOLED_WAITERS_MAX = DefinedTables.THREADS_MAX / 2;
 
   private final Semaphore pooledWaiters = new Semaphore(POOLED_WAITERS_MAX);
+  private final LockEnvironment cluster;
   private final LockKeeper keeper;
   private final Claims claims;
   private final Map<TransactionId, OwnerLocks> owners = new ConcurrentHashMap<>();
 
+  private volatile Ready ready = new Ready(-1, Set.of());
+
+  private record Ready(long directoryVersion, Set<LockName> tables) {}
+
   public GatewayLocks(LockEnvironment cluster) {
-    this.keeper = new LockKeeper(cluster);
+    this.cluster = cluster;
+    this.keeper = new LockKeeper(cluster, Maps.transformValues(owners, OwnerLocks::weak).values());
     this.claims = new Claims(cluster, keeper);
   }
 
@@ -32,6 +41,20 @@ public final class GatewayLocks implements NamedLocks {
 
   Semaphore pooledWaiters() {
     return pooledWaiters;
+  }
+
+  LockEnvironment cluster() {
+    return cluster;
+  }
+
+  /** The tables that are known to need no visit in this directory. Callers add to them. */
+  Set<LockName> readyAt(long directoryVersion) {
+    Ready known = ready;
+    if (known.directoryVersion() != directoryVersion) {
+      known = new Ready(directoryVersion, ConcurrentHashMap.newKeySet());
+      ready = known;
+    }
+    return known.tables();
   }
 
   Claims claims() {
@@ -52,7 +75,7 @@ public final class GatewayLocks implements NamedLocks {
 
   @Override
   public boolean isFenced(TransactionId writer, int tableId) {
-    return !keeper.admit(writer, tableId);
+    return keeper.isFenced(writer, tableId);
   }
 
   @Override

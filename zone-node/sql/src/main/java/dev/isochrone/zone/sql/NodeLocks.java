@@ -9,6 +9,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -18,6 +19,7 @@ import dev.isochrone.zone.transaction.coordinator.LockRequest;
 import dev.isochrone.zone.transaction.coordinator.LockedRows;
 import dev.isochrone.zone.transaction.coordinator.Locking;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.coordinator.Waits;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Step;
@@ -39,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeLocks {
   private static final int REPAIRS_MAX = 20;
+  private static final Duration MEMORY_PAUSE = Duration.ofMillis(250);
 
   /** Waiting for the writers of a parent can deadlock, so only later repairs do it. */
   private static final int IMPATIENT_REPAIRS = 2;
@@ -49,6 +52,7 @@ final class NodeLocks {
 
   private final Transaction transaction;
   private final Locking locking;
+  private final ConnectionTransactions connection;
   private final Waiter waiter;
   private final Supplier<Duration> timeout;
   private final Deque<Savepoint> savepoints = new ArrayDeque<>();
@@ -66,7 +70,12 @@ final class NodeLocks {
 
   private int searchesBeforeAttempt;
 
-  NodeLocks(Transaction transaction, Waiter waiter, Supplier<Duration> timeout) {
+  NodeLocks(
+      Transaction transaction,
+      ConnectionTransactions connection,
+      Waiter waiter,
+      Supplier<Duration> timeout) {
+    this.connection = connection;
     this.transaction = transaction;
     this.locking = transaction.locking();
     this.waiter = waiter;
@@ -108,7 +117,7 @@ final class NodeLocks {
     return inParts(
         keys,
         some -> {
-          Outcome<LockedRows> locked = await(locking.lock(some, request));
+          Outcome<LockedRows> locked = run(any -> locking.lock(some, request));
           if (undo != null) {
             undo.onLocked(some, locked);
           }
@@ -275,6 +284,36 @@ final class NodeLocks {
         }
       }
     }
+  }
+
+  /**
+   * Runs a statement, and repeats it while the node lacks the memory. That counts as a wait for the
+   * largest transaction, so it shows as one, and a deadlock is found.
+   */
+  <T> Outcome<T> run(Waiter.Attempt<T> statement) {
+    Outcome<T> outcome = await(statement.start(waiter.deadline()));
+    if (!lacksMemory(outcome)) {
+      return outcome;
+    }
+    // Others wait for the session's transaction, even if one for DDL or a sequence is running.
+    Waits waits = connection.open().stream().findFirst().orElse(transaction).locking().waits();
+    try {
+      while (lacksMemory(outcome)) {
+        List<TransactionId> holder = transaction.largestOther().stream().toList();
+        Step.Ok unused =
+            SqlErrors.valueOf(waiter.await(waits.await(holder, waiter.deadline()).future()));
+        waiter.pause(MEMORY_PAUSE);
+        outcome = await(statement.start(waiter.deadline()));
+      }
+      return outcome;
+    } finally {
+      waits.end();
+    }
+  }
+
+  private boolean lacksMemory(Outcome<?> outcome) {
+    return outcome instanceof Outcome.Refused<?> refused
+        && transaction.waitsForMemory(refused.refusal());
   }
 
   /**

@@ -155,7 +155,7 @@ final class NodeTransaction implements StoreTransaction {
             transaction,
             context.directory(),
             transaction.newView(),
-            new NodeLocks(transaction, waiter, () -> lockTimeout));
+            new NodeLocks(transaction, transactions, waiter, () -> lockTimeout));
   }
 
   private Transaction held() {
@@ -263,7 +263,11 @@ final class NodeTransaction implements StoreTransaction {
   }
 
   private List<PlacedKey> place(TableSpec table, List<Key> keys) {
-    return keys.stream().flatMap(key -> context.place(table, key).toOptional().stream()).toList();
+    List<PlacedKey> placed = new ArrayList<>(keys.size());
+    for (Key key : keys) {
+      context.place(table, key).toOptional().ifPresent(placed::add);
+    }
+    return placed;
   }
 
   @Override
@@ -635,7 +639,9 @@ final class NodeTransaction implements StoreTransaction {
     } else {
       Transaction transaction = held();
       transaction.dependOn(table);
-      Step.Ok unused = valueOf(transaction.writeAll(placed, waiter.deadline()));
+      Step.Ok unused =
+          SqlErrors.valueOf(
+              begun().locks().run(deadline -> transaction.writeAll(placed, deadline)));
     }
   }
 
@@ -738,7 +744,7 @@ final class NodeTransaction implements StoreTransaction {
     boolean isImpatient = isAttempt && !hasMetCopying;
     view.giveUpOn(refusal -> isImpatient && Refusals.is(RowHistory.COPYING, refusal));
     while (true) {
-      Outcome<T> outcome = await(read.start(waiter.deadline()));
+      Outcome<T> outcome = begun().locks().run(read);
       if (!(outcome instanceof Outcome.Refused<T> refused)
           || !Refusals.is(RowHistory.COPYING, refused.refusal())) {
         return outcome;

@@ -12,7 +12,6 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.row.TransactionId;
-import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.sql.activity.LockState;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -25,6 +24,7 @@ import dev.isochrone.zone.sql.lock.Claim;
 import dev.isochrone.zone.sql.lock.Claims;
 import dev.isochrone.zone.sql.lock.LockKeeper;
 import dev.isochrone.zone.sql.lock.OwnClaim;
+import dev.isochrone.zone.sql.lock.WeakLocks;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.coordinator.Waits;
 import java.time.Duration;
@@ -44,7 +44,7 @@ final class OwnerLocks implements StoreLocks {
   private static final Refusal LOST =
       Refusal.of(
           RefusalCode.TRANSACTION_ENDED,
-          "terminating connection because its node could not renew a table or advisory lock");
+          "terminating connection because it has lost a table or advisory lock");
 
   private static final Refusal CROWDED =
       Refusal.later(
@@ -57,6 +57,8 @@ final class OwnerLocks implements StoreLocks {
 
   private final StoreContext context;
   private final Claims claims;
+  private final WeakLocks weak;
+  private final LockedTables tables;
   private final Waiter waiter;
   private final Map<LockName, OwnClaim> byName = new ConcurrentHashMap<>();
 
@@ -66,7 +68,7 @@ final class OwnerLocks implements StoreLocks {
   private volatile boolean isRegistered;
   private volatile Consumer<SqlException> onLoss = error -> {};
   private volatile TimeLimit nextCheck;
-  private volatile boolean mayExcludeWriters;
+
   private volatile boolean isLost;
   private volatile boolean isClosed;
 
@@ -76,7 +78,9 @@ final class OwnerLocks implements StoreLocks {
     this.transactions = transactions;
     this.context = context;
     this.claims = context.locks().claims();
+    this.weak = new WeakLocks(id, context.locks().keeper());
     this.waiter = waiter;
+    this.tables = new LockedTables(context);
     this.nextCheck = TimeLimit.in(Duration.ZERO, waiter.ticker());
   }
 
@@ -141,25 +145,41 @@ final class OwnerLocks implements StoreLocks {
     }
   }
 
+  WeakLocks weak() {
+    return weak;
+  }
+
   List<TransactionId> transactionIds() {
     return transactions.open().stream().map(Transaction::id).toList();
   }
 
   @Override
   public boolean acquire(NamedLock lock, Patience patience, Runnable checkCancelled) {
+    Waiter cancellable = new Waiter(waiter.ticker(), checkCancelled, waiter.usedNanos());
     if (FormatFeature.NAMED_LOCKS.isOn(context.node().formatLevel())) {
-      awaitCollected(lock, checkCancelled);
+      awaitCollected(lock, cancellable);
+      if (lock.name().isTable()) {
+        tables.visit(lock.name(), cancellable);
+      }
     } else if (lock.mode().isStrong()) {
       return true; // Only TRUNCATE comes here, and its commit validates what it has deleted.
     }
     register();
+    return weak.tryTake(lock) || claim(lock, patience, cancellable);
+  }
+
+  private boolean claim(NamedLock lock, Patience patience, Waiter cancellable) {
     OwnClaim own = byName.computeIfAbsent(lock.name(), name -> claims.create(id, name));
+    weak.moveTo(own);
     boolean isGranted = false;
     try {
-      isGranted =
-          own.get().held().contains(lock.mode())
-              || own.takeIfUncontended(lock.mode())
-              || request(own, lock, patience, checkCancelled);
+      Claim before = own.get();
+      boolean isTaken =
+          before.held().contains(lock.mode()) || request(own, lock, patience, cancellable);
+      if (own.get().excludesWriters() && !before.excludesWriters()) {
+        tables.watch(own, cancellable);
+      }
+      isGranted = isTaken;
       if (own.isLost()) {
         lose();
         throw lossError();
@@ -175,48 +195,29 @@ final class OwnerLocks implements StoreLocks {
   }
 
   /** A node that has just started must first learn the locks that it has forgotten. */
-  private void awaitCollected(NamedLock lock, Runnable checkCancelled) {
+  private void awaitCollected(NamedLock lock, Waiter cancellable) {
     LockKeeper keeper = context.locks().keeper();
-    boolean unused = waiter.await(keeper.started());
-    if (lock.mode() == LockMode.ROW_EXCLUSIVE && !keeper.hasCollected(() -> homesOf(lock))) {
-      awaitMajority(
-          new Waiter(waiter.ticker(), checkCancelled, waiter.usedNanos()),
-          () -> CompletableFuture.completedFuture(keeper.hasCollected(() -> homesOf(lock))));
+    if (!keeper.started().isDone()) {
+      boolean unused = waiter.await(keeper.started());
+    }
+    Supplier<Set<Region>> homes = () -> tables.homesOf(lock.name());
+    if (lock.mode() == LockMode.ROW_EXCLUSIVE && !keeper.hasCollected(homes)) {
+      Waiter.Attempt<Boolean> attempt =
+          deadline ->
+              CompletableFuture.completedFuture(
+                  keeper.hasCollected(homes)
+                      ? Outcome.done(true)
+                      : Outcome.refused(LockAttempt.NO_QUORUM));
+      boolean unused =
+          SqlErrors.valueOf(cancellable.repeat(waiter.deadline(), any -> true, attempt));
     }
   }
 
-  private static void awaitMajority(
-      Waiter waiter, Supplier<CompletableFuture<Boolean>> hasAnswered) {
-    Waiter.Attempt<Boolean> attempt =
-        deadline ->
-            hasAnswered
-                .get()
-                .thenApply(
-                    has -> has ? Outcome.done(true) : Outcome.refused(LockAttempt.NO_QUORUM));
-    boolean unused = SqlErrors.valueOf(waiter.repeat(waiter.deadline(), any -> true, attempt));
-  }
-
-  private Set<Region> homesOf(NamedLock lock) {
-    return context
-        .directory()
-        .table((int) lock.name().key())
-        .<Set<Region>>map(table -> context.homes(table, ScanRange.ALL))
-        .orElse(Set.of());
-  }
-
-  private boolean request(
-      OwnClaim own, NamedLock lock, Patience patience, Runnable checkCancelled) {
+  private boolean request(OwnClaim own, NamedLock lock, Patience patience, Waiter cancellable) {
     if (lock.name().isTable() && lock.mode().isStrong()) {
-      mayExcludeWriters = true;
-      own.setTableHomes(homesOf(lock));
+      tables.address(own);
     }
-    var next =
-        new LockAttempt(
-            claims,
-            own,
-            lock.mode(),
-            new Waiter(waiter.ticker(), checkCancelled, waiter.usedNanos()),
-            patience.timeout());
+    var next = new LockAttempt(claims, own, lock.mode(), cancellable, patience.timeout());
 
     boolean isGranted = next.bid();
     if (isGranted || !patience.waits()) {
@@ -246,6 +247,10 @@ final class OwnerLocks implements StoreLocks {
 
   @Override
   public void release(List<NamedLock> locks) {
+    locks.forEach(weak::release);
+    if (byName.isEmpty()) {
+      return;
+    }
     Map<OwnClaim, Set<LockMode>> kept = new HashMap<>();
     for (NamedLock lock : locks) {
       OwnClaim own = byName.get(lock.name());
@@ -268,6 +273,7 @@ final class OwnerLocks implements StoreLocks {
           }
         });
     boolean unused = Waiter.endsSoon(claims.keepOnly(kept));
+    kept.keySet().forEach(tables::onReleased);
   }
 
   /** Lets a commit fail if a lock is lost before its rows are prepared. */
@@ -307,28 +313,14 @@ final class OwnerLocks implements StoreLocks {
 
   @Override
   public void checkHeld() {
-    if (mayExcludeWriters && findLoss().isEmpty()) {
-      confirmTables();
+    if (!isLost && byName.isEmpty()) {
+      return;
+    }
+    if (findLoss().isEmpty() && tables.isAnyWritten(waiter)) {
+      lose();
     }
     if (findLoss().isPresent()) {
       throw lossError();
-    }
-  }
-
-  private void confirmTables() {
-    List<OwnClaim> tables =
-        byName.values().stream().filter(own -> own.get().excludesWriters()).toList();
-    mayExcludeWriters = !tables.isEmpty();
-    awaitMajority(
-        waiter,
-        () ->
-            tables.stream()
-                .map(claims::confirm)
-                .reduce(
-                    CompletableFuture.completedFuture(true),
-                    (all, next) -> all.thenCombine(next, Boolean::logicalAnd)));
-    if (Iterables.any(tables, OwnClaim::isLost)) {
-      lose();
     }
   }
 
@@ -347,6 +339,7 @@ final class OwnerLocks implements StoreLocks {
   @Override
   public void close() {
     isClosed = true;
+    weak.list().forEach(weak::release);
     keepOnly(Maps.toMap(byName.values(), own -> Set.of()));
     context.locks().remove(id);
   }
@@ -354,21 +347,26 @@ final class OwnerLocks implements StoreLocks {
   /** The blockers are in the state of the transaction that waits. Thread-safe. */
   LockState state() {
     List<LockState.Lock> locks = new ArrayList<>();
+    weak.list()
+        .forEach(lock -> locks.add(describe(lock.name(), lock.mode(), /* isGranted= */ true)));
     for (OwnClaim own : byName.values()) {
       Claim claim = own.get();
-      claim.held().forEach(mode -> locks.add(describe(claim, mode)));
-      claim.request().ifPresent(request -> locks.add(describe(claim, request.mode())));
+      claim.held().forEach(mode -> locks.add(describe(claim.name(), mode, /* isGranted= */ true)));
+      claim
+          .request()
+          .ifPresent(
+              request -> locks.add(describe(claim.name(), request.mode(), /* isGranted= */ false)));
     }
     return locks.isEmpty() ? LockState.NONE : new LockState(List.of(id), List.of(), locks);
   }
 
-  private static LockState.Lock describe(Claim claim, LockMode mode) {
+  private static LockState.Lock describe(LockName name, LockMode mode, boolean isGranted) {
     LockState.Kind kind =
-        switch (claim.name().kind()) {
+        switch (name.kind()) {
           case TABLE -> LockState.Kind.TABLE;
           case ADVISORY -> LockState.Kind.ADVISORY;
           case ADVISORY_PAIR -> LockState.Kind.ADVISORY_PAIR;
         };
-    return new LockState.Lock(kind, claim.name().key(), mode.label(), claim.held().contains(mode));
+    return new LockState.Lock(kind, name.key(), mode.label(), isGranted);
   }
 }

@@ -74,11 +74,19 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
     return future.join();
   }
 
+  void pause(Duration time) {
+    boolean unused =
+        await(
+            new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS));
+  }
+
   /** Waits a moment for work that needs no answer, whatever ends the connection meanwhile. */
   static boolean endsSoon(CompletableFuture<?> work) {
-    return work.handle((result, failure) -> true)
-        .completeOnTimeout(false, SOON_SECONDS, TimeUnit.SECONDS)
-        .join();
+    return work.isDone()
+        || work.handle((result, failure) -> true)
+            .completeOnTimeout(false, SOON_SECONDS, TimeUnit.SECONDS)
+            .join();
   }
 
   /** Repeats a request while it has had no effect, and may succeed later. */

@@ -21,6 +21,7 @@ import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -149,7 +150,7 @@ final class HeldLocks {
     if (collections != leaders.collections()) {
       return false;
     }
-    Set<StoredKey> skipped = Set.copyOf(reply.skipped());
+    Set<StoredKey> skipped = new HashSet<>(reply.skipped());
     for (StoredKey key : batch.keys()) {
       RowLockMode before = modeOf(key);
       if (!before.covers(mode) && !skipped.contains(key)) {
@@ -168,7 +169,7 @@ final class HeldLocks {
   }
 
   synchronized Set<StoredKey> grantedSince(int mark) {
-    return Set.copyOf(grants.subList(mark, grants.size()));
+    return new HashSet<>(grants.subList(mark, grants.size()));
   }
 
   /** Forgets the grants after a mark, and returns their rows. Leaders need a {@link #weaken}. */

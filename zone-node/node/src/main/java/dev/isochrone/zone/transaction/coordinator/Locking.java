@@ -97,9 +97,11 @@ public final class Locking {
     if (request.mode() == RowLockMode.WRITE) {
       distinct.keySet().removeIf(key -> locks.modeOf(key).isWrite() && reads.wasNeverWritten(key));
     }
-    long more =
-        distinct.keySet().stream().filter(key -> locks.modeOf(key) == RowLockMode.NONE).count();
-    transaction.requireRoom((int) more, 0, /* willWrite= */ true);
+    int more = 0;
+    for (StoredKey key : distinct.keySet()) {
+      more += locks.modeOf(key) == RowLockMode.NONE ? 1 : 0;
+    }
+    transaction.requireRoom(more, 0, /* willWrite= */ true);
     int mark = locks.mark();
     return acquire(distinct, request)
         .then(replies -> remember(keys, distinct.keySet(), request, replies, mark));
@@ -119,18 +121,22 @@ public final class Locking {
       int mark)
       throws RefusedException {
     Set<StoredKey> skipped = new HashSet<>();
-    replies.forEach(reply -> skipped.addAll(reply.skipped()));
-    List<Reply.Rows> rows = Lists.transform(replies, Reply.Locked::rows);
-    HlcTimestamp at = rows.stream().map(Reply.Rows::at).reduce(HlcTimestamp.MAX, HlcTimestamp::min);
-    HlcTimestamp keyChangedAt =
-        replies.stream()
-            .map(Reply.Locked::keyChangedAt)
-            .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+    List<Reply.Rows> rows = new ArrayList<>(replies.size());
+    HlcTimestamp earliest = HlcTimestamp.MAX;
+    HlcTimestamp lastChange = HlcTimestamp.MIN;
+    for (Reply.Locked reply : replies) {
+      skipped.addAll(reply.skipped());
+      rows.add(reply.rows());
+      earliest = earliest.min(reply.rows().at());
+      lastChange = lastChange.max(reply.keyChangedAt());
+    }
+    HlcTimestamp at = earliest;
+    HlcTimestamp keyChangedAt = lastChange;
     node.onSeen(keyChangedAt); // A statement that runs again must find the rows at their new keys.
     if (request.mode() == RowLockMode.KEY_WRITE) {
       lockedAt = rows.stream().map(Reply.Rows::at).reduce(lockedAt, HlcTimestamp::max);
     }
-    Set<StoredKey> locked = Sets.difference(asked, skipped);
+    Set<StoredKey> locked = skipped.isEmpty() ? asked : Sets.difference(asked, skipped);
     boolean keepsVersion = request.mode().covers(RowLockMode.SHARE);
     return reads
         .locked(

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.transaction.coordinator;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
@@ -39,13 +40,25 @@ record RegionSurvey(Calls calls, RoundTrips trips) {
   }
 
   private Step<List<Reply.Rows>> ask(Origin region, TimeLimit deadline) {
-    Routes routes = calls.routes();
-    Stream<OriginPartition> partitions =
-        routes.directory().origin(region).stream()
-            .flatMap(entry -> entry.layout().partitions().stream())
-            .map(partition -> new OriginPartition(region, partition.id()));
+    return send(toLogs(partitionsOf(region), calls.routes()), deadline);
+  }
+
+  /** Sends a call to each partition of a region. Refused unless the replies name all slots. */
+  Step<Map<OriginPartition, Reply.Rows>> askEach(Origin region, Call call, TimeLimit deadline) {
+    List<OriginPartition> all = partitionsOf(region).toList();
+    return send(Lists.transform(all, each -> new RoundTrips.Request(each, call)), deadline)
+        .map(replies -> Maps.toMap(all, each -> replies.get(all.indexOf(each))));
+  }
+
+  private Stream<OriginPartition> partitionsOf(Origin region) {
+    return calls.routes().directory().origin(region).stream()
+        .flatMap(entry -> entry.layout().partitions().stream())
+        .map(partition -> new OriginPartition(region, partition.id()));
+  }
+
+  private Step<List<Reply.Rows>> send(List<RoundTrips.Request> requests, TimeLimit deadline) {
     return trips
-        .sendAll(toLogs(partitions, routes), deadline)
+        .sendAll(requests, deadline)
         .map(replies -> Lists.transform(replies, Reply.Rows.class::cast))
         .then(
             replies ->

@@ -37,6 +37,7 @@ import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -531,7 +532,10 @@ public final class Transaction {
   }
 
   public Optional<Refusal> savepoint(String name) {
-    return isOpen() ? reserve(HeapSizes.MARK).or(() -> savepoints.add(name)) : Optional.of(ended);
+    // The savepoints of SQL can't wait for memory, and their number is limited.
+    return isOpen()
+        ? reserve(HeapSizes.MARK).filter(any -> !failsAlone).or(() -> savepoints.add(name))
+        : Optional.of(ended);
   }
 
   /**
@@ -702,6 +706,19 @@ public final class Transaction {
     return memory.tryResize(heapBytes() + moreBytes)
         ? Optional.empty()
         : Optional.of(TransactionMemory.USED_UP);
+  }
+
+  /** Whether its caller should wait for {@link #largestOther}, and repeat the refused statement. */
+  public boolean waitsForMemory(Refusal refusal) {
+    return failsAlone && Refusals.is(TransactionMemory.USED_UP, refusal);
+  }
+
+  /** The other transaction with the most memory at this node. The largest never lacks any. */
+  public Optional<TransactionId> largestOther() {
+    return node.open().values().stream()
+        .filter(other -> !other.id.equals(id))
+        .max(Comparator.comparingLong(other -> other.memory.bytes()))
+        .map(Transaction::id);
   }
 
   /** An estimate of what the transaction keeps on this node's heap. */

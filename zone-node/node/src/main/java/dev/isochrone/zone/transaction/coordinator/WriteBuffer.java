@@ -3,8 +3,6 @@ package dev.isochrone.zone.transaction.coordinator;
 import static dev.isochrone.model.request.TransactionLimits.REPLACED_WRITES_MAX;
 
 import com.google.common.collect.Sets;
-import com.google.common.collect.SortedMultiset;
-import com.google.common.collect.TreeMultiset;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
@@ -19,6 +17,7 @@ import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,7 +64,10 @@ final class WriteBuffer {
   private final PayloadFile payloads;
   private final NavigableMap<StoredKey, BufferedWrite> newest = new TreeMap<>();
   private final List<BufferedWrite> inOrder = new ArrayList<>();
-  private final SortedMultiset<Long> marks = TreeMultiset.create();
+
+  /** The numbers of the open marks, ascending. */
+  private final List<Long> marks = new ArrayList<>();
+
   private final Map<BufferedWrite.Target, BufferedWrite.Target> targets = new HashMap<>();
   private final SchemaVersions schemas = new SchemaVersions();
   private final Set<StoredKey> formerKeys = new HashSet<>();
@@ -175,7 +177,7 @@ final class WriteBuffer {
     BufferedWrite added =
         new BufferedWrite(
             replaced == null ? write.key() : replaced.key,
-            targets.computeIfAbsent(write.target(), first -> first),
+            share(write.target()),
             nextNumber++,
             write.payload());
     added.replaced = replaced;
@@ -185,6 +187,13 @@ final class WriteBuffer {
     if (inOrder.size() >= nextSweepSize) {
       sweep();
     }
+  }
+
+  /** An equal target. Sharing one pays only in a large buffer. */
+  private BufferedWrite.Target share(BufferedWrite.Target target) {
+    return inOrder.size() < SWEPT_WRITES_MIN
+        ? target
+        : targets.computeIfAbsent(target, first -> first);
   }
 
   WriteMark mark() {
@@ -272,7 +281,8 @@ final class WriteBuffer {
   }
 
   private boolean hasMarkBetween(BufferedWrite earlier, BufferedWrite later) {
-    Long next = marks.elementSet().higher(earlier.number);
-    return next != null && next <= later.number;
+    int found = Collections.binarySearch(marks, earlier.number + 1);
+    int next = found < 0 ? -found - 1 : found;
+    return next < marks.size() && marks.get(next) <= later.number;
   }
 }

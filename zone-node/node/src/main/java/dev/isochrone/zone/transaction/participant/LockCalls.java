@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
@@ -41,6 +42,7 @@ record LockCalls(
     SnapshotReads reads,
     TransactionEnvironment environment) {
   private static final Duration PATIENCE_WITHOUT_MODES = Duration.ofMillis(250);
+  private static final Duration MEMORY_PAUSE = Duration.ofMillis(50);
   private static final Refusal HELD =
       Refusals.conflict("another transaction has locked a row that this one writes");
 
@@ -60,7 +62,11 @@ record LockCalls(
   Step<Reply> acquire(PartitionReplica leader, Call.Acquire call, TimeLimit deadline)
       throws RefusedException {
     admit(leader, call.keys());
-    Step.require(locks.reserve(call.id(), call.keys()));
+    Optional<TransactionId> largest = locks.reserve(call.id(), call.keys());
+    if (largest.isPresent()) {
+      Reply waiting = new Reply.Waiting(List.of(largest.get()));
+      return new Step<>(environment.after(MEMORY_PAUSE).thenApply(any -> Outcome.done(waiting)));
+    }
     Step<Step.Ok> recovered = recovery.await(leader);
     if (!recovered.future().isDone()) {
       return recovered.then(any -> acquire(leader, call, deadline));
@@ -92,8 +98,12 @@ record LockCalls(
     OpenTransactions open = leader.transactions();
     List<OpenTransactions.Prepared> prepares = new ArrayList<>();
     // With the mode NONE, the caller may have seen other rows of the holder's commit.
-    Set<StoredKey> others = call.mode() == RowLockMode.NONE ? Set.of() : Set.copyOf(skipped);
-    for (StoredKey key : Iterables.filter(call.keys(), each -> !others.contains(each))) {
+    Set<StoredKey> others =
+        call.mode() == RowLockMode.NONE || skipped.isEmpty() ? Set.of() : Set.copyOf(skipped);
+    for (StoredKey key : call.keys()) {
+      if (others.contains(key)) {
+        continue;
+      }
       if (call.mode() == RowLockMode.KEY_WRITE) {
         open.events().watch(key);
       }
@@ -147,7 +157,7 @@ record LockCalls(
   }
 
   private HlcTimestamp keyChangedAt(PartitionReplica leader, List<StoredKey> keys) {
-    boolean hasMoves = keys.stream().map(StoredKey::tableId).anyMatch(homes.routes()::hasMoves);
+    boolean hasMoves = Iterables.any(keys, key -> homes.routes().hasMoves(key.tableId()));
     HlcTimestamp latest = hasMoves ? leader.arrivals().latest() : leader.arrivals().ofSlots();
     for (StoredKey key : keys) {
       latest = latest.max(leader.transactions().events().keyChangedAt(key));
@@ -168,6 +178,29 @@ record LockCalls(
                     .isAfter(row.getValue()))
         .findAny()
         .map(any -> Refusals.CHECKED);
+  }
+
+  static Step<Reply> lastWrite(PartitionReplica leader, Call.LastWrite call) {
+    StoredKeyRange table = StoredKeyRange.ofTable(call.tableId());
+    return Step.unless(leader.confirmLeadership(Consistency.STRONG))
+        .then(any -> Step.unless(leader.awaitDecided(leader.transactions().writing(table))))
+        .map(
+            any -> {
+              Confirmed own =
+                  leader
+                      .metadata()
+                      .identity()
+                      .map(its -> new Confirmed(List.of(its.self().partition()), its.slots()))
+                      .orElse(Confirmed.NONE);
+              HlcTimestamp written = leader.transactions().events().writtenAt(call.tableId());
+              HlcTimestamp possible = written.max(leader.arrivals().ofSlots());
+              return new Reply.Rows(
+                  possible.max(leader.metadata().time().last()),
+                  call.countsGaps() ? possible : written,
+                  own,
+                  List.of(),
+                  Optional.empty());
+            });
   }
 
   /** After its deadline, the owner may have asked for these locks again. */

@@ -98,6 +98,10 @@ public final class LockRecovery {
     if (identity == null) {
       return Step.OK;
     }
+    Tenure known = tenures.get(identity.self().partition());
+    if (known != null && known.identity().equals(identity) && known.covers(leader, identity)) {
+      return known.collected();
+    }
     Step<Step.Ok> next = new Step<>(new CompletableFuture<>());
     Step<Step.Ok> first = calls.isOn(FormatFeature.LOCK_MODES) ? next : Step.OK;
     Tenure tenure =

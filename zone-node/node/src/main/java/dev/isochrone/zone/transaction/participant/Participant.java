@@ -93,6 +93,8 @@ public final class Participant {
       return lockCalls.acquire(leader, acquire, deadline);
     } else if (call instanceof Call.Weaken weaken) {
       return lockCalls.weaken(leader, weaken, deadline).map(any -> DONE);
+    } else if (call instanceof Call.LastWrite last) {
+      return LockCalls.lastWrite(leader, last);
     } else if (call instanceof Call.Unlock unlock) {
       locks.release(unlock.id());
       return Step.done(DONE);

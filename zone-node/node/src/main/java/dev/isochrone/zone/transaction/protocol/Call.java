@@ -167,6 +167,14 @@ public sealed interface Call {
   /** Tells a node that this transaction of another region has locks in its region. */
   record Visit(TransactionId id) implements Call {}
 
+  /**
+   * Waits for the prepares that write a table. Answers with a {@link Reply.Rows} without rows,
+   * whose {@code since} is the table's last write. It needs {@code NAMED_LOCKS}.
+   *
+   * @param countsGaps whether the time before the replica had its slots counts as a write
+   */
+  record LastWrite(int tableId, boolean countsGaps) implements Call {}
+
   /** Gives up the locks of a transaction on the leader's node. */
   record Unlock(TransactionId id) implements Call {}
 

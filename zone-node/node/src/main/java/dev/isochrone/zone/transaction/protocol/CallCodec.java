@@ -79,6 +79,8 @@ public final class CallCodec {
       LockCodec.write(out.u8(18), collect);
     } else if (call instanceof Call.Visit visit) {
       visit.id().write(out.u8(19));
+    } else if (call instanceof Call.LastWrite last) {
+      out.u8(20).u32(last.tableId()).u8(last.countsGaps() ? 1 : 0);
     } else {
       ((Call.Status) call).id().write(out.u8(11));
     }
@@ -115,6 +117,7 @@ public final class CallCodec {
           case 17 -> LockCodec.readWeaken(in);
           case 18 -> LockCodec.readCollect(in);
           case 19 -> new Call.Visit(TransactionId.read(in));
+          case 20 -> new Call.LastWrite(in.nonNegativeInt("table"), in.u8() != 0);
           default ->
               throw new FormatException(
                   FormatException.Problem.NEWER_FORMAT, "call of kind " + kind);

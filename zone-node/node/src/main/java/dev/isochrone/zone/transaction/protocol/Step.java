@@ -16,6 +16,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Work that ends with a value or a refusal. A refusal skips the steps that follow. */
 public record Step<T>(CompletableFuture<Outcome<T>> future) {
@@ -125,10 +126,13 @@ public record Step<T>(CompletableFuture<Outcome<T>> future) {
   }
 
   public Step<T> orElse(Next<Refusal, T> onRefusal) {
-    return handle(Step::done, onRefusal);
+    return outcome() instanceof Outcome.Done ? this : handle(Step::done, onRefusal);
   }
 
   public <U> Step<U> handle(Next<T, U> onValue, Next<Refusal, U> onRefusal) {
+    if (outcome() instanceof Outcome.Done<T> done) {
+      return continueNow(onValue, done.value());
+    }
     return new Step<>(
         future.thenCompose(
             outcome ->
@@ -136,5 +140,18 @@ public record Step<T>(CompletableFuture<Outcome<T>> future) {
                         value -> run(() -> onValue.run(value)),
                         refusal -> run(() -> onRefusal.run(refusal)))
                     .future));
+  }
+
+  /** Null unless the step has ended, which most steps at a local leader do at once. */
+  private @Nullable Outcome<T> outcome() {
+    return future.isDone() && !future.isCompletedExceptionally() ? future.join() : null;
+  }
+
+  private static <T, U> Step<U> continueNow(Next<T, U> next, T value) {
+    try {
+      return run(() -> next.run(value));
+    } catch (RuntimeException | Error e) {
+      return new Step<>(CompletableFuture.failedFuture(e));
+    }
   }
 }

@@ -25,10 +25,15 @@ public final class RowEvents {
   /** Checks are frequent, so only watched rows have times of their own. */
   private final Map<StoredKey, HlcTimestamp> watched = new ConcurrentHashMap<>();
 
+  private final Map<Integer, HlcTimestamp> tableWrites = new ConcurrentHashMap<>();
+
   private volatile HlcTimestamp lastCheck = HlcTimestamp.MIN;
 
   /** Call it before readers can see the mutation. */
   void onCommit(Mutation mutation, HlcTimestamp at) {
+    if (!mutation.isCheck() && mutation.effect() != Mutation.Effect.ERASURE) {
+      tableWrites.put(mutation.key().tableId(), at);
+    }
     if (mutation.effect() == Mutation.Effect.KEY_CHANGE) {
       onKeyChange(mutation.key().hashCode(), at);
     } else if (mutation.isCheck()) {
@@ -51,6 +56,11 @@ public final class RowEvents {
 
   public synchronized HlcTimestamp keyChangedAt(StoredKey key) {
     return keyChanges.getOrDefault(key.hashCode(), forgottenKeyChange);
+  }
+
+  /** The last commit that has written any row of a table. Erasures don't count. */
+  public HlcTimestamp writtenAt(int tableId) {
+    return tableWrites.getOrDefault(tableId, HlcTimestamp.MIN);
   }
 
   public HlcTimestamp checkedAt(StoredKey key) {

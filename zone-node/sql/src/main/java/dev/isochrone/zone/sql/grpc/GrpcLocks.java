@@ -1,9 +1,9 @@
 package dev.isochrone.zone.sql.grpc;
 
 import com.google.common.collect.Lists;
-import dev.isochrone.api.internal.v1.CollectedClaims;
 import dev.isochrone.api.internal.v1.LockClaimsRequest;
 import dev.isochrone.api.internal.v1.SqlLocksGrpc;
+import dev.isochrone.api.internal.v1.VisitRequest;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.NodeId;
@@ -17,6 +17,7 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.directory.ControllerClient;
+import dev.isochrone.sql.store.LockName;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.zone.feature.NodeParts;
@@ -125,43 +126,60 @@ final class GrpcLocks implements LockEnvironment {
       @Override
       public CompletableFuture<Optional<Vote>> ask(Claim claim, Duration patience) {
         return call(
-            other, SqlLocksGrpc.getAskMethod(), List.of(claim), patience, LockWire::fromProto);
+            other,
+            SqlLocksGrpc.getAskMethod(),
+            request(List.of(claim), patience),
+            LockWire::fromProto);
       }
 
       @Override
       public CompletableFuture<Optional<Receipt>> publish(List<Claim> claims) {
         return call(
-            other, SqlLocksGrpc.getPublishMethod(), claims, Duration.ZERO, LockWire::fromProto);
+            other,
+            SqlLocksGrpc.getPublishMethod(),
+            request(claims, Duration.ZERO),
+            LockWire::fromProto);
       }
 
       @Override
-      public CompletableFuture<Optional<List<Claim>>> collect() {
+      public CompletableFuture<Optional<Collected>> collect() {
         return call(
             other,
             SqlLocksGrpc.getCollectMethod(),
-            List.of(),
-            Duration.ZERO,
+            request(List.of(), Duration.ZERO),
+            LockWire::fromProto);
+      }
+
+      @Override
+      public CompletableFuture<Optional<List<Claim>>> visit(NodeId guest, LockName table) {
+        return call(
+            other,
+            SqlLocksGrpc.getVisitMethod(),
+            VisitRequest.newBuilder()
+                .setClusterId(node.cluster().hex())
+                .setGuest(guest.name())
+                .setTableId(table.key())
+                .build(),
             answer -> LockWire.fromProto(answer.getClaimList()));
       }
     };
   }
 
-  private <A, T> CompletableFuture<Optional<T>> call(
-      NodeId to,
-      MethodDescriptor<LockClaimsRequest, A> method,
-      List<Claim> claims,
-      Duration patience,
-      Function<A, T> read) {
+  private LockClaimsRequest request(List<Claim> claims, Duration patience) {
+    return LockClaimsRequest.newBuilder()
+        .setClusterId(node.cluster().hex())
+        .addAllClaim(Lists.transform(claims, LockWire::toProto))
+        .setPatienceMillis((int) patience.toMillis())
+        .build();
+  }
+
+  private <R, A, T> CompletableFuture<Optional<T>> call(
+      NodeId to, MethodDescriptor<R, A> method, R request, Function<A, T> read) {
     NodeEntry other = members().nodes().get(to);
     if (other == null) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    LockClaimsRequest request =
-        LockClaimsRequest.newBuilder()
-            .setClusterId(node.cluster().hex())
-            .addAllClaim(Lists.transform(claims, LockWire::toProto))
-            .setPatienceMillis((int) patience.toMillis())
-            .build();
+
     return new ControllerClient(node.channels(), List.of(Address.of(other.internal())), SILENCE_MAX)
         .callAny(method, request)
         .thenApply(answer -> answer.toOptional().map(read));
@@ -182,22 +200,27 @@ final class GrpcLocks implements LockEnvironment {
     servers.add(
         SqlLocksGrpc.getCollectMethod(),
         request -> {
-          checkCluster(request);
+          checkCluster(request.getClusterId());
           return done(keeper.collect());
         },
-        claims ->
-            CollectedClaims.newBuilder()
-                .addAllClaim(Lists.transform(claims, LockWire::toProto))
-                .build());
+        (LockPeer.Collected collected) -> LockWire.toProto(collected));
+    servers.add(
+        SqlLocksGrpc.getVisitMethod(),
+        request -> {
+          checkCluster(request.getClusterId());
+          NodeId guest = FieldPath.of("guest").construct(() -> new NodeId(request.getGuest()));
+          return done(keeper.visit(guest, new LockName(LockName.Kind.TABLE, request.getTableId())));
+        },
+        claims -> LockWire.toProto(new LockPeer.Collected(claims, List.of())));
   }
 
   private List<Claim> claimsOf(LockClaimsRequest request) throws RefusedException {
-    checkCluster(request);
+    checkCluster(request.getClusterId());
     return FieldPath.of("claim").construct(() -> LockWire.fromProto(request.getClaimList()));
   }
 
-  private void checkCluster(LockClaimsRequest request) throws RefusedException {
-    if (!request.getClusterId().equals(node.cluster().hex())) {
+  private void checkCluster(String id) throws RefusedException {
+    if (!id.equals(node.cluster().hex())) {
       throw Refusal.of(RefusalCode.WRONG_CLUSTER, "this node belongs to another cluster")
           .asException();
     }

@@ -1,8 +1,9 @@
 package dev.isochrone.zone.sql.grpc;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import dev.isochrone.api.internal.v1.CollectedClaims;
 import dev.isochrone.api.internal.v1.LockClaim;
 import dev.isochrone.api.internal.v1.LockVote;
 import dev.isochrone.api.internal.v1.PublishedClaims;
@@ -16,6 +17,7 @@ import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.zone.sql.lock.Claim;
+import dev.isochrone.zone.sql.lock.LockPeer;
 import dev.isochrone.zone.sql.lock.Receipt;
 import dev.isochrone.zone.sql.lock.Vote;
 import java.util.List;
@@ -54,19 +56,34 @@ final class LockWire {
         .addAllBlocker(Lists.transform(vote.blockers(), LockWire::encode))
         .setHolders(vote.areHolders())
         .setValid(vote.isValid())
+        .addAllGuest(Iterables.transform(vote.guests(), NodeId::name))
+        .build();
+  }
+
+  static CollectedClaims toProto(LockPeer.Collected collected) {
+    return CollectedClaims.newBuilder()
+        .addAllClaim(Lists.transform(collected.claims(), LockWire::toProto))
+        .addAllVisitedTableId(Lists.transform(collected.visited(), LockName::key))
         .build();
   }
 
   static PublishedClaims toProto(Receipt receipt) {
     return PublishedClaims.newBuilder()
         .setHome(receipt.isHome())
-        .putAllUnguardedHlc(Maps.transformValues(receipt.unguarded(), HlcTimestamp::packed))
+        .addAllGuest(Iterables.transform(receipt.guests(), NodeId::name))
         .build();
   }
 
   static Receipt fromProto(PublishedClaims proto) {
     return new Receipt(
-        proto.getHome(), Maps.transformValues(proto.getUnguardedHlcMap(), HlcTimestamp::new));
+        proto.getHome(), Set.copyOf(Lists.transform(proto.getGuestList(), NodeId::new)));
+  }
+
+  static LockPeer.Collected fromProto(CollectedClaims proto) {
+    return new LockPeer.Collected(
+        fromProto(proto.getClaimList()),
+        Lists.transform(
+            proto.getVisitedTableIdList(), id -> new LockName(LockName.Kind.TABLE, id)));
   }
 
   static Claim fromProto(LockClaim proto) {
@@ -93,7 +110,8 @@ final class LockWire {
     return new Vote(
         proto.getBlockerList().stream().map(LockWire::decode).toList(),
         proto.getHolders(),
-        proto.getValid());
+        proto.getValid(),
+        Set.copyOf(Lists.transform(proto.getGuestList(), NodeId::new)));
   }
 
   private static ByteString encode(TransactionId id) {

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.sql.lock;
 
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
@@ -8,12 +9,14 @@ import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.syntax.LockMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +50,9 @@ public final class Claims {
   /** The nodes for which a request has waited in vain. None waits again until they answer. */
   private final Set<NodeId> silent = ConcurrentHashMap.newKeySet();
 
+  /** The homes that each table had when this node became its guest. */
+  private final Map<LockName, Set<Region>> visited = new ConcurrentHashMap<>();
+
   private record MissedRelease(NodeId keeper, Claim claim, TimeLimit expiry) {}
 
   /** The answers to one request. */
@@ -69,6 +75,31 @@ public final class Claims {
             cluster.now().packed(), (last, now) -> Math.max(last + 1, now)));
   }
 
+  /**
+   * Makes this node a guest of a table, unless it is in one of its homes or is a guest already.
+   * False if no home has answered with a majority.
+   */
+  public CompletableFuture<Boolean> visit(LockName table, Set<Region> homes) {
+    Set<NodeId> keepers = new HashSet<>();
+    homes.forEach(home -> keepers.addAll(cluster.regions().getOrDefault(home, Set.of())));
+    if (keepers.isEmpty() || keepers.contains(cluster.self()) || homes.equals(visited.get(table))) {
+      return CompletableFuture.completedFuture(true);
+    }
+    var unused = local.visit(cluster.self(), table);
+    Predicate<Map<NodeId, List<Claim>>> isEnough =
+        answers -> Iterables.any(homes, home -> cluster.isMajority(answers.keySet(), home));
+    return gather(keepers, keeper -> peer(keeper).visit(cluster.self(), table), isEnough)
+        .thenApply(
+            answers -> {
+              answers.values().forEach(local::learn);
+              boolean isGuest = isEnough.test(answers);
+              if (isGuest) {
+                visited.put(table, homes);
+              }
+              return isGuest;
+            });
+  }
+
   /** Puts a request to its keepers. It stays until {@link #take} or {@link #keepOnly}. */
   public CompletableFuture<Round> ask(OwnClaim own, Claim.Request request, Duration patience) {
     own.change(own.get().held(), Optional.of(request));
@@ -83,7 +114,8 @@ public final class Claims {
                       new Vote(
                           vote.orElseThrow().blockers(),
                           vote.orElseThrow().areHolders(),
-                          /* isValid= */ true),
+                          /* isValid= */ true,
+                          Set.of()),
                       Set.of(),
                       lease));
     }
@@ -94,11 +126,13 @@ public final class Claims {
             keeper -> askKeeper(keeper, claim, patience),
             votes -> isDecided(own, votes))
         .thenApply(
-            votes ->
-                new Round(
-                    count(own, votes, end),
-                    voters(votes, vote -> claim.name().isTable() || vote.isFree()),
-                    lease));
+            votes -> {
+              votes.values().forEach(vote -> own.addGuests(vote.guests()));
+              return new Round(
+                  count(own, Maps.filterKeys(votes, own::concerns), end),
+                  accepting(own, votes),
+                  lease);
+            });
   }
 
   private CompletableFuture<Optional<Vote>> askKeeper(
@@ -119,10 +153,27 @@ public final class Claims {
 
   private boolean isDecided(OwnClaim own, Map<NodeId, Vote> votes) {
     if (own.get().name().isTable()) {
-      return own.isQuorum(votes.keySet()) && votes.keySet().containsAll(awaitedOf(own.keepers()));
+      return own.isQuorum(votes.keySet())
+          && votes.keySet().containsAll(awaitedOf(concerned(own, votes)));
     }
     return own.isQuorum(voters(votes, Vote::isFree))
         || own.isQuorum(voters(votes, vote -> !vote.blockers().isEmpty()));
+  }
+
+  /** A later guest has learned the bid from the majority that gave these votes. */
+  private static Set<NodeId> concerned(OwnClaim own, Map<NodeId, Vote> votes) {
+    return Sets.filter(
+        own.keepers(),
+        node ->
+            own.concerns(node)
+                || Iterables.any(votes.values(), vote -> vote.guests().contains(node)));
+  }
+
+  private static Set<NodeId> accepting(OwnClaim own, Map<NodeId, Vote> votes) {
+    return own.get().name().isTable()
+        ? Set.copyOf(
+            Sets.filter(own.keepers(), node -> votes.containsKey(node) || !own.concerns(node)))
+        : voters(votes, Vote::isFree);
   }
 
   private Set<NodeId> awaitedOf(Set<NodeId> nodes) {
@@ -145,7 +196,8 @@ public final class Claims {
                 .distinct()
                 .toList(),
         areHolders,
-        isValid);
+        isValid,
+        Set.of());
   }
 
   private static Set<NodeId> voters(Map<NodeId, Vote> votes, Predicate<Vote> isCounted) {
@@ -178,21 +230,6 @@ public final class Claims {
       }
     }
     return publish(published);
-  }
-
-  /**
-   * Asks the homes of a table whether a write has passed its lock, which is then lost. False if no
-   * majority answers.
-   */
-  public CompletableFuture<Boolean> confirm(OwnClaim own) {
-    Set<NodeId> homes = Sets.filter(own.keepers(), own::isInTableHome);
-    TimeLimit lease = in(OwnClaim.LEASE);
-    return gather(
-            homes,
-            keeper -> publishTo(keeper, List.of(own), lease),
-            answers ->
-                own.isQuorum(answers.keySet()) && answers.keySet().containsAll(awaitedOf(homes)))
-        .thenApply(answers -> own.isQuorum(answers.keySet()));
   }
 
   /** Call it once a second. */
@@ -253,8 +290,15 @@ public final class Claims {
         keeper -> publishTo(keeper, some, lease),
         answers ->
             first.get().name().isTable()
-                ? answers.keySet().containsAll(awaited)
+                ? answers
+                    .keySet()
+                    .containsAll(Sets.filter(awaited, node -> concerns(node, some, answers)))
                 : first.isQuorum(answers.keySet()));
+  }
+
+  private static boolean concerns(NodeId node, List<OwnClaim> some, Map<NodeId, Receipt> receipts) {
+    return Iterables.any(some, own -> own.concerns(node))
+        || Iterables.any(receipts.values(), receipt -> receipt.guests().contains(node));
   }
 
   private CompletableFuture<Optional<Receipt>> publishTo(
@@ -269,7 +313,7 @@ public final class Claims {
                 if (receipt.isEmpty() && claim.isEmpty()) {
                   missed.add(new MissedRelease(keeper, claim, in(LockKeeper.EXPIRY)));
                 } else if (receipt.isPresent() && claim.holdsStrong()) {
-                  some.get(i).onRenewed(keeper, lease, receipt.get());
+                  some.get(i).onRenewed(keeper, lease, receipt.get().isHome());
                 }
               }
               return receipt;
@@ -290,8 +334,9 @@ public final class Claims {
               .thenAccept(
                   answer -> {
                     answer.ifPresent(value -> answers.put(node, value));
-                    if (!result.isDone() && isEnough.test(answers)) {
-                      result.complete(new HashMap<>(answers));
+                    Map<NodeId, T> soFar = new HashMap<>(answers);
+                    if (!result.isDone() && isEnough.test(soFar)) {
+                      result.complete(soFar);
                     }
                   }));
     }

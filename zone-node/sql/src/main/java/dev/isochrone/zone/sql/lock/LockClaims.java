@@ -1,7 +1,9 @@
 package dev.isochrone.zone.sql.lock;
 
 import com.google.common.collect.Lists;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.syntax.LockMode;
 import java.util.Collection;
 import java.util.Comparator;
@@ -10,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -24,7 +27,13 @@ final class LockClaims {
   private final Map<TransactionId, Claim> strong = new LinkedHashMap<>();
   private final Map<TransactionId, Question> questions = new HashMap<>();
 
+  private final Collection<WeakLocks> unclaimed;
+
   private record Question(Claim claim, CompletableFuture<Boolean> decided) {}
+
+  LockClaims(Collection<WeakLocks> unclaimed) {
+    this.unclaimed = unclaimed;
+  }
 
   void put(Claim claim) {
     if (claim.isStrong()) {
@@ -87,22 +96,28 @@ final class LockClaims {
             && obstacles(claim).anyMatch(other -> holds(other, claim) || isAhead(other, claim)));
   }
 
-  Vote vote(Claim claim, boolean isValid) {
+  Vote vote(Claim claim, boolean isValid, Set<NodeId> guests) {
     List<TransactionId> holders =
         obstacles(claim).filter(other -> holds(other, claim)).map(Claim::owner).toList();
     List<TransactionId> blockers =
         holders.isEmpty()
             ? obstacles(claim).min(QUEUE_ORDER).map(Claim::owner).stream().toList()
             : holders;
-    return new Vote(blockers, !holders.isEmpty(), isValid);
+    return new Vote(blockers, !holders.isEmpty(), isValid, guests);
   }
 
   private Stream<Claim> obstacles(Claim claim) {
     LockMode mode = requestOf(claim).mode();
     return Stream.concat(
-            strong.values().stream(), mode.isStrong() ? weak.values().stream() : Stream.empty())
+            strong.values().stream(),
+            mode.isStrong() && claim.name().isTable() ? weakOn(claim.name()) : Stream.empty())
         .filter(other -> !other.owner().equals(claim.owner()))
         .filter(other -> holds(other, claim) || competes(other, claim));
+  }
+
+  private Stream<Claim> weakOn(LockName table) {
+    return Stream.concat(
+        weak.values().stream(), unclaimed.stream().map(each -> each.claimOn(table)));
   }
 
   private static boolean holds(Claim other, Claim claim) {

@@ -10,7 +10,9 @@ import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.sql.store.LockName;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,10 @@ public final class LockKeeper implements LockPeer {
   private record Skipped(NodeId node, LockName table) {}
 
   private final LockEnvironment cluster;
+  private final Collection<WeakLocks> weakLocks;
+
+  /** The tables with a strong claim. A table enters before any vote reads the weak locks. */
+  private final Set<LockName> contended = ConcurrentHashMap.newKeySet();
 
   @GuardedBy("this") private final Map<LockName, LockClaims> locks = new HashMap<>();
 
@@ -48,7 +54,7 @@ public final class LockKeeper implements LockPeer {
   /** Those that are only queued, in the order of their earlier expiry. */
   @GuardedBy("this") private final Map<Id, Received> queued = new LinkedHashMap<>();
 
-  private final AdmittedWrites writes = new AdmittedWrites();
+  private final Guests guests = new Guests();
 
   /** The last claim that has skipped a node. */
   private final Map<Skipped, Received> fences = new ConcurrentHashMap<>();
@@ -63,7 +69,9 @@ public final class LockKeeper implements LockPeer {
 
   @GuardedBy("this") private TimeLimit formerHomeExpiry;
 
-  public LockKeeper(LockEnvironment cluster) {
+  /** The collection is a live view of the weak locks of all owners at this node. */
+  public LockKeeper(LockEnvironment cluster, Collection<WeakLocks> weakLocks) {
+    this.weakLocks = weakLocks;
     this.cluster = cluster;
     this.forgottenExpiry = TimeLimit.in(EXPIRY, cluster.ticker());
     this.home = cluster.advisoryHome();
@@ -110,11 +118,11 @@ public final class LockKeeper implements LockPeer {
         uncollected.isEmpty()
             && (claim.name().isTable()
                 || (cluster.servesAdvisoryHome() && formerHomeExpiry.isExpired()));
-    return find(claim.name()).vote(claim, isValid);
+    return find(claim.name()).vote(claim, isValid, guests.of(claim.name()));
   }
 
   private synchronized LockClaims find(LockName name) {
-    return Objects.requireNonNullElseGet(locks.get(name), LockClaims::new);
+    return Objects.requireNonNullElseGet(locks.get(name), () -> new LockClaims(weakLocks));
   }
 
   @Override
@@ -125,8 +133,10 @@ public final class LockKeeper implements LockPeer {
         .filter(region -> region.contains(cluster.self()))
         .flatMap(Set::stream)
         .forEach(neighbor -> relay(foreign, neighbor));
+    Set<NodeId> theirGuests = new HashSet<>();
+    claims.forEach(claim -> theirGuests.addAll(guests.of(claim.name())));
     return CompletableFuture.completedFuture(
-        Optional.of(new Receipt(cluster.servesAdvisoryHome(), writes.unguarded(claims))));
+        Optional.of(new Receipt(cluster.servesAdvisoryHome(), theirGuests)));
   }
 
   /** A leader that a holder can't reach is still in touch with a majority of its region. */
@@ -137,33 +147,39 @@ public final class LockKeeper implements LockPeer {
             .filter(claim -> !claim.skipped().contains(cluster.self()))
             .toList();
     if (!missed.isEmpty()) {
-      var unused =
-          cluster
-              .peer(neighbor)
-              .publish(missed)
-              .thenAccept(
-                  answer -> answer.ifPresent(its -> its.unguarded().forEach(writes::addUnguarded)));
+      var unused = cluster.peer(neighbor).publish(missed);
     }
   }
 
   @Override
-  public synchronized CompletableFuture<Optional<List<Claim>>> collect() {
+  public synchronized CompletableFuture<Optional<Collected>> collect() {
     return CompletableFuture.completedFuture(
         Optional.of(
-            locks.values().stream()
-                .flatMap(lock -> lock.strong().stream())
-                .filter(claim -> isOwn(claim) || claim.name().isTable())
-                .toList()));
+            new Collected(
+                locks.values().stream()
+                    .flatMap(lock -> lock.strong().stream())
+                    .filter(claim -> isOwn(claim) || claim.name().isTable())
+                    .toList(),
+                guests.visitedBy(cluster.self()))));
   }
 
-  /** Stores a weak claim of this node, unless its lock has a strong one. */
-  synchronized boolean putIfUncontended(Claim claim) {
-    LockClaims lock = locks.computeIfAbsent(claim.name(), any -> new LockClaims());
-    if (!lock.strong().isEmpty()) {
-      return false;
-    }
-    lock.put(claim);
-    return true;
+  @Override
+  public synchronized CompletableFuture<Optional<List<Claim>>> visit(NodeId guest, LockName table) {
+    guests.add(guest, table);
+    return CompletableFuture.completedFuture(Optional.of(List.copyOf(find(table).strong())));
+  }
+
+  /** Stores the claims that another keeper has listed. */
+  void learn(List<Claim> claims) {
+    claims.stream().filter(claim -> !isOwn(claim)).forEach(this::put);
+  }
+
+  boolean isContended(LockName name) {
+    return !contended.isEmpty() && contended.contains(name);
+  }
+
+  void onWeakRelease(LockName name) {
+    wake(change(name, lock -> {}));
   }
 
   private void put(Claim claim) {
@@ -186,14 +202,7 @@ public final class LockKeeper implements LockPeer {
     if (!isOwn(claim) && !renew(claim)) {
       return List.of();
     }
-    if (claim.excludesWriters()) {
-      Optional<Claim> known = find(claim.name()).strongOf(claim.owner());
-      writes.markUnguarded(
-          claim.name().key(),
-          known.isEmpty()
-              ? cluster.nodes()
-              : Sets.difference(claim.skipped(), known.get().skipped()));
-    }
+
     return change(claim.name(), lock -> lock.put(claim));
   }
 
@@ -223,8 +232,13 @@ public final class LockKeeper implements LockPeer {
 
   private synchronized List<CompletableFuture<Boolean>> change(
       LockName name, Consumer<LockClaims> change) {
-    LockClaims lock = locks.computeIfAbsent(name, any -> new LockClaims());
+    LockClaims lock = locks.computeIfAbsent(name, any -> new LockClaims(weakLocks));
     change.accept(lock);
+    if (name.isTable() && !lock.strong().isEmpty()) {
+      contended.add(name);
+    } else {
+      contended.remove(name);
+    }
     if (lock.isEmpty()) {
       locks.remove(name);
     }
@@ -235,17 +249,8 @@ public final class LockKeeper implements LockPeer {
     return claim.owner().node().equals(cluster.self());
   }
 
-  /** Notes a write that reaches this node as a leader, unless it is fenced. */
-  public boolean admit(TransactionId writer, int tableId) {
-    if (isFenced(writer, tableId)) {
-      return false;
-    }
-    writes.add(writer.node(), tableId, cluster.now());
-    return !isFenced(writer, tableId); // A fence that came meanwhile has not seen the note.
-  }
-
   /** Whether a transaction has run beside a lock on this table that has skipped its gateway. */
-  boolean isFenced(TransactionId writer, int tableId) {
+  public boolean isFenced(TransactionId writer, int tableId) {
     if (fences.isEmpty()) {
       return false;
     }
@@ -264,7 +269,7 @@ public final class LockKeeper implements LockPeer {
     followHome();
     wake(expire());
     fences.values().removeIf(fence -> fence.expiry().isExpired());
-    writes.forgetBefore(cluster.now().millis() - FENCE_AGE_MAX.toMillis());
+
     if (forgottenExpiry.isExpired()) {
       uncollected.clear();
     }
@@ -287,8 +292,9 @@ public final class LockKeeper implements LockPeer {
         .thenAccept(
             answer ->
                 answer.ifPresent(
-                    claims -> {
-                      claims.stream().filter(claim -> !isOwn(claim)).forEach(this::put);
+                    its -> {
+                      learn(its.claims());
+                      its.visited().forEach(table -> guests.add(other, table));
                       uncollected.remove(other);
                     }));
   }

@@ -1,5 +1,7 @@
 package dev.isochrone.zone.sql.lock;
 
+import dev.isochrone.model.NodeId;
+import dev.isochrone.sql.store.LockName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -7,12 +9,22 @@ import java.util.concurrent.CompletableFuture;
 
 /** The calls between nodes. Each future completes, and is empty if the node was silent. */
 public interface LockPeer {
+  /**
+   * What a node tells another one that starts.
+   *
+   * @param claims the strong claims of its own sessions, and those of others on tables
+   * @param visited the tables whose guest it is
+   */
+  record Collected(List<Claim> claims, List<LockName> visited) {}
+
   /** Stores a claim, and answers once its request is decided, or the patience has run out. */
   CompletableFuture<Optional<Vote>> ask(Claim claim, Duration patience);
 
   /** Stores or renews claims. */
   CompletableFuture<Optional<Receipt>> publish(List<Claim> claims);
 
-  /** The strong claims of the node's own sessions, and those of others on tables. */
-  CompletableFuture<Optional<List<Claim>>> collect();
+  CompletableFuture<Optional<Collected>> collect();
+
+  /** Notes a guest of a table, and answers with the table's strong claims. */
+  CompletableFuture<Optional<List<Claim>>> visit(NodeId guest, LockName table);
 }

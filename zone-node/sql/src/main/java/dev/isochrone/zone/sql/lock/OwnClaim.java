@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** A claim at its gateway: the present version, and the keepers that have it. Thread-safe. */
@@ -39,9 +40,8 @@ public final class OwnClaim {
   /** When the last majority ends. It outlasts a change of the home's nodes. */
   @GuardedBy("this") private long validUntilNanos;
 
-  @GuardedBy("this") private HlcTimestamp excludesWritersSince = HlcTimestamp.MIN;
-
   private volatile Set<Region> tableHomes = Set.of();
+  private final Set<NodeId> guests = ConcurrentHashMap.newKeySet();
 
   OwnClaim(
       LockEnvironment cluster,
@@ -62,23 +62,6 @@ public final class OwnClaim {
   /** Call it before a strong request for a table. */
   public void setTableHomes(Set<Region> homes) {
     tableHomes = Set.copyOf(Sets.intersection(homes, cluster.regions().keySet()));
-  }
-
-  /** Takes a weak mode without a request, if the table has no strong claim. */
-  public synchronized boolean takeIfUncontended(LockMode mode) {
-    Claim next =
-        new Claim(
-            claim.owner(),
-            claim.name(),
-            claim.version(),
-            heldWith(mode),
-            Optional.empty(),
-            claim.skipped());
-    if (mode.isStrong() || !local.putIfUncontended(next)) {
-      return false;
-    }
-    claim = next;
-    return true;
   }
 
   synchronized Set<LockMode> heldWith(LockMode mode) {
@@ -112,9 +95,7 @@ public final class OwnClaim {
     }
     boolean isSent = claim.isStrong() || request.isPresent();
     HlcTimestamp version = isSent ? versions.get() : claim.version();
-    if (!claim.excludesWriters()) {
-      excludesWritersSince = version;
-    }
+
     claim = new Claim(claim.owner(), claim.name(), version, held, request, skipped);
     return local.store(claim);
   }
@@ -128,12 +109,8 @@ public final class OwnClaim {
     }
   }
 
-  synchronized void onRenewed(NodeId keeper, TimeLimit lease, Receipt receipt) {
-    HlcTimestamp passed = receipt.unguarded().getOrDefault(claim.name().key(), HlcTimestamp.MIN);
-    if (claim.excludesWriters() && passed.isAfter(excludesWritersSince)) {
-      isLost = true;
-    }
-    if (!isLost() && (receipt.isHome() || claim.name().isTable())) {
+  synchronized void onRenewed(NodeId keeper, TimeLimit lease, boolean isHome) {
+    if (!isLost() && (isHome || claim.name().isTable())) {
       leases.put(keeper, lease);
       long end = lease.endNanos();
       if (end - validUntilNanos > 0
@@ -148,10 +125,7 @@ public final class OwnClaim {
     return Set.copyOf(Maps.filterValues(leases, lease -> !lease.isExpired()).keySet());
   }
 
-  /**
-   * Whether keepers may have forgotten a strong mode, or a write has passed it. No later renewal
-   * undoes that.
-   */
+  /** Whether keepers may have forgotten a strong mode. No later renewal undoes that. */
   public synchronized boolean isLost() {
     if (!isLost && claim.holdsStrong()) {
       boolean isExpired = cluster.ticker().nanos() - validUntilNanos >= 0;
@@ -171,7 +145,21 @@ public final class OwnClaim {
         .stream().allMatch(home -> cluster.isMajority(nodes, home));
   }
 
-  boolean isInTableHome(NodeId node) {
+  /** Adds nodes outside the table's homes that may hold weak locks on it. */
+  public void addGuests(Set<NodeId> nodes) {
+    guests.addAll(nodes);
+  }
+
+  /** Whether a keeper's answer counts. The others learn the claim before they use its table. */
+  boolean concerns(NodeId node) {
+    return !get().name().isTable()
+        || node.equals(cluster.self())
+        || guests.contains(node)
+        || isInTableHome(node)
+        || cluster.isFailedOver(node);
+  }
+
+  private boolean isInTableHome(NodeId node) {
     return tableHomes.stream().anyMatch(home -> nodesOf(home).contains(node));
   }
 

@@ -1,12 +1,12 @@
 package dev.isochrone.zone.sql.lock;
 
-import dev.isochrone.hlc.HlcTimestamp;
-import java.util.Map;
+import dev.isochrone.model.NodeId;
+import java.util.Set;
 
 /**
  * The answer of a keeper to published claims.
  *
  * @param isHome whether it serves the home of advisory locks
- * @param unguarded by table id, the last write that a leader admitted before it learned of a holder
+ * @param guests those of the claims' tables, also if they came after the grant
  */
-public record Receipt(boolean isHome, Map<Long, HlcTimestamp> unguarded) {}
+public record Receipt(boolean isHome, Set<NodeId> guests) {}

@@ -7,9 +7,13 @@
  * <pre>
  *   lock                  keepers                 granted if no conflict is known to
  *   table, weak mode      the gateway             the gateway
- *   table, strong mode    all nodes               any node that answers, and a majority of each home
+ *   table, strong mode    all nodes               a majority of each home, and all its nodes
+ *                                                 and guests that answer
  *   advisory              the nodes of its home   a majority of them
  * </pre>
+ *
+ * <p>A <b>guest</b> is a node outside a table's homes that uses the table. Before its first lock it
+ * visits a majority of one home, which names it in later votes.
  *
  * <p>A request begins as a <b>bid</b>. A keeper stores the bid before it looks for conflicts, and
  * two bids share a keeper, so at most one succeeds. A failed bid waits in the queue, where it holds
@@ -22,9 +26,8 @@
  *
  * <p>A strong claim names the nodes that it has <b>skipped</b> for their silence. Every leader is a
  * keeper too, and refuses their writes to the table. Keepers relay the claim to the skipped nodes
- * of their region. A leader that learns of a holder late reports the last write that it has
- * admitted. If that came after the grant, the lock is lost. The holder asks for these reports
- * before it commits.
+ * of their region. A leader may still miss it, so the holder asks the logs before it commits
+ * whether the table was written.
  */
 @NullMarked
 package dev.isochrone.zone.sql.lock;

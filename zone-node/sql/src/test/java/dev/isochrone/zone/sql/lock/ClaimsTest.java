@@ -12,6 +12,7 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.sql.store.LockName;
+import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.syntax.LockMode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ class ClaimsTest {
           Set.of(new NodeId("d")));
   private final Map<NodeId, Node> nodes = new TreeMap<>();
   private final Set<Node> cutOff = new HashSet<>();
+  private final Set<Node> stalled = new HashSet<>();
   private Set<Node> brokenLink = Set.of();
   private Region home = EU;
   private long millis = 1_000;
@@ -60,18 +62,20 @@ class ClaimsTest {
   @BeforeEach
   void collect() {
     pass(1);
+    assertThat(d.claims.visit(TABLE, Set.of(EU))).isCompletedWithValue(true);
   }
 
   @Test
   void weakLock_sendsNothing_andBlocksAStrongOneElsewhere() {
-    OwnClaim reader = d.claim(TABLE);
+    NamedLock reader = new NamedLock(TABLE, LockMode.ACCESS_SHARE);
     callCount = 0;
-    assertThat(reader.takeIfUncontended(LockMode.ACCESS_SHARE)).isTrue();
+    assertThat(d.claims.visit(TABLE, Set.of(EU))).isCompletedWithValue(true);
+    assertThat(d.weak.tryTake(reader)).isTrue();
     assertThat(callCount).isZero();
     assertThat(a.tryLock(TABLE, LockMode.ACCESS_EXCLUSIVE)).isEmpty();
 
     callCount = 0;
-    d.release(reader);
+    d.weak.release(reader);
     assertThat(callCount).isZero();
     assertThat(a.tryLock(TABLE, LockMode.ACCESS_EXCLUSIVE)).isPresent();
   }
@@ -168,30 +172,42 @@ class ClaimsTest {
     assertThat(d.tryLock(TABLE, LockMode.ROW_EXCLUSIVE)).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void leader_restarts_endsTheLockOnlyIfAWriteHasPassed(boolean writes) {
-    OwnClaim held = d.tryLock(TABLE, LockMode.SHARE).orElseThrow();
-    a.restart();
-    assertThat(a.keeper.admit(a.newId(), writes ? 7 : 8)).isTrue();
-    assertThat(d.claims.confirm(held)).isCompletedWithValue(true);
-    assertThat(held.isLost()).isEqualTo(writes);
+  @Test
+  void tableLock_withoutGuests_waitsForNoOtherRegion_andALateGuestLearnsIt() {
+    LockName local = LockName.ofTable(8);
+    stalled.add(d);
+    var bid = a.bid(local, LockMode.ACCESS_EXCLUSIVE);
+    assertThat(bid).isDone();
+    OwnClaim held = bid.join().orElseThrow();
+    assertThat(held.get().skipped()).isEmpty();
+    assertThat(a.claims.keepOnly(Map.of(held, held.get().held()))).isDone();
+
+    assertThat(d.claims.visit(local, Set.of(EU))).isCompletedWithValue(true);
+    assertThat(d.weak.tryTake(new NamedLock(local, LockMode.ACCESS_SHARE))).isFalse();
+    assertThat(a.claims.keepOnly(Map.of(held, Set.of()))).isNotDone();
+    assertThat(a.bid(local, LockMode.ACCESS_EXCLUSIVE)).isNotDone();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void leader_apartFromTheHolder_fencesAndReportsThroughItsNeighbors(boolean writes) {
-    assertThat(c.keeper.admit(c.newId(), 7)).isTrue();
+  @Test
+  void home_restarts_learnsItsGuestsAgain() {
+    assertThat(d.weak.tryTake(new NamedLock(TABLE, LockMode.ROW_EXCLUSIVE))).isTrue();
+    List.of(a, b, c).forEach(Node::restart);
+    pass(1);
+    assertThat(a.tryLock(TABLE, LockMode.SHARE)).isEmpty();
+    assertThat(a.tryLock(TABLE, LockMode.SHARE_UPDATE_EXCLUSIVE)).isPresent();
+  }
+
+  @Test
+  void leader_apartFromTheHolder_learnsTheFenceFromItsNeighbors() {
     brokenLink = Set.of(d, c);
     cutOff.add(c);
     OwnClaim held = d.tryLock(TABLE, LockMode.SHARE).orElseThrow();
     cutOff.clear();
-    assertThat(c.keeper.admit(c.newId(), writes ? 7 : 8)).isTrue();
+    assertThat(c.keeper.isFenced(c.newId(), 7)).isFalse();
     pass(1);
-    assertThat(c.keeper.admit(c.newId(), 7)).isFalse();
-    assertThat(held.isLost()).isEqualTo(writes);
+    assertThat(c.keeper.isFenced(c.newId(), 7)).isTrue();
     d.release(held);
-    assertThat(c.keeper.admit(c.newId(), 7)).isTrue();
+    assertThat(c.keeper.isFenced(c.newId(), 7)).isFalse();
   }
 
   @Test
@@ -252,6 +268,7 @@ class ClaimsTest {
     private final NodeId id;
     LockKeeper keeper;
     Claims claims;
+    WeakLocks weak;
 
     Node(String name) {
       id = new NodeId(name);
@@ -260,7 +277,10 @@ class ClaimsTest {
     }
 
     private void restart() {
-      keeper = new LockKeeper(this);
+      List<WeakLocks> owners = new ArrayList<>();
+      keeper = new LockKeeper(this, owners);
+      weak = new WeakLocks(newId(), keeper);
+      owners.add(weak);
       claims = new Claims(this, keeper);
     }
 
@@ -356,7 +376,12 @@ class ClaimsTest {
         }
 
         @Override
-        public CompletableFuture<Optional<List<Claim>>> collect() {
+        public CompletableFuture<Optional<List<Claim>>> visit(NodeId guest, LockName table) {
+          return call(to, () -> to.keeper.visit(guest, table));
+        }
+
+        @Override
+        public CompletableFuture<Optional<Collected>> collect() {
           return call(to, to.keeper::collect);
         }
       };
@@ -365,6 +390,9 @@ class ClaimsTest {
     private <T> CompletableFuture<Optional<T>> call(
         Node to, Supplier<CompletableFuture<Optional<T>>> serve) {
       callCount++;
+      if (stalled.contains(to)) {
+        return new CompletableFuture<>();
+      }
       return cutOff.contains(this) || cutOff.contains(to) || brokenLink.equals(Set.of(this, to))
           ? CompletableFuture.completedFuture(Optional.empty())
           : CompletableFuture.completedFuture(true)

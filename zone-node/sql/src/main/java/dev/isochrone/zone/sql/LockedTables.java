@@ -1,0 +1,117 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.Sets;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Ttl;
+import dev.isochrone.sql.store.LockName;
+import dev.isochrone.zone.sql.lock.Claim;
+import dev.isochrone.zone.sql.lock.OwnClaim;
+import dev.isochrone.zone.transaction.coordinator.TableWatch;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/** What the table locks of one owner need from the homes of their tables. Its calls block. */
+final class LockedTables {
+  private final StoreContext context;
+  private final Map<OwnClaim, TableWatch> watches = new ConcurrentHashMap<>();
+
+  LockedTables(StoreContext context) {
+    this.context = context;
+  }
+
+  /**
+   * Lets this node learn the strong locks of a table, and their future holders learn of this node.
+   * If the homes are silent the statement goes on, because it may not need them.
+   */
+  void visit(LockName name, Waiter waiter) {
+    Set<LockName> ready = context.locks().readyAt(context.directory().version());
+    if (!ready.contains(name)
+        && (!isTransactional(name)
+            || waiter.await(context.locks().claims().visit(name, homesOf(name))))) {
+      ready.add(name);
+    }
+  }
+
+  /**
+   * Names the keepers of a strong request. Any node may read a table that is not transactional
+   * without a visit.
+   */
+  void address(OwnClaim own) {
+    own.setTableHomes(homesOf(own.get().name()));
+    if (!isTransactional(own.get().name())) {
+      own.addGuests(context.locks().cluster().nodes());
+    }
+  }
+
+  /** Call it when a claim has begun to exclude writers. */
+  void watch(OwnClaim own, Waiter waiter) {
+    LockName name = own.get().name();
+    if (isTransactional(name) && is(name, table -> table.attributes().hasDefinition())) {
+      watches.put(
+          own,
+          valueOf(
+              TableWatch.begin(
+                  context.coordinator(), (int) name.key(), originsOf(name), waiter.deadline()),
+              waiter));
+    }
+  }
+
+  void onReleased(OwnClaim own) {
+    if (!own.get().excludesWriters()) {
+      watches.remove(own);
+    }
+  }
+
+  /** Whether a write has passed one of the locks, or may have come from a skipped node. */
+  boolean isAnyWritten(Waiter waiter) {
+    return !watches.isEmpty()
+        && valueOf(
+                Step.all(
+                    watches.entrySet().stream()
+                        .map(each -> isWritten(each.getKey().get(), each.getValue(), waiter))),
+                waiter)
+            .contains(true);
+  }
+
+  /** Expiry ignores table locks, so its tables are checked only if a node was skipped. */
+  private Step<Boolean> isWritten(Claim claim, TableWatch watch, Waiter waiter) {
+    boolean hasSkipped = !claim.skipped().isEmpty();
+    return hasSkipped || is(claim.name(), table -> table.attributes().ttl().equals(Ttl.NONE))
+        ? watch.isWritten(originsOf(claim.name()), hasSkipped, waiter.deadline())
+        : Step.done(false);
+  }
+
+  /** Those that are not failed over. */
+  Set<Region> homesOf(LockName name) {
+    Set<Region> all =
+        find(name).<Set<Region>>map(table -> context.homes(table, ScanRange.ALL)).orElse(Set.of());
+    return Set.copyOf(Sets.intersection(all, context.locks().cluster().regions().keySet()));
+  }
+
+  private Set<Origin> originsOf(LockName name) {
+    return context.origins(homesOf(name));
+  }
+
+  private boolean isTransactional(LockName name) {
+    return is(name, table -> table.attributes().isTransactional());
+  }
+
+  private boolean is(LockName name, Predicate<TableSpec> test) {
+    return find(name).filter(test).isPresent();
+  }
+
+  private Optional<TableSpec> find(LockName name) {
+    return context.directory().table((int) name.key());
+  }
+
+  private static <T> T valueOf(Step<T> step, Waiter waiter) {
+    return SqlErrors.valueOf(waiter.await(step.future()));
+  }
+}
