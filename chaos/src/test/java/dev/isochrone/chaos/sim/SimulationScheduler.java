@@ -31,6 +31,7 @@ public final class SimulationScheduler implements SimulatedScheduler {
   }
 
   private final PriorityQueue<Pending> pending = new PriorityQueue<>();
+  private final long seed;
   private final RandomGenerator random;
   private final Deque<String> traceTail = new ArrayDeque<>();
   private final SortedMap<String, Integer> counts = new TreeMap<>();
@@ -40,7 +41,12 @@ public final class SimulationScheduler implements SimulatedScheduler {
   private @Nullable AssertionError failure;
 
   public SimulationScheduler(long seed) {
+    this.seed = seed;
     this.random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
+  }
+
+  public long seed() {
+    return seed;
   }
 
   @Override

@@ -1,10 +1,14 @@
 package dev.isochrone.chaos.sim.operator;
 
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Lists;
 import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -13,7 +17,9 @@ import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.transaction.Transactions;
+import dev.isochrone.zone.transaction.coordinator.OrderedScan;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,9 +117,47 @@ final class ClientTransaction {
         found -> next.accept(found.stream().map(Transaction.Row::document).toList()));
   }
 
-  /** Reads all pages of a range. */
+  /** Reads all pages of a range. Runs with an even seed often read it in the order of its keys. */
   void scan(TableName table, ScanRange range, Consumer<List<Transaction.Row>> next) {
-    scan(table, range, Bytes.EMPTY, new ArrayList<>(), next);
+    Optional<TableSpec> spec =
+        (scheduler.seed() % 2 == 0
+                && scheduler.chance(60)
+                && node.isOpen()
+                && !node.isBeforeUpgrade())
+            ? node.directory().table(table)
+            : Optional.empty();
+    if (spec.isEmpty()) {
+      scan(table, range, Bytes.EMPTY, new ArrayList<>(), next);
+      return;
+    }
+    ScanDirection direction = scheduler.oneOf(List.of(ScanDirection.values()));
+    var request = new OrderedScan.Request(spec.get(), List.of(range), 0, direction, 1);
+    scan(
+        new OrderedScan(transaction, transaction.newView(), request),
+        new ArrayList<>(),
+        rows -> {
+          scheduler.count("ordered scans");
+          scheduler.require(
+              Comparators.isInStrictOrder(
+                  Lists.transform(rows, row -> KeyTuple.encode(row.key())),
+                  direction.<Bytes>order()),
+              () -> name + " has read out of order: " + rows);
+          next.accept(rows);
+        });
+  }
+
+  private void scan(
+      OrderedScan scan, List<Transaction.Row> rows, Consumer<List<Transaction.Row>> next) {
+    this.<List<Transaction.Row>>statement(
+        (open, deadline) -> scan.next(deadline),
+        page -> {
+          rows.addAll(page);
+          if (scan.hasEnded()) {
+            next.accept(rows);
+          } else {
+            scan(scan, rows, next);
+          }
+        });
   }
 
   private void scan(

@@ -46,6 +46,7 @@ class RandomTransactionsTest {
               "statements refused with DEADLOCK",
               "vanished clients",
               "plain appends",
+              "ordered scans",
               "audits in transactions",
               "audits of local copies",
               "wrong clocks",

@@ -270,7 +270,9 @@ final class Reads {
       Call.Scan scan = (Call.Scan) scans.get(i).call();
       Call.Range covered =
           scan.range().withKeys(pages.get(i).covered(scan.range().keys(), scan.direction()));
-      addPage(scans.get(i).to().origin(), new Slot(covered.slots().first()), covered, pages.get(i));
+      Slot first =
+          new StoredKey(covered.keys().from()).slot().orElse(new Slot(covered.slots().first()));
+      addPage(scans.get(i).to().origin(), first, covered, pages.get(i));
     }
     return cover(pages.stream().map(Reply.Rows::since).reduce(latest, HlcTimestamp::max), deadline);
   }

@@ -52,9 +52,13 @@ public sealed interface Call {
    * The rows of a range that have their home in the leader's region.
    *
    * @param homes the leader's directory must have the same
-   * @param slots those whose rows belong to a range by tuple; ignored in a range by slot
+   * @param slots those whose rows belong to a range by tuple; all for a range by slot
    */
   record Range(StoredKeyRange keys, HomesVersion homes, SlotRange slots) {
+    public Range {
+      slots = keys.isByTuple() ? slots : SlotRange.ALL;
+    }
+
     public Range(StoredKeyRange keys, HomesVersion homes) {
       this(keys, homes, SlotRange.ALL);
     }
