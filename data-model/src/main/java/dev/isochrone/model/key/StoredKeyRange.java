@@ -57,6 +57,11 @@ public record StoredKeyRange(Bytes from, Bytes to) {
         prefix, new ByteWriter(prefix.length() + 1).raw(prefix).u8(AFTER_ALL).toBytes());
   }
 
+  /** Whether both bounds begin with the id of the same table. */
+  public boolean isInOneTable() {
+    return from.length() >= 4 && to.startsWith(from.slice(0, 4));
+  }
+
   /** The id of the table. */
   public int tableId() {
     return from.at(0) << 24 | from.at(1) << 16 | from.at(2) << 8 | from.at(3);

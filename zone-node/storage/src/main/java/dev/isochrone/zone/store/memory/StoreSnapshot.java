@@ -141,7 +141,8 @@ public final class StoreSnapshot implements AutoCloseable {
       throw new IllegalArgumentException("a range by slot can't descend");
     }
     requireOpen();
-    if (metadata.isCleared(range.tableId())) { // Its rows stay until the next flush.
+    // The rows of a cleared table stay until the next flush.
+    if (range.isInOneTable() && metadata.isCleared(range.tableId())) {
       return Collections.emptyIterator();
     }
     List<Iterator<KeyedRow>> newestFirst = new ArrayList<>();
@@ -155,7 +156,7 @@ public final class StoreSnapshot implements AutoCloseable {
     Iterator<KeyedRow> merged =
         Iterators.filter(
             MergingIterator.of(newestFirst, row -> range.positionOf(row.key()), direction),
-            row -> !row.row().isRemoved());
+            row -> !row.row().isRemoved() && !metadata.isCleared(row.key().tableId()));
     return new Iterator<>() {
       @Override
       public boolean hasNext() {
