@@ -39,14 +39,19 @@ import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
+import dev.isochrone.zone.store.checkpoint.FileOperations;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.FileEngine;
 import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.runs.MaintenanceBudget;
+import dev.isochrone.zone.store.runs.OpenFiles;
+import dev.isochrone.zone.store.runs.RunEngines;
 import dev.isochrone.zone.store.xodus.XodusEngines;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -324,7 +329,15 @@ class DiskCheckerTest {
 
   /** Keeps the checksum valid, as a bug in the server would. */
   private static void changeOneValue(Path store) throws Exception {
-    FileEngine engine = new XodusEngines(32L << 20, /* allowRamDisk= */ true).open(store);
+    FileEngine engine =
+        new RunEngines(
+                new XodusEngines(32L << 20, /* allowRamDisk= */ true),
+                FileOperations.ofThisMachine(),
+                OpenFiles.OF_PROCESS,
+                Keyring.of(),
+                () -> false,
+                MaintenanceBudget.offline())
+            .open(store);
     try {
       KvBatch change;
       try (KvSnapshot snapshot = engine.snapshot()) {

@@ -2,11 +2,9 @@ package dev.isochrone.chaos.e2e;
 
 import static dev.isochrone.cli.demo.DemoTable.EU_WEST;
 import static dev.isochrone.cli.demo.DemoTable.US_EAST;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.isochrone.cli.Main;
 import dev.isochrone.cli.demo.DemoTable;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
@@ -19,28 +17,36 @@ import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.row.RowKey;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.config.ZoneNodeConfig;
+import dev.isochrone.zone.partition.replica.RecordReader;
+import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.StoreConfig;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.transfer.FetchedStates;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -90,11 +96,12 @@ class LongOutageTest {
 
   @TempDir Path dir;
   private @Nullable ThreeRegionCluster started;
+  private int expectedErrors;
 
   @AfterEach
   void stop() {
     if (started != null) {
-      assertThat(started.errors()).isEmpty();
+      assertThat(started.errors()).hasSize(expectedErrors);
       started.close();
     }
   }
@@ -157,7 +164,7 @@ class LongOutageTest {
 
   /** Store and checkpoint share the damaged files, and the log that made them is purged. */
   @Test
-  void rebuild_storeAndCheckpointDamaged_catchesUpFromPeers() throws Exception {
+  void read_storeAndCheckpointDamaged_isRefusedAndTheNextStartFetchesTheState() throws Exception {
     ThreeRegionCluster cluster = startWithShortLog(3);
     NodeId follower = follower(cluster);
     Path data = dir.resolve(follower.name());
@@ -166,19 +173,40 @@ class LongOutageTest {
       put(cluster, table, "FR/" + (100 + large), text("x".repeat(LARGE_ROW_BYTES)));
     }
     awaitEqualReplicas(cluster, 3);
+    IntFunction<PartitionStore> stores =
+        id -> cluster.cluster.node(follower).orElseThrow().replica(id).orElseThrow().store();
+    int partition =
+        ThreeRegionCluster.await()
+            .until(
+                () -> {
+                  put(cluster, table, "FR/100", text("x".repeat(LARGE_ROW_BYTES)));
+                  return IntStream.range(0, 3)
+                      .filter(id -> hasLinkedRuns(stores.apply(id)))
+                      .findFirst();
+                },
+                OptionalInt::isPresent)
+            .orElseThrow();
+    StoredKey first;
+    try (KvSnapshot stored = stores.apply(partition).flushed()) {
+      first = RowKey.rowOf(stored.from(ColumnFamily.ROWS, Bytes.EMPTY).next().key());
+    }
     cluster.cluster.stop(follower);
     Files.delete(files(data, "log_0-.*").get(0)); // as a purge does
-    for (Path file : files(data, ".*[.]xd")) {
-      String content = Files.readString(file, ISO_8859_1);
-      Files.delete(file); // The engine makes full files read-only.
-      Files.writeString(file, content.replace("xxxx", "xxxy"), ISO_8859_1);
+    for (Path file : files(data.resolve("partition-" + partition), ".*[.]run")) {
+      byte[] content = Files.readAllBytes(file);
+      content[0] |= 4; // Also if a link leads here twice.
+      Files.write(file, content);
     }
+    cluster.cluster.start(follower);
 
-    PrintWriter output = new PrintWriter(new StringWriter());
-    assertThat(Main.run(output, output, "node", "rebuild", data.toString())).isZero();
+    assertThat(new RecordReader(stores.apply(partition)).row(first)).asString().contains("CORRUPT");
+    ThreeRegionCluster.await().until(() -> cluster.errors().toString().contains("DAMAGED"));
+    cluster.cluster.kill(follower); // as the process ends, and its supervisor starts it again
+    expectedErrors = cluster.errors().size();
     cluster.cluster.start(follower);
 
     awaitEqualReplicas(cluster, 3);
+    assertThat(new RecordReader(stores.apply(partition)).row(first).orThrow()).isPresent();
     assertThat(table.get("FR/100", Consistency.STRONG).document())
         .contains(text("x".repeat(LARGE_ROW_BYTES)));
     assertThat(data.resolve("identity.properties"))
@@ -187,6 +215,11 @@ class LongOutageTest {
     cluster.cluster.kill(follower);
     cluster.cluster.start(follower);
     awaitEqualReplicas(cluster, 3);
+  }
+
+  private static boolean hasLinkedRuns(PartitionStore store) {
+    return store.recoveryPoints().checkpointed().index() > 0
+        && store.runStatus().mergeBytesMax() > 0;
   }
 
   private static List<Path> files(Path tree, String pattern) throws IOException {

@@ -171,6 +171,11 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
         .until(() -> Files.readString(identity).contains("format.level=" + FormatLevel.NEWEST));
   }
 
+  /** Whether all stores of a node have their rows in runs. */
+  boolean isConverted(String node) throws Exception {
+    return get(node, "/metrics").body().contains("isochrone_store_unconverted_bytes 0.0");
+  }
+
   /** The result of a command of this build. */
   record Result(int exitCode, String output) {}
 

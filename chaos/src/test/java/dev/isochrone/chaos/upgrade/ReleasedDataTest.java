@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.server.encryption.WrappingKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -69,7 +71,15 @@ class ReleasedDataTest {
       cluster.start();
 
       assertThat(scan(cluster)).isEqualTo(rows);
+      Path store = cluster.deployment().data("eu-west-a").resolve("partition-0/store");
+      assertThat(store).isDirectoryNotContaining("glob:**.run");
+      assertThat(cluster.isConverted("eu-west-a")).isFalse();
       cluster.finalizeUpgrade();
+      assertThat(scan(cluster)).isEqualTo(rows);
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> cluster.isConverted("eu-west-a"));
+      assertThat(store).isDirectoryContaining("glob:**.run");
       assertThat(scan(cluster)).isEqualTo(rows);
       unused = cluster.releasedCommand("put", HOMED, "eu-west/7", "{\"note\":\"again\"}");
       assertThat(cluster.command("get", HOMED, "eu-west/7")).contains("again");

@@ -8,9 +8,8 @@ import dev.isochrone.zone.store.kv.RunStatus;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Reports the merges, scrubs and conversions of a node's stores to metrics, status and the disk's
@@ -21,7 +20,6 @@ public final class StoreMonitor implements NodeFeature {
 
   private final NodeParts node;
   private final ReplicaManager replicas;
-  private volatile List<RunStatus> stores = List.of();
 
   public StoreMonitor(NodeParts node, ReplicaManager replicas) {
     this.node = node;
@@ -37,7 +35,7 @@ public final class StoreMonitor implements NodeFeature {
   public void bind(MeterRegistry registry) {
     Gauge.builder(
             "isochrone_store_unconverted_bytes",
-            () -> stores.stream().mapToLong(RunStatus::unconvertedBytes).sum())
+            () -> stores().mapToLong(RunStatus::unconvertedBytes).sum())
         .description("Estimated size of the rows that are not in sorted files yet")
         .register(registry);
     Gauge.builder("isochrone_store_scrub_age_seconds", this::scrubAgeSeconds)
@@ -49,24 +47,26 @@ public final class StoreMonitor implements NodeFeature {
     long now = node.physicalClock().millis();
     return Duration.ofMillis(
             now
-                - stores.stream()
+                - stores()
                     .mapToLong(store -> store.scrubbedMillis().orElse(now))
                     .reduce(now, Math::min))
         .toSeconds();
   }
 
+  private Stream<RunStatus> stores() {
+    return replicas.all().stream().map(replica -> replica.store().runStatus());
+  }
+
   private void check() {
-    List<RunStatus> all = new ArrayList<>();
     replicas
         .byPartition()
         .forEach(
-            (partition, replica) -> {
-              RunStatus store = replica.store().runStatus();
-              all.add(store);
-              report("the upkeep of the store of partition " + partition, store.obstacle());
-            });
-    stores = all;
-    double mergeBytes = (double) all.stream().mapToLong(RunStatus::mergeBytesMax).max().orElse(0);
+            (partition, replica) ->
+                report(
+                    "the upkeep of the store of partition " + partition,
+                    replica.store().runStatus().obstacle()));
+    double mergeBytes =
+        stores().mapToDouble(store -> (double) store.mergeBytesMax()).max().orElse(0);
     long diskBytes = node.config().dataDir().toFile().getTotalSpace();
     replicas.disk().reserveForMerge(diskBytes > 0 ? mergeBytes / diskBytes : 0);
   }

@@ -81,4 +81,16 @@ class DiskUsageMonitorTest {
     monitor.check();
     return monitor.isFull();
   }
+
+  @Test
+  void check_mergeLargerThanHalfOfTheReserve_refusesWritesEarlier() {
+    DiskUsageMonitor tight = new DiskUsageMonitor(() -> 0.88, DiskWatermarks.DEFAULT, () -> 0);
+    tight.reserveForMerge(0.07);
+    tight.check();
+    assertThat(tight.isFull()).isFalse();
+
+    tight.reserveForMerge(0.09);
+    tight.check();
+    assertThat(tight.isFull()).isTrue();
+  }
 }

@@ -56,7 +56,7 @@ import dev.isochrone.zone.store.checkpoint.FileOperations;
 import dev.isochrone.zone.store.checkpoint.ReplicaFiles;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionIdentity;
-import dev.isochrone.zone.store.xodus.XodusEngines;
+import dev.isochrone.zone.store.runs.TestEngines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -192,7 +192,9 @@ class OfflineReplicaTest {
     CheckpointManager checkpoints =
         CheckpointManager.open(
             new ReplicaFiles(
-                directory, FileOperations.ofThisMachine(), new XodusEngines(32L << 20, true)),
+                directory,
+                FileOperations.ofThisMachine(),
+                TestEngines.on(FileOperations.ofThisMachine())),
             new CheckpointManager.Config(1L << 30, BootId.ofThisMachine()),
             OfflineReplicaTest::fail);
     PartitionStore store =

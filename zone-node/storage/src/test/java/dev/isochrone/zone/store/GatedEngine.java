@@ -6,6 +6,7 @@ import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.StoreException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,10 @@ final class GatedEngine implements KvEngine {
   private final KvEngine engine;
   private final Semaphore permits = new Semaphore(OPEN);
   private final List<KvBatch> written = new ArrayList<>();
+
+  /** For each call of {@link #maintain}, the number of batches before it. */
+  final List<Integer> maintainedAfter = new CopyOnWriteArrayList<>();
+
   private volatile int reportedChanges;
   private volatile @Nullable RuntimeException failure;
   private volatile @Nullable Runnable beforeSnapshot;
@@ -106,6 +111,12 @@ final class GatedEngine implements KvEngine {
       afterChange.run();
     }
     write(batch);
+  }
+
+  @Override
+  public boolean maintain(Runnable step) {
+    maintainedAfter.add(written().size());
+    return false;
   }
 
   @Override

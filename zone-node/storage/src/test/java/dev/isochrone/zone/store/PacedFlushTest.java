@@ -72,4 +72,22 @@ class PacedFlushTest {
         .filter(thread -> thread.getName().equals("flusher-paced"))
         .anyMatch(thread -> thread.getState() == Thread.State.TIMED_WAITING);
   }
+
+  @Test
+  void flush_moreMemtablesWait_letsTheEngineWorkInBetween() {
+    GatedEngine gated = new GatedEngine(new MemoryEngine());
+    try (PartitionStore busy =
+        PartitionStore.open(
+            gated, StoreConfig.DEFAULT, () -> 0, RecoveryPoints.NONE, "busy", failure -> {})) {
+      gated.block();
+      for (long index : List.of(1L, 2L, 3L)) {
+        busy.endEntry(() -> Samples.metadata(index, 0, 0), () -> SessionChanges.NONE);
+        var unused = busy.flush();
+      }
+      gated.unblock();
+
+      assertThat(busy.flush()).succeedsWithin(Duration.ofMinutes(1));
+      assertThat(gated.maintainedAfter).contains(1, 2);
+    }
+  }
 }

@@ -66,6 +66,10 @@ public final class Samples {
 
   /** A valid record with a payload of the given size. */
   public static StoredRow row(StoredKey key, Version version, int payloadBytes) {
+    return row(key, version, Bytes.wrap(new byte[payloadBytes]));
+  }
+
+  public static StoredRow row(StoredKey key, Version version, Bytes payload) {
     RowVersion row =
         new RowVersion(
             version,
@@ -73,7 +77,7 @@ public final class Samples {
             new RowVersion.WrittenBy(1, 0),
             RowVersion.CauseOf.WRITE,
             CausalContext.EMPTY,
-            Bytes.wrap(new byte[payloadBytes]));
+            payload);
     return new StoredRow(version, RecordCodec.encode(key, row));
   }
 
@@ -96,6 +100,28 @@ public final class Samples {
         new Digest(index, index),
         0,
         PartitionMetadata.Parts.EMPTY);
+  }
+
+  /** The metadata of a store that has only rows and records. */
+  public static PartitionMetadata metadata(
+      long index, Digest digest, SortedMap<RowCountKey, Long> counts) {
+    return new PartitionMetadata(
+        new LogPosition(1, index),
+        Optional.empty(),
+        PartitionMetadata.Time.NONE,
+        PartitionMetadata.OutboxMarks.EMPTY,
+        Lineage.INTACT,
+        digest,
+        0,
+        new PartitionMetadata.Parts(
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            counts,
+            Departures.NONE,
+            ForgottenDeletions.NONE,
+            Freeze.NONE,
+            SplitProgress.NONE));
   }
 
   /** Random metadata at a position, with the given ends of the outbox. */

@@ -2,11 +2,9 @@ package dev.isochrone.zone.store.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
-import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.StoreVerifier;
@@ -14,13 +12,11 @@ import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvSnapshot;
-import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PartitionMetadataCodec;
 import dev.isochrone.zone.store.record.RowCountKey;
-import dev.isochrone.zone.store.record.SplitProgress;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.store.runs.TestEngines;
 import java.io.IOException;
@@ -28,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -99,24 +94,7 @@ abstract class CheckpointedReplica {
       digest = digest.plus(Digest.of(rowKey, row.record()));
       counts.merge(new RowCountKey(key.tableId(), Samples.ORIGIN), 1L, Long::sum);
     }
-    PartitionMetadata next =
-        new PartitionMetadata(
-            new LogPosition(1, upTo),
-            Optional.empty(),
-            PartitionMetadata.Time.NONE,
-            PartitionMetadata.OutboxMarks.EMPTY,
-            Lineage.INTACT,
-            digest,
-            0,
-            new PartitionMetadata.Parts(
-                new TreeMap<>(),
-                new TreeMap<>(),
-                new TreeMap<>(),
-                counts,
-                Departures.NONE,
-                ForgottenDeletions.NONE,
-                Freeze.NONE,
-                SplitProgress.NONE));
+    PartitionMetadata next = Samples.metadata(upTo, digest, counts);
     changes.addAll(PartitionMetadataCodec.changes(metadata, next));
     checkpoints.engine().write(KvBatch.of(changes));
     metadata = next;

@@ -1,21 +1,15 @@
 package dev.isochrone.zone.store.checkpoint;
 
-import dev.isochrone.conflict.ForgottenDeletions;
-import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
-import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.kv.StoreException;
-import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.Digest;
-import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.RowCountKey;
-import dev.isochrone.zone.store.record.SplitProgress;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.store.runs.TestEngines;
 import dev.isochrone.zone.store.session.SessionChanges;
@@ -89,24 +83,7 @@ final class RunningStore {
   /** Applies and flushes one more entry, with the given size in the log. */
   void grow(int bytes) {
     index++;
-    PartitionMetadata metadata =
-        new PartitionMetadata(
-            new LogPosition(1, index),
-            Optional.empty(),
-            PartitionMetadata.Time.NONE,
-            PartitionMetadata.OutboxMarks.EMPTY,
-            Lineage.INTACT,
-            digest,
-            0,
-            new PartitionMetadata.Parts(
-                new TreeMap<>(),
-                new TreeMap<>(),
-                new TreeMap<>(),
-                counts,
-                Departures.NONE,
-                ForgottenDeletions.NONE,
-                Freeze.NONE,
-                SplitProgress.NONE));
+    PartitionMetadata metadata = Samples.metadata(index, digest, counts);
     store.addLoggedBytes(bytes);
     store.endEntry(() -> metadata, () -> SessionChanges.NONE);
     var unused = store.flush().join();

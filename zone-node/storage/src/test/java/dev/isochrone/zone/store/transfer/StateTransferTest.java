@@ -14,6 +14,7 @@ import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvBatch;
+import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.MemoryEngine;
@@ -22,6 +23,7 @@ import dev.isochrone.zone.store.record.OutboxRecord;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SessionCodec;
 import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.store.runs.TestEngines;
 import dev.isochrone.zone.store.session.SessionChanges;
 import dev.isochrone.zone.store.session.SessionDigest;
 import dev.isochrone.zone.store.session.SessionRecord;
@@ -29,6 +31,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HexFormat;
@@ -40,6 +43,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class StateTransferTest {
   private final MemoryEngine sourceDisk = new MemoryEngine();
@@ -47,7 +51,7 @@ class StateTransferTest {
   private final MemoryEngine disk = new MemoryEngine();
   private final PartitionStore target = open(disk);
 
-  private static PartitionStore open(MemoryEngine engine) {
+  private static PartitionStore open(KvEngine engine) {
     return PartitionStore.open(
         engine, StoreConfig.DEFAULT, () -> 0, RecoveryPoints.NONE, "transfer", failure -> {});
   }
@@ -217,6 +221,26 @@ class StateTransferTest {
       assertThat(in).isNotNull();
       assertThat(HexFormat.of().formatHex(exported()))
           .isEqualTo(new String(in.readAllBytes(), StandardCharsets.UTF_8).strip());
+    }
+  }
+
+  @Test
+  void install_throughAStoreWithRuns_keepsEveryByte(@TempDir Path directory) throws Exception {
+    fillWithMegabytes();
+    byte[] original = exported();
+    try (PartitionStore first = open(TestEngines.open(directory))) {
+      assertThatThrownBy(
+              () -> first.install(new ByteArrayInputStream(original, 0, original.length * 2 / 3)))
+          .isInstanceOf(IOException.class);
+    }
+
+    try (PartitionStore second = open(TestEngines.open(directory))) {
+      assertThat(directory).isDirectoryNotContaining("glob:**.run");
+      second.install(new ByteArrayInputStream(original));
+      try (StateSource state = second.exports().open();
+          InputStream in = state.open()) {
+        assertThat(Arrays.mismatch(in.readAllBytes(), original)).isEqualTo(-1);
+      }
     }
   }
 
