@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Streams;
 import com.google.common.io.Files;
 import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.server.audit.AuditConfig;
 import dev.isochrone.server.audit.AuditLevel;
 import dev.isochrone.server.encryption.EncryptionConfig;
@@ -122,7 +124,12 @@ class FilesAtRestTest {
     }
     patiently().until(this::bytesOfRuns, bytes -> bytes > 1_500_000);
 
-    run("table drop events --purge --yes");
+    try (IsochroneClient client = cluster.connect(EU);
+        Sql sql = cluster.connectSql(EU)) {
+      int id = client.directory().table(TableName.parse("events")).orElseThrow().id();
+      sql.run("DROP TABLE events");
+      run("table drop events --purge --yes --id " + id);
+    }
 
     patiently().until(this::bytesOfRuns, bytes -> bytes < 20_000);
   }

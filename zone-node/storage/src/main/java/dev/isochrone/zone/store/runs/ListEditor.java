@@ -84,11 +84,11 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
   }
 
   /** Writes all entries of a range as stacks of one run each. */
-  List<RunStack> cut(RunList list, Iterator<KvEntry> entries) throws IOException {
+  private List<RunStack> cut(RunList list, Iterator<KvEntry> entries) throws IOException {
     long fileBytes = policy.fileBytes(list);
     long sharedBytesMax = policy.sharedBytesMax(list);
     List<RunStack> stacks = new ArrayList<>();
-    Input input = new Input(Iterators.filter(entries, entry -> !entry.value().isEmpty()));
+    Input input = new Input(Iterators.filter(entries, list::isVisible));
     while (input.hasNext()) {
       Bytes first = input.key();
       Bytes table = RunKeys.tableOf(first);

@@ -89,7 +89,8 @@ final class Maintenance {
     return attempt(
         editor -> {
           obstacle = Optional.empty();
-          boolean hasMerged = merge(config.policy().due(commits.list()), editor);
+          boolean hasMerged =
+              mergeCleared(editor) || merge(config.policy().due(commits.list()), editor);
           boolean hasAdvanced =
               commits.list().isComplete() ? (emptyXodus() || scrubIfDue(editor)) : convert(editor);
           return hasMerged || hasAdvanced;
@@ -136,6 +137,20 @@ final class Maintenance {
     } finally {
       budget.release(bytes);
     }
+  }
+
+  /** Frees the rest of the space of cleared tables, and then forgets them. */
+  private boolean mergeCleared(ListEditor editor) throws IOException {
+    RunList list = commits.list();
+    if (!list.isComplete() || list.cleared().isEmpty()) {
+      return false;
+    }
+    Optional<MergePolicy.Merge> next = TableRemoval.nextMerge(list);
+    if (next.isEmpty()) {
+      commits.commit(
+          new RunList(list.stacks(), Optional.empty(), Set.of()), NO_RECORDS, editor.step());
+    }
+    return merge(next, editor);
   }
 
   private boolean lacksRoom(String work, long bytes) {
@@ -239,7 +254,9 @@ final class Maintenance {
         throw new IOException("the converted rows differ from the former ones");
       }
     }
-    commit(new RunList(list.stacks(), Optional.empty(), Set.of()), Scrub.endedAt(budget.millis()));
+    commit(
+        new RunList(list.stacks(), Optional.empty(), list.cleared()),
+        Scrub.endedAt(budget.millis()));
   }
 
   /** Does a whole pass at once, and changes nothing. */

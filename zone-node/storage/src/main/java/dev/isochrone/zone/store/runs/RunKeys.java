@@ -9,6 +9,7 @@ import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEntry;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -59,6 +60,10 @@ final class RunKeys {
   /** The beginning that a key shares with the others of its kind and table. */
   static Bytes tableOf(Bytes key) {
     return key.slice(0, Math.min(key.length(), TABLE_END));
+  }
+
+  static int tableIdOf(Bytes key) {
+    return ByteBuffer.wrap(key.shared()).getInt(1);
   }
 
   /** The keys of a table: a range for each kind. */

@@ -14,7 +14,6 @@ import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.StoreException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param stacks ascending. The first one also has the keys before its own begin
  * @param unconverted present while Xodus still has all rows. The runs then have each change, but
  *     may lack the unchanged entries from this key on
- * @param cleared tables that readers of Xodus must skip. The end of the conversion frees their
- *     space
+ * @param cleared tables that readers skip, until neither Xodus nor a stack has their entries
  */
 record RunList(List<RunStack> stacks, Optional<Bytes> unconverted, Set<Integer> cleared) {
   /** The list's key in {@link ColumnFamily#META}. Earlier releases refuse a store that has it. */
@@ -44,7 +42,7 @@ record RunList(List<RunStack> stacks, Optional<Bytes> unconverted, Set<Integer> 
 
   RunList {
     stacks = List.copyOf(stacks);
-    cleared = unconverted.isEmpty() ? Set.of() : ImmutableSortedSet.copyOf(cleared);
+    cleared = ImmutableSortedSet.copyOf(cleared);
   }
 
   boolean isComplete() {
@@ -87,7 +85,9 @@ record RunList(List<RunStack> stacks, Optional<Bytes> unconverted, Set<Integer> 
   }
 
   Optional<Bytes> get(Bytes key, boolean caches) {
-    return stacks.isEmpty() ? Optional.empty() : stacks.get(positionOf(key)).get(key, caches);
+    return (stacks.isEmpty() || isCleared(key))
+        ? Optional.empty()
+        : stacks.get(positionOf(key)).get(key, caches);
   }
 
   boolean needsDisk(Bytes key) {
@@ -113,13 +113,22 @@ record RunList(List<RunStack> stacks, Optional<Bytes> unconverted, Set<Integer> 
           KvEntry entry = entries.next();
           if (ascends ? entry.key().compareTo(to) >= 0 : entry.key().compareTo(from) < 0) {
             return endOfData();
-          } else if (!entry.value().isEmpty()) {
+          } else if (isVisible(entry)) {
             return entry;
           }
         }
         return endOfData();
       }
     };
+  }
+
+  /** Whether an entry is neither a deletion, nor of a cleared table. */
+  boolean isVisible(KvEntry entry) {
+    return !entry.value().isEmpty() && !isCleared(entry.key());
+  }
+
+  private boolean isCleared(Bytes key) {
+    return !cleared.isEmpty() && cleared.contains(RunKeys.tableIdOf(key));
   }
 
   Bytes encode() {
@@ -130,8 +139,11 @@ record RunList(List<RunStack> stacks, Optional<Bytes> unconverted, Set<Integer> 
             out.bytes(stack.from()).varint(stack.runs().size());
             stack.runs().forEach(run -> run.description().write(out));
           }
-          unconverted.ifPresent(out::bytes);
-          cleared.forEach(out::u32);
+          if (!cleared.isEmpty() || unconverted.isPresent()) {
+            out.varint(cleared.size());
+            cleared.forEach(out::u32);
+            unconverted.ifPresent(out::bytes);
+          }
         });
   }
 
@@ -145,12 +157,10 @@ record RunList(List<RunStack> stacks, Optional<Bytes> unconverted, Set<Integer> 
               stack ->
                   new RunStack(
                       stack.bytes(), stack.list(1, run -> files.open(Run.Description.read(run)))));
+      Set<Integer> cleared =
+          in.remaining() == 0 ? Set.of() : Set.copyOf(in.list(Integer.BYTES, ByteReader::u32));
       Optional<Bytes> unconverted =
           in.remaining() == 0 ? Optional.empty() : Optional.of(in.bytes());
-      Set<Integer> cleared = new HashSet<>();
-      while (in.remaining() > 0) {
-        cleared.add(in.u32());
-      }
       return new RunList(stacks, unconverted, cleared);
     } catch (FormatException e) {
       throw StoreException.damaged(ColumnFamily.META, e);

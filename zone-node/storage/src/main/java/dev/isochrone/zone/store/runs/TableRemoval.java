@@ -12,17 +12,20 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
- * Removes whole tables from a list of runs. It reads only a few of their entries.
+ * Removes whole tables from a list of runs. It reads only a few of their entries, and writes
+ * little, because operators drop tables when a disk is full.
  *
  * <pre>
  *   share of the tables in a stack   the stack
  *   nothing                          stays
  *   everything                       leaves the list
  *   a few entries                    gets a run with their deletions
- *   more                             is rewritten from the entries around them
+ *   more                             stays until a merge has room; the list hides the tables
  * </pre>
  */
 final class TableRemoval {
@@ -33,11 +36,11 @@ final class TableRemoval {
     if (tables.isEmpty()) {
       return list;
     }
-    RangeSet<Bytes> removed = TreeRangeSet.create();
-    tables.forEach(table -> removed.addAll(RunKeys.rangesOf(table)));
+    Set<Integer> cleared = Sets.union(list.cleared(), tables);
+    RangeSet<Bytes> removed = rangesOf(cleared);
     List<RunStack> stacks = new ArrayList<>();
     for (int i = 0; i < list.stacks().size(); i++) {
-      RunList stack = RunList.EMPTY.replace(0, 0, list.stacks().subList(i, i + 1));
+      RunList stack = stackAt(list, i);
       Range<Bytes> keys = keysOf(list, i);
       Iterator<KvEntry> going = scan(stack, removed.subRangeSet(keys));
       Iterator<KvEntry> staying = scan(stack, removed.complement().subRangeSet(keys));
@@ -46,12 +49,29 @@ final class TableRemoval {
       } else if (staying.hasNext()) {
         List<KvEntry> deletions = deleteFirst(going, editor.policy().smallBytes());
         stacks.addAll(
-            going.hasNext()
-                ? editor.cut(list, staying)
-                : editor.add(stack, deletions.iterator()).stacks());
+            going.hasNext() ? stack.stacks() : editor.add(stack, deletions.iterator()).stacks());
       }
     }
-    return new RunList(stacks, list.unconverted(), Sets.union(list.cleared(), tables));
+    return new RunList(stacks, list.unconverted(), cleared);
+  }
+
+  /** The merge of a stack that still has entries of cleared tables. */
+  static Optional<MergePolicy.Merge> nextMerge(RunList list) {
+    RangeSet<Bytes> removed = rangesOf(list.cleared());
+    return IntStream.range(0, list.stacks().size())
+        .filter(i -> scan(stackAt(list, i), removed.subRangeSet(keysOf(list, i))).hasNext())
+        .<MergePolicy.Merge>mapToObj(i -> new MergePolicy.Complete(i, 1))
+        .findFirst();
+  }
+
+  private static RangeSet<Bytes> rangesOf(Set<Integer> tables) {
+    return TreeRangeSet.create(
+        tables.stream().flatMap(table -> RunKeys.rangesOf(table).stream()).toList());
+  }
+
+  /** One stack, as a list that hides nothing. */
+  private static RunList stackAt(RunList list, int position) {
+    return RunList.EMPTY.replace(0, 0, List.of(list.stacks().get(position)));
   }
 
   private static Range<Bytes> keysOf(RunList list, int position) {

@@ -139,7 +139,13 @@ class RunEngineTest {
       assertThat(MoreFiles.listFiles(directory)).containsAll(loaded);
 
       engine.write(KvBatch.of(List.of()), List.of(), Set.of(1), () -> {});
-      assertThat(bytesOnDisk()).isBetween(bytes * 48 / 100, bytes * 52 / 100);
+      assertThat(bytesOnDisk()).isLessThan(bytes * 6 / 10);
+      assertThat(MoreFiles.listFiles(directory))
+          .filteredOn(file -> !loaded.contains(file))
+          .as("a full disk has no room for a rewrite")
+          .allMatch(file -> file.toFile().length() < 2_000);
+      while (engine.maintain(() -> {})) {}
+      assertThat(bytesOnDisk()).isBetween(bytes * 48 / 100, bytes * 51 / 100);
       assertThat(MoreFiles.listFiles(directory))
           .filteredOn(file -> !loaded.contains(file))
           .hasSizeLessThan(5);
