@@ -69,6 +69,13 @@ final class Maintenance {
     }
   }
 
+  /** Takes note of the tables that a flush removes from the committed list. */
+  void onClearing(Set<Integer> tables) {
+    if (isScrubbing()) {
+      scrub = Optional.of(scrub.orElseThrow().without(commits.list(), tables, config.digest()));
+    }
+  }
+
   /** What a flush must commit with its entries. */
   List<KvChange> changes() {
     return isScrubbing() ? List.of(scrub.orElseThrow().change()) : List.of();

@@ -143,6 +143,7 @@ final class RunEngine implements FileEngine {
         .changes()
         .forEach(
             change -> (RunKeys.FAMILIES.contains(change.family()) ? forRuns : others).add(change));
+    maintenance.onClearing(clearedTables);
     Iterable<KvChange> kept =
         Iterables.filter(Iterables.concat(rows, forRuns), change -> !change.isOfAny(clearedTables));
     Iterator<KvEntry> entries =

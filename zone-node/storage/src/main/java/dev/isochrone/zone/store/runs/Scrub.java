@@ -15,6 +15,7 @@ import dev.isochrone.zone.store.record.Digest;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The progress of a pass that reads all runs, stack by stack, and adds up their digest. It holds no
@@ -29,6 +30,10 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
   /** The time between passes. */
   static final Duration PAUSE = Duration.ofDays(1);
 
+  /** A flush reads at most this much of the tables that it clears. */
+  private static final long CLEARED_BYTES_MAX = 16L << 20;
+
+  private static final Bytes BELOW_ALL = Bytes.wrap(new byte[] {0});
   private static final Bytes KEY = Bytes.wrap(new byte[] {1});
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("scrub", 1);
 
@@ -67,6 +72,20 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
         endedMillis,
         next,
         sum.plus(contribution(added, digest)).minus(contribution(replaced, digest)));
+  }
+
+  /** Follows the removal of tables from a list. If they are large, the pass begins again. */
+  Scrub without(RunList list, Set<Integer> tables, ContentDigest digest) {
+    Iterator<KvEntry> passed = TableRemoval.entriesBelow(list, tables, next);
+    Digest rest = sum;
+    for (long bytes = 0; bytes < CLEARED_BYTES_MAX && passed.hasNext(); ) {
+      KvEntry entry = passed.next();
+      rest = rest.minus(contribution(entry, digest));
+      bytes += entry.key().length() + entry.value().length();
+    }
+    return passed.hasNext()
+        ? new Scrub(endedMillis, BELOW_ALL, Digest.ZERO)
+        : new Scrub(endedMillis, next, rest);
   }
 
   /** A row also adds the hash of its key, which its tuple entry takes away again. */

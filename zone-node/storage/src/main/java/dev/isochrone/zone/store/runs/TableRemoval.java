@@ -64,6 +64,10 @@ final class TableRemoval {
         .findFirst();
   }
 
+  static Iterator<KvEntry> entriesBelow(RunList list, Set<Integer> tables, Bytes end) {
+    return scan(list, rangesOf(tables).subRangeSet(Range.lessThan(end)));
+  }
+
   private static RangeSet<Bytes> rangesOf(Set<Integer> tables) {
     return TreeRangeSet.create(
         tables.stream().flatMap(table -> RunKeys.rangesOf(table).stream()).toList());
