@@ -110,6 +110,7 @@ class MergeStateTest {
       parent.apply(clear);
       try (StoreSnapshot after = parent.store.snapshot()) {
         assertThat(after.rows(table)).isExhausted();
+        assertThat(after.rows(new StoredKeyRange(Bytes.EMPTY, table.to()))).isExhausted();
       }
       parent.store.flush().join();
       assertThat(before.rows(table)).toIterable().hasSize(1);
