@@ -197,7 +197,7 @@ public final class DeadRanges {
 
   private @Nullable DeadRange around(Bytes position) {
     Map.Entry<Bytes, DeadRange> floor = ranges.floorEntry(position);
-    return floor != null && position.compareTo(floor.getValue().keys().to()) < 0
+    return (floor != null && position.compareTo(floor.getValue().keys().to()) < 0)
         ? floor.getValue()
         : null;
   }
