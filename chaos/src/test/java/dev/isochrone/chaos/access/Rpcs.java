@@ -8,6 +8,7 @@ import dev.isochrone.api.v1.LoadRequest;
 import dev.isochrone.api.v1.OperationAnswers;
 import dev.isochrone.api.v1.Operations;
 import dev.isochrone.api.v1.RelocateRequest;
+import dev.isochrone.api.v1.ScanInOrderRequest;
 import dev.isochrone.api.v1.SetEnabledRequest;
 import dev.isochrone.api.v1.Table;
 import dev.isochrone.model.refusal.Refusal;
@@ -85,6 +86,8 @@ final class Rpcs {
       load.addTableBuilder().setName(table);
     } else if (request instanceof RelocateRequest.Builder relocate) {
       relocate.setDryRun(true).getTableBuilder().setTable(table);
+    } else if (request instanceof ScanInOrderRequest.Builder ordered) {
+      ordered.getScanBuilder().setTable(table);
     } else if (field != null) {
       request.setField(
           field,
