@@ -1,15 +1,20 @@
 package dev.isochrone.zone.store.checkpoint;
 
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.RowKey;
+import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.Digest;
+import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.RowCountKey;
+import dev.isochrone.zone.store.record.StoredRecord;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.store.runs.TestEngines;
 import dev.isochrone.zone.store.session.SessionChanges;
@@ -71,7 +76,14 @@ final class RunningStore {
     index = store.openedMetadata().applied().index();
   }
 
+  /** Adds a row, which goes into a run, and a lock of its size, which goes into Xodus. */
   void put(int n) {
+    TransactionId id = new TransactionId(new HlcTimestamp(n), Samples.ORIGIN, new NodeId("a"));
+    StoredRecord lock =
+        new StoredRecord(
+            Keyspaces.LOCKS, Keyspaces.LOCKS.key(id, 0), Bytes.wrap(new byte[ROW_BYTES]));
+    store.putRecord(lock);
+    digest = digest.plus(lock.digest());
     StoredKey key = Samples.key(n);
     StoredRow row = Samples.row(key, Samples.version(n), ROW_BYTES);
     Bytes rowKey = new RowKey(key, row.version()).encode();
