@@ -142,11 +142,11 @@ measure_longest() {
 
 # puts_in ROWS: prints the rate of overwrites. Notes in disk.ROWS what one node's store and checkpoints take, from the end of the load.
 puts_in() {
-  local data=$PWD/rows$1 warm_ups
-  warm_ups=$(grep -c '^warm-up' log || true)
+  local data=$PWD/rows$1 loads
+  loads=$(grep -c 'preload 100%' log || true)
   bench --dir "$data" --keys "$1" -w 256 --warm $((warm / 2))s --seconds $((5 * seconds / 2)) --timeout 60s >"puts.$1" &
   while kill -0 $! 2>/dev/null; do
-    [ "$(grep -c '^warm-up' log)" = "$warm_ups" ] ||
+    [ "$(grep -c 'preload 100%' log)" = "$loads" ] ||
       du -scm "$data"/eu-west-a/data/partition-0/{store,checkpoints} 2>/dev/null | awk 'END { print $1 }' >>"disk.$1" || true
     sleep 0.5
   done

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.operator;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Scalar;
@@ -8,6 +7,7 @@ import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.schema.EntryCodec.Bound;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -78,7 +78,7 @@ public record PathBound(List<Alternative> alternatives) {
         if (widest.isEmpty()) {
           return widest;
         }
-        tightest = Comparators.max(tightest, widest.get(), tightness);
+        tightest = Collections.max(List.of(tightest, widest.get()), tightness);
       }
       return Optional.of(tightest);
     }

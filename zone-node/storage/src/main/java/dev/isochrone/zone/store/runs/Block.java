@@ -27,14 +27,15 @@ final class Block {
   private final int[] bounds;
 
   Block(ByteBuffer encoded) throws FormatException {
+    int base = encoded.arrayOffset();
     content = encoded.array();
-    ByteReader in = new ByteReader(content, encoded.position(), encoded.remaining());
+    ByteReader in = new ByteReader(content, base + encoded.position(), encoded.remaining());
     prefix = in.bytes().shared();
     bounds = new int[STRIDE * in.count(2)];
     for (int i = 0; i < bounds.length; i += STRIDE) {
       int keyBytes = in.count(1);
       int valueBytes = in.count(1);
-      bounds[i] = encoded.limit() - in.remaining();
+      bounds[i] = base + encoded.limit() - in.remaining();
       bounds[i + 1] = bounds[i] + keyBytes;
       bounds[i + 2] = bounds[i + 1] + valueBytes;
       in.skip(keyBytes + valueBytes);

@@ -65,14 +65,10 @@ final class BlockCompression {
     byte[] block = new byte[compressed.getInt()];
     ZstdDecompressCtx context =
         Objects.requireNonNullElseGet(DECOMPRESSORS.poll(), ZstdDecompressCtx::new);
+    int from = compressed.arrayOffset() + compressed.position();
     try {
       context.decompressByteArray(
-          block,
-          0,
-          block.length,
-          compressed.array(),
-          compressed.position(),
-          compressed.remaining());
+          block, 0, block.length, compressed.array(), from, compressed.remaining());
       return ByteBuffer.wrap(block);
     } catch (ZstdException e) {
       throw FormatException.malformed("a compressed block: " + e.getMessage());

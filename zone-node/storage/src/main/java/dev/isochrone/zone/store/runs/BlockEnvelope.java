@@ -49,7 +49,7 @@ record BlockEnvelope(long run, Optional<DataKey> key) {
   private static int checksum(byte[] place, ByteBuffer stored) {
     CRC32C crc = new CRC32C();
     crc.update(place);
-    crc.update(stored.array(), stored.position(), stored.remaining());
+    crc.update(stored.duplicate());
     return (int) crc.getValue();
   }
 }
