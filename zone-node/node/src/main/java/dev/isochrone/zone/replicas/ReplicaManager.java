@@ -430,7 +430,9 @@ public final class ReplicaManager implements LocalReplicas {
       long excess = (open.replica().group().logBytes() - unpurgedMax) / 4;
       long every = context.config().store().checkpointEveryBytes();
       return excess > every // The store's size takes longer to find.
-          && excess > CheckpointManager.intervalBytes(every, open.replica().store().storedBytes());
+          && excess
+              > CheckpointManager.intervalBytes(
+                  every, open.replica().store().runStatus().recordBytes());
     } catch (UncheckedIOException e) { // For example, too many files are open.
       return !open.safeguards().overdue().purge().isZero();
     }

@@ -152,7 +152,8 @@ public final class CheckpointManager implements RecoveryPoints {
     ReplicaLock lock = ReplicaLock.acquire(replica.lock());
     boolean opened = false;
     try {
-      StoreRecovery.RecoveredStore recovered = StoreRecovery.open(replica, config.boot());
+      StoreRecovery.RecoveredStore recovered =
+          StoreRecovery.open(replica, config.boot(), config.hasOtherReplicas());
       CheckpointManager manager =
           new CheckpointManager(replica, lock, recovered, config, onFailure);
       manager.engine.onDamage(manager::arrangeRepair);

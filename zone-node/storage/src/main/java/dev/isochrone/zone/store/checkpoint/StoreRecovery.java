@@ -10,11 +10,13 @@ import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SessionCodec;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * durable. Engine files without a marker are moved or deleted, never read.
  *
  * <p>An error of the disk ends the start, and the next one tries the same files again. Only files
- * whose content is wrong are given up, and they are set aside.
+ * whose content is wrong are given up, and they are set aside. So is an unreadable run, if another
+ * replica can replace it.
  */
 public final class StoreRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRecovery.class);
@@ -40,12 +43,14 @@ public final class StoreRecovery {
   private final FileOperations disk;
   private final CheckpointFiles checkpointFiles;
   private final String bootId;
+  private final BooleanSupplier isReplaceable;
 
-  private StoreRecovery(ReplicaFiles replica, BootId boot) {
+  private StoreRecovery(ReplicaFiles replica, BootId boot, BooleanSupplier isReplaceable) {
     this.replica = replica;
     this.disk = replica.disk();
     this.checkpointFiles = new CheckpointFiles(replica);
     this.bootId = boot.get();
+    this.isReplaceable = isReplaceable;
   }
 
   /** The opened engine and its metadata. */
@@ -54,13 +59,15 @@ public final class StoreRecovery {
   /**
    * Opens the engine, checks it, and marks it as in use.
    *
+   * @param isReplaceable whether the state of another replica can be fetched
    * @throws StoreException if a newer release wrote the files, or if the JVM lacks an option that
    *     the engine needs
    * @throws IOException if the disk refuses a read or a write
    */
-  static RecoveredStore open(ReplicaFiles replica, BootId boot) throws IOException {
+  static RecoveredStore open(ReplicaFiles replica, BootId boot, BooleanSupplier isReplaceable)
+      throws IOException {
     try {
-      return new StoreRecovery(replica, boot).open();
+      return new StoreRecovery(replica, boot, isReplaceable).open();
     } catch (StoreException e) {
       if (e.isDiskError()) {
         throw new IOException(
@@ -196,6 +203,8 @@ public final class StoreRecovery {
       } catch (StoreException e) {
         if (!e.isDamage()) {
           throw e;
+        } else if (!isReplaceable.getAsBoolean() && mayBeReadLater(e)) {
+          throw new StoreException(Problem.IO, "cannot read " + checkpoint, e);
         }
         LOG.warn("{} is damaged; moving it to {}", checkpoint, replica.damagedCheckpoint(), e);
         disk.delete(replica.damagedCheckpoint());
@@ -203,5 +212,11 @@ public final class StoreRecovery {
       }
     }
     return Optional.empty();
+  }
+
+  private static boolean mayBeReadLater(StoreException damage) {
+    Throwable cause = Throwables.getRootCause(damage);
+    return cause instanceof IOException
+        && !(cause instanceof EOFException || cause instanceof NoSuchFileException);
   }
 }

@@ -34,7 +34,8 @@ public final class StoreRewrite {
     CheckpointFiles checkpoints = new CheckpointFiles(replica);
     ReplicaLock lock = ReplicaLock.acquire(replica.lock());
     try (lock) {
-      StoreRecovery.RecoveredStore store = StoreRecovery.open(replica, boot);
+      StoreRecovery.RecoveredStore store =
+          StoreRecovery.open(replica, boot, /* isReplaceable= */ () -> false);
       LogPosition position = store.metadata().applied();
       try (FileEngine engine = store.engine()) {
         if (position.isAfter(LogPosition.START)) {

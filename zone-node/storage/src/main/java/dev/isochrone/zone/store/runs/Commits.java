@@ -106,7 +106,7 @@ final class Commits {
         Shared shared = hasNext ? before.next() : before.current();
         isTaken = lists.equals(before) && shared.retain();
         if (isTaken) {
-          return new RunSnapshot(snapshot, shared.list, files, shared::release);
+          return new RunSnapshot(snapshot, shared.list, shared::release);
         }
       } finally {
         if (!isTaken) {

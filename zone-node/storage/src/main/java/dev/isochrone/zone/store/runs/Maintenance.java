@@ -41,6 +41,9 @@ final class Maintenance {
   private OptionalLong failedMillis = OptionalLong.empty();
   private boolean mayHaveFormerEntries = true;
 
+  /** When the last scrub ended, if it did not find the digest. */
+  private volatile OptionalLong mismatchMillis = OptionalLong.empty();
+
   /** What flushes have added ahead of the conversion since its last step. */
   private long addedBytes;
 
@@ -84,6 +87,7 @@ final class Maintenance {
   /** The content is being replaced, or the engine closes. */
   void reset() {
     scrub = Optional.empty();
+    mismatchMillis = OptionalLong.empty();
     budget.endTurn(this);
   }
 
@@ -216,7 +220,8 @@ final class Maintenance {
     }
     Scrub last = scrub.get();
     boolean isDue =
-        (last.isUnderWay() || budget.hasPassed(Scrub.PAUSE, last.endedMillis()))
+        (last.isUnderWay()
+                || budget.hasPassed(Scrub.PAUSE, mismatchMillis.orElse(last.endedMillis())))
             && budget.tryScrub(
                 list.stacks().isEmpty()
                     ? 0
@@ -238,32 +243,30 @@ final class Maintenance {
     }
     Scrub after = before.advance(commits.list(), end, config.digest(), editor.step());
     if (end.equals(RunKeys.END)) {
-      endScrub(after.sum(), editor.step());
+      endScrub(after);
     } else {
       commit(commits.list(), after);
     }
   }
 
-  private void endScrub(Digest sum, Runnable step) throws IOException {
+  private void endScrub(Scrub pass) throws IOException {
     RunList list = commits.list();
-    if (!isExpected(sum)) {
-      // A verdict costs the replica its store, so it rests on the check that the next start
-      // repeats.
-      LOG.warn("{} does not match its digest; reading all of it again", files);
-      verify(step);
-      if (!list.isComplete()) {
-        try (KvSnapshot former = commits.snapshot()) {
-          StoreVerifier.verify(former, () -> true);
-        }
-        commit(
-            new RunList(List.of(), RunList.NONE.unconverted(), list.cleared()),
-            Scrub.endedAt(budget.millis()));
-        throw new IOException("the converted rows differ from the former ones");
+    Scrub ended = Scrub.endedAt(budget.millis());
+    if (isExpected(pass.sum())) {
+      mismatchMillis = OptionalLong.empty();
+      commit(new RunList(list.stacks(), Optional.empty(), list.cleared()), ended);
+    } else if (list.isComplete()) {
+      // All replicas may have this fault, and a repair would make each give up its rows.
+      LOG.error("{} does not match its digest, although its files are intact", files);
+      mismatchMillis = OptionalLong.of(ended.endedMillis());
+      commit(list, Scrub.endedAt(pass.endedMillis())); // So the next start repeats the pass.
+    } else {
+      try (KvSnapshot former = commits.snapshot()) {
+        StoreVerifier.verify(former, () -> true);
       }
+      commit(new RunList(List.of(), RunList.NONE.unconverted(), list.cleared()), ended);
+      throw new IOException("the converted rows differ from the former ones");
     }
-    commit(
-        new RunList(list.stacks(), Optional.empty(), list.cleared()),
-        Scrub.endedAt(budget.millis()));
   }
 
   /** Does a whole pass at once, and changes nothing. */
@@ -294,6 +297,8 @@ final class Maintenance {
         recordBytes,
         list.stacks().stream().mapToLong(RunStack::bytes).max().orElse(0),
         scrub.stream().mapToLong(Scrub::endedMillis).findAny(),
-        files.unrepairedDamage().or(() -> obstacle));
+        mismatchMillis.isPresent()
+            ? Optional.of(files + " does not match its digest")
+            : files.unrepairedDamage().or(() -> obstacle));
   }
 }

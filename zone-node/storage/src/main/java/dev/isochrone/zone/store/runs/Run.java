@@ -138,6 +138,7 @@ final class Run {
     }
     if (found != entries()) {
       throw files.damaged(
+          file,
           new StoreException(
               Problem.DAMAGED, file + " has " + found + " of " + entries() + " entries"));
     }

@@ -137,12 +137,8 @@ final class RunFiles {
     arrangeRepair = listener;
   }
 
-  /** Reports entries that contradict each other, and returns the exception. */
-  StoreException damaged(StoreException found) {
-    return damaged(directory, found);
-  }
-
-  private synchronized StoreException damaged(Path file, StoreException found) {
+  /** Reports a damaged file, and returns the exception. */
+  synchronized StoreException damaged(Path file, StoreException found) {
     if (damage != null || arrangeRepair.test(file)) {
       damage = found;
     } else {

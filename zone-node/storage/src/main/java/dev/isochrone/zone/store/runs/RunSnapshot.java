@@ -18,14 +18,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class RunSnapshot implements KvSnapshot {
   private final KvSnapshot records;
   private final RunList list;
-  private final RunFiles files;
   private final Runnable onClose;
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
-  RunSnapshot(KvSnapshot records, RunList list, RunFiles files, Runnable onClose) {
+  RunSnapshot(KvSnapshot records, RunList list, Runnable onClose) {
     this.records = WithoutTables.of(records, list.cleared());
     this.list = list;
-    this.files = files;
     this.onClose = onClose;
   }
 
@@ -102,10 +100,7 @@ final class RunSnapshot implements KvSnapshot {
 
   private KvEntry rowOf(KvEntry tuple) {
     return find(RunKeys.rowOf(tuple))
-        .orElseThrow(
-            () ->
-                files.damaged(
-                    StoreException.damaged(ColumnFamily.ROWS, "a tuple entry has no row")));
+        .orElseThrow(() -> StoreException.damaged(ColumnFamily.ROWS, "a tuple entry has no row"));
   }
 
   private static boolean isList(ColumnFamily family, Bytes key) {

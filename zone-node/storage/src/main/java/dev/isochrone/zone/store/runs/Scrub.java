@@ -22,7 +22,7 @@ import java.util.Set;
  * snapshot. Instead, each flush corrects the sum for the keys that the pass has left behind, and
  * commits it. So a pass also continues after a restart.
  *
- * @param endedMillis Unix time at which the last pass ended
+ * @param endedMillis Unix time at which the last successful pass ended
  * @param next the key at which the pass continues; empty between passes
  * @param sum of the entries below that key
  */

@@ -54,6 +54,7 @@ final class DiskReplica implements EngineOpener, AutoCloseable {
   boolean hasOtherReplicas = true;
   long checkpointEveryBytes = 64 << 10;
   int rowBytes = 500;
+  Optional<Path> runsElsewhere = Optional.empty();
   long millis;
   long freeBytes = Long.MAX_VALUE;
   MaintenanceBudget budget = new MaintenanceBudget(() -> millis, () -> freeBytes, () -> freeBytes);
@@ -78,7 +79,8 @@ final class DiskReplica implements EngineOpener, AutoCloseable {
   }
 
   private FileEngine withRuns(KvEngine records, Path directory) {
-    RunFiles files = new RunFiles(directory, disk, OpenFiles.OF_PROCESS, Keyring.of());
+    RunFiles files =
+        new RunFiles(runsElsewhere.orElse(directory), disk, OpenFiles.OF_PROCESS, Keyring.of());
     try {
       return new RunEngine(
           records,

@@ -10,6 +10,7 @@ import dev.isochrone.model.row.RowKey;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.StoreVerifier;
+import dev.isochrone.zone.store.checkpoint.CheckpointManager;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
@@ -140,6 +141,18 @@ class RunDamageTest {
   }
 
   @Test
+  void start_readErrorThatPasses_onlyReplicaKeepsItsCheckpoint() throws IOException {
+    replica.hasOtherReplicas = false;
+    Files.createDirectory(directory.resolve(fill(20).getFileName()));
+    replica.runsElsewhere = Optional.of(directory);
+    assertThatThrownBy(replica::start).hasMessageContaining("Its checkpoint is kept");
+
+    replica.runsElsewhere = Optional.empty();
+    replica.start();
+    assertThat(replica.verifiedIndex()).isZero();
+  }
+
+  @Test
   void scrub_onlyReplica_keepsServingTheOtherRows() throws IOException {
     replica.hasOtherReplicas = false;
     flip(fill(100), 9);
@@ -154,17 +167,17 @@ class RunDamageTest {
   }
 
   @Test
-  void scrub_rowMissing_fails() throws IOException {
+  void scrub_rowMissing_isReportedAndKeepsTheOtherRows() throws IOException {
     Path unused = fill(100);
     replica
         .engine()
         .write(KvBatch.of(List.of(new KvChange.Delete(ColumnFamily.ROWS, rowKey(50, 1)))));
 
-    assertDamaged(replica::scrub);
+    assertMismatchIsReportedUntilARebuild();
   }
 
   @Test
-  void scrub_tupleEntryMissing_fails() throws IOException {
+  void scrub_tupleEntryMissing_isReportedAndKeepsTheRows() throws IOException {
     Path unused = fill(20);
     KvEntry row = replica.engine().row(DiskReplica.key(5), /* caches= */ false).orElseThrow();
     replica.engine().write(KvBatch.of(List.of(new KvChange.Delete(ColumnFamily.ROWS, row.key()))));
@@ -177,7 +190,7 @@ class RunDamageTest {
                     new KvChange.Delete(ColumnFamily.ROWS, rowKey(5, 9)),
                     new KvChange.Put(ColumnFamily.ROWS, row.key(), row.value()))));
 
-    assertDamaged(replica::scrub);
+    assertMismatchIsReportedUntilARebuild();
   }
 
   @Test
@@ -244,6 +257,24 @@ class RunDamageTest {
 
     assertThat(reads).succeedsWithin(Duration.ofMinutes(1));
     assertThat(replica.verifiedIndex()).isEqualTo(20);
+  }
+
+  private void assertMismatchIsReportedUntilARebuild() throws IOException {
+    replica.store().addLoggedBytes(replica.checkpointEveryBytes);
+    replica.write(IntStream.empty()); // Its checkpoint has the fault too.
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> replica.checkpoints().checkpointed().index() == 1);
+    replica.millis += Scrub.PAUSE.toMillis();
+    for (int start = 0; start < 2; start++) {
+      replica.maintain();
+      assertThat(replica.engine().runStatus().obstacle().orElseThrow()).contains("its digest");
+      replica.write(IntStream.of(0));
+      replica.start();
+      assertThat(replica.store().newest(DiskReplica.key(13))).isPresent();
+    }
+    CheckpointManager.requestRebuild(replica.root);
+    assertStartsEmpty();
   }
 
   private void assertStartsEmpty() throws IOException {

@@ -71,7 +71,7 @@ class RunEngineTest {
         KvBatch batch = batch(random);
         model.write(batch);
         engine.write(batch);
-        for (int i = random.nextInt(8); i > 0 && engine.maintain(() -> {}); i--) {}
+        for (int i = random.nextInt(8); i > 0 && maintain(engine); i--) {}
         compare(before, expected, random);
       }
       if (random.nextInt(8) == 0) {
@@ -80,7 +80,7 @@ class RunEngineTest {
       }
     }
 
-    while (engine.maintain(() -> {})) {}
+    while (maintain(engine)) {}
     try (KvSnapshot last = engine.snapshot()) {
       assertThat(last.isInRuns(ColumnFamily.ROWS)).isTrue();
       compare(last, model.snapshot(), random);
@@ -106,12 +106,12 @@ class RunEngineTest {
           KvSnapshot expected = model.snapshot()) {
         model.write(batch, List.of(), cleared, () -> {});
         engine.write(batch, List.of(), cleared, () -> {});
-        for (int i = random.nextInt(4); i > 0 && engine.maintain(() -> {}); i--) {}
+        for (int i = random.nextInt(4); i > 0 && maintain(engine); i--) {}
         compare(before, expected, random);
       }
     }
     try (RunEngine engine = open()) {
-      while (engine.maintain(() -> {})) {}
+      while (maintain(engine)) {}
       try (KvSnapshot last = engine.snapshot()) {
         compare(last, model.snapshot(), random);
       }
@@ -144,7 +144,7 @@ class RunEngineTest {
           .filteredOn(file -> !loaded.contains(file))
           .as("a full disk has no room for a rewrite")
           .allMatch(file -> file.toFile().length() < 2_000);
-      while (engine.maintain(() -> {})) {}
+      while (maintain(engine)) {}
       assertThat(bytesOnDisk()).isBetween(bytes * 48 / 100, bytes * 51 / 100);
       assertThat(MoreFiles.listFiles(directory))
           .filteredOn(file -> !loaded.contains(file))
@@ -211,6 +211,12 @@ class RunEngineTest {
     files.close();
   }
 
+  private static boolean maintain(RunEngine engine) {
+    boolean hasWorked = engine.maintain(() -> {});
+    assertThat(engine.runStatus().obstacle()).as("each scrub finds the digest").isEmpty();
+    return hasWorked;
+  }
+
   private RunFiles files() {
     RunFiles files =
         new RunFiles(directory, FileOperations.ofThisMachine(), new OpenFiles(5), keys);
@@ -229,8 +235,6 @@ class RunEngineTest {
 
   /** The model knows what the runs must contain. */
   private final class ModelDigest implements ContentDigest {
-    private long askedMillis = -1;
-
     @Override
     public Digest of(ColumnFamily family, KvEntry entry) {
       return Digest.of(entry.key(), entry.value());
@@ -238,10 +242,6 @@ class RunEngineTest {
 
     @Override
     public Digest expected(KvSnapshot store) {
-      assertThat(millis)
-          .as("a scrub asks twice only if its sum is wrong")
-          .isNotEqualTo(askedMillis);
-      askedMillis = millis;
       return RunKeys.FAMILIES.stream()
           .flatMap(
               family ->
