@@ -205,7 +205,7 @@ final class PlanText {
     String line = node.describe(scalars);
     Node source = node instanceof OrderedRead ordered ? ordered.scan() : node;
     if (source instanceof TableScan scan) {
-      line = scan.canTry(run) ? scan.describeTrials(scalars) : line;
+      line = scan.canTry(run) ? scan.describeTrials(scalars, run) : line;
       line =
           (lockingGets.contains(scan) ? scan.describe("Lock ", scalars) : line)
               + " at "
@@ -257,7 +257,7 @@ final class PlanText {
   private int count(TableScan scan, boolean isAtOnce) {
     regions.addAll(homes(scan));
     int remote = scan.isGet() || isAtOnce ? Math.min(1, remoteCount(scan)) : remoteCount(scan);
-    List<IndexPath> paths = scan.canTry(run) ? scan.trials() : scan.path().stream().toList();
+    List<IndexPath> paths = scan.ways(run).stream().findFirst().orElse(List.of());
     int fetches =
         (int) paths.stream().filter(path -> !path.index().isKey() && !path.isCovered()).count();
     return remote == 0 ? 0 : remote * Math.max(1, paths.size()) + fetches;

@@ -1,8 +1,13 @@
 package dev.isochrone.sql.operator;
 
+import com.google.common.collect.Lists;
+import dev.isochrone.sql.plan.Form;
+import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -24,30 +29,62 @@ public record JoinConditions(
     for (Scalar condition : conditions) {
       if (own.containsAll(Scalars.slots(condition))) {
         divided.local.add(condition);
-      } else if (!divided.addKey(condition, own)) {
+      } else if (!isEquality(condition) || !divided.addKey(condition.operands(), own)) {
         divided.rest.add(condition);
       }
     }
     return divided;
   }
 
-  private boolean addKey(Scalar condition, Set<ValueSlot> own) {
-    if (!(condition instanceof Scalar.Call call)
-        || !call.routine().name().equals("=")
-        || condition.isVolatile()) {
-      return false;
-    }
+  /**
+   * Also makes keys of {@code IS NOT DISTINCT FROM}. It wraps both sides in rows, in which nulls
+   * are equal.
+   */
+  static JoinConditions withNullKeys(List<Scalar> conditions, Collection<ValueSlot> own) {
+    JoinConditions divided = of(conditions, own);
+    divided.rest.removeIf(
+        condition ->
+            Form.NOT.isOf(condition)
+                && Form.IS_DISTINCT.isOf(condition.operands().get(0))
+                && divided.addKey(
+                    Lists.transform(condition.operands().get(0).operands(), JoinConditions::asRow),
+                    own));
+    return divided;
+  }
+
+  private static Scalar asRow(Scalar value) {
+    return Form.ROW.of(Types.record(List.of(new Type.Field("f1", value.type()))), List.of(value));
+  }
+
+  /** Whether a condition asks for a value of these slots in an array of the outer row. */
+  public static boolean isInOuterArray(Scalar condition, Collection<ValueSlot> own) {
+    return condition instanceof Quantified each
+        && !each.isAll()
+        && !each.isFixed()
+        && each.operator().name().equals("=")
+        && isKey(each.left(), each.array(), own);
+  }
+
+  private static boolean isEquality(Scalar condition) {
+    return condition instanceof Scalar.Call call && call.routine().name().equals("=");
+  }
+
+  private boolean addKey(List<Scalar> sides, Collection<ValueSlot> own) {
     for (int side = 0; side < 2; side++) {
-      Scalar key = condition.operands().get(side);
-      Scalar value = condition.operands().get(1 - side);
-      if (Scalars.readsAny(key, own)
-          && own.containsAll(Scalars.slots(key))
-          && !Scalars.readsAny(value, own)) {
-        keys.add(key);
-        values.add(value);
+      if (isKey(sides.get(side), sides.get(1 - side), own)) {
+        keys.add(sides.get(side));
+        values.add(sides.get(1 - side));
         return true;
       }
     }
     return false;
+  }
+
+  private static boolean isKey(Scalar key, Scalar value, Collection<ValueSlot> own) {
+    return Scalars.readsAny(key, own)
+        && own.containsAll(Scalars.slots(key))
+        && !Scalars.readsAny(value, own)
+        && !key.isVolatile()
+        && !value.isVolatile();
   }
 }

@@ -8,16 +8,16 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.read.TableReader;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalDouble;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tells an {@link OrderedRead} when the fallback of its {@link Shortcut} has become cheaper. If the
- * fallback begins with another lookup, the budget passes one entry of that lookup for each row, and
- * ends with the entries. If the fallback may scan, the budget is half the cost of that scan.
+ * fallback may begin with other lookups, the budget passes one entry of each for each row, and ends
+ * with the shortest. If the fallback may scan, the budget is half the cost of that scan.
  */
 final class ReadBudget {
   /** A lookup that has only so many rows more than the query wants is not worth a shortcut. */
@@ -29,7 +29,7 @@ final class ReadBudget {
   private final TableScan rival;
   private final long wanted;
   private final Execution run;
-  private @Nullable Iterator<?> entries;
+  private final List<Iterator<?>> lookups = new ArrayList<>();
   private OptionalDouble rowsMax = OptionalDouble.empty();
   private long rows;
   private int headStart;
@@ -55,27 +55,36 @@ final class ReadBudget {
    */
   boolean begin(IndexPath path, int extraRows) {
     isSpent = exceedsScan(LongMath.saturatedAdd(wanted, extraRows));
-    List<IndexPath> paths = rival.canTry(run) ? rival.trials() : rival.path().stream().toList();
-    boolean isSame = paths.stream().allMatch(each -> each.index().equals(path.index()));
-    if (!isSpent
-        && (!isSame || extraRows > 0)
-        && !paths.isEmpty()
-        && paths.stream()
-            .allMatch(
-                each -> TableReader.canFindInOrder(each.index(), run.context().transaction()))) {
-      headStart = rowsExpected() + HEAD_START_ROWS + extraRows;
-      entries =
-          Iterators.concat(
-              Iterators.transform(
-                  paths.iterator(),
-                  each ->
-                      TableScan.reader(run)
-                          .keysInOrder(each.evaluate(run), ScanDirection.ASCENDING, headStart)
-                          .orElse(Collections.emptyIterator())));
-      isSpent = Iterators.advance(entries, headStart) < headStart;
-      entries = isSame ? null : entries;
+    headStart = rowsExpected() + HEAD_START_ROWS + extraRows;
+    List<List<IndexPath>> ways = rival.ways(run);
+    for (int i = 0; i < ways.size() && !isSpent; i++) {
+      List<IndexPath> union = ways.get(i);
+      if (union.stream()
+          .allMatch(
+              each -> TableReader.canFindInOrder(each.index(), run.context().transaction()))) {
+        boolean isSame = union.stream().allMatch(each -> each.index().equals(path.index()));
+        Iterator<?> entries = entries(union);
+        // Only the best lookup is worth a request before the ordered read has been tried.
+        isSpent =
+            i == 0
+                && (!isSame || extraRows > 0)
+                && Iterators.advance(entries, headStart) < headStart;
+        if (!isSame) {
+          lookups.add(entries);
+        }
+      }
     }
     return !isSpent;
+  }
+
+  private Iterator<?> entries(List<IndexPath> union) {
+    return Iterators.concat(
+        Iterators.transform(
+            union.iterator(),
+            each ->
+                TableScan.reader(run)
+                    .keysInOrder(each.evaluate(run), ScanDirection.ASCENDING, headStart)
+                    .orElse(Collections.emptyIterator())));
   }
 
   /** Returns whether the scan may read another row. */
@@ -83,7 +92,8 @@ final class ReadBudget {
     if (!isSpent && !isLifted) {
       isSpent =
           exceedsScan(++rows)
-              || (entries != null && rows > headStart && Iterators.advance(entries, 1) == 0);
+              || (rows > headStart
+                  && lookups.stream().anyMatch(entries -> Iterators.advance(entries, 1) == 0));
     }
     return !isSpent;
   }

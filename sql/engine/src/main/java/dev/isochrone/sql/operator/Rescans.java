@@ -1,14 +1,18 @@
 package dev.isochrone.sql.operator;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Iterators;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Node.Cursor;
+import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +39,31 @@ final class Rescans {
   /** Further tables go to the statement's file. */
   private static final int TABLES_BYTES_MAX = 4 << 20;
 
-  /** How to hash the rows, and the outer values that tell their groups apart. */
-  private record Hashing(JoinConditions conditions, List<Scalar> groupValues) {}
+  /**
+   * How to hash the rows, and the outer values that tell their groups apart.
+   *
+   * @param list a further key, which must equal any element of an outer array
+   */
+  private record Hashing(
+      JoinConditions conditions, Optional<Quantified> list, List<Scalar> groupValues) {
+    List<Scalar> keys() {
+      return Cursors.concat(conditions.keys(), list.stream().map(Quantified::left).toList());
+    }
+
+    Cursor find(HashTable table, Execution run) {
+      if (list.isEmpty()) {
+        return table.find(conditions.values(), run);
+      }
+      Quantified any = list.get();
+      Iterator<List<Scalar>> values =
+          Iterators.transform(
+              new IndexPath.Equality(any.array(), /* isAny= */ true).values(run).iterator(),
+              each ->
+                  Cursors.concat(
+                      conditions.values(), List.of(new Scalar.Constant(any.left().type(), each))));
+      return Cursors.flatten(() -> values.hasNext() ? table.find(values.next(), run) : null);
+    }
+  }
 
   private static final class Group {
     long rejected;
@@ -70,15 +97,12 @@ final class Rescans {
     if (group == null) {
       return Optional.empty();
     }
-    JoinConditions divided = by.conditions();
     if (group.table == null && group.rejected >= group.triedRows) {
       group.triedRows = 2 * group.rejected;
-      group.table = build(group, divided);
+      group.table = build(group, by);
     }
     return Optional.ofNullable(group.table)
-        .map(
-            table ->
-                Cursors.where(table.find(divided.values(), run), () -> run.holds(divided.rest())));
+        .map(table -> Cursors.where(by.find(table, run), () -> run.holds(by.conditions().rest())));
   }
 
   /** Those of the input's rows that meet the conditions. */
@@ -117,8 +141,10 @@ final class Rescans {
     }
   }
 
-  /** Null if the group has more rows than this attempt may read, or than a partition may keep. */
-  private @Nullable HashTable build(Group group, JoinConditions divided) {
+  /**
+   * Null if a row fails, or the group has more than this attempt may read or a partition may keep.
+   */
+  private @Nullable HashTable build(Group group, Hashing by) {
     Memory.Account memory = run.memory().open(group);
     long room = TABLES_BYTES_MAX - tablesBytes;
     boolean canSpill = run.memory().canSpill();
@@ -126,14 +152,12 @@ final class Rescans {
         new HashTable.Builder(
             new RowIndex.Builder(memory, canSpill ? room : Long.MAX_VALUE),
             input.outputs(),
-            divided.keys());
+            by.keys());
     Cursor rows = input.open(run);
     for (long count = 0; rows.next(); count++) {
-      if (count == group.triedRows || (!canSpill && memory.bytes() > room)) {
+      if (count == group.triedRows || (!canSpill && memory.bytes() > room) || !tryAdd(table, by)) {
         memory.clear();
         return null;
-      } else if (run.holds(divided.local())) {
-        table.add(run);
       }
     }
     HashTable built = table.build();
@@ -141,9 +165,30 @@ final class Rescans {
     return built;
   }
 
+  /** A key may fail for a row that an earlier condition rejects. That must not fail the query. */
+  private boolean tryAdd(HashTable.Builder table, Hashing by) {
+    try {
+      if (run.holds(by.conditions().local())) {
+        table.add(run);
+      }
+      return true;
+    } catch (SqlException e) {
+      if (e.isOfData()) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
   private Optional<Hashing> findHashing() {
-    JoinConditions divided = JoinConditions.of(conditions, input.outputs());
-    if (divided.keys().isEmpty()
+    JoinConditions divided = JoinConditions.withNullKeys(conditions, input.outputs());
+    Optional<Quantified> list =
+        divided.rest().stream()
+            .filter(each -> JoinConditions.isInOuterArray(each, input.outputs()))
+            .map(Quantified.class::cast)
+            .findFirst();
+    list.ifPresent(divided.rest()::remove);
+    if ((divided.keys().isEmpty() && list.isEmpty())
         || conditions.stream().anyMatch(Scalar::isVolatile)
         || !isRepeatable(input)) {
       return Optional.empty();
@@ -151,7 +196,8 @@ final class Rescans {
     List<Scalar> values =
         input instanceof TableScan scan ? scan.scalars() : List.copyOf(input.outerSlots());
     return Optional.of(
-        new Hashing(divided, values.stream().filter(value -> !Scalars.isFixed(value)).toList()));
+        new Hashing(
+            divided, list, values.stream().filter(value -> !Scalars.isFixed(value)).toList()));
   }
 
   /** Whether equal outer values give equal rows, and reading more of them has no effect. */

@@ -11,13 +11,16 @@ import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.LookupRanges;
 import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -26,14 +29,15 @@ import java.util.stream.Stream;
  * filter follows.
  *
  * @param outputs one for each column, and one for the row's key
- * @param trials paths that together have its rows; it reads by them if a {@link Trial} finds few
+ * @param trials other ways to its rows, best first, each a union of paths. It takes one if a {@link
+ *     Trial} finds few rows there
  * @param homeValues what the conditions say about the {@link Table#homeColumn}
  */
 public record TableScan(
     Table table,
     List<ValueSlot> outputs,
     Optional<IndexPath> path,
-    List<IndexPath> trials,
+    List<List<IndexPath>> trials,
     Optional<IndexPath.Equality> homeValues)
     implements Node {
   /** Without push-down, each value of the home column costs a scan of its home. */
@@ -46,7 +50,7 @@ public record TableScan(
   @Override
   public Cursor open(Execution run) {
     if (isNarrow(run)) {
-      return Cursors.over(trial(run).rows(), outputs, run);
+      return Cursors.over(trial(run).orElseThrow().rows(), outputs, run);
     }
     return path.isPresent()
         ? open(path.get().evaluate(run), run)
@@ -61,24 +65,40 @@ public record TableScan(
 
   /** Whether it reads by its trials in this run. The first call reads some rows. */
   public boolean isNarrow(Execution run) {
-    return canTry(run) && trial(run).isNarrow();
+    return !trials.isEmpty() && trial(run).isPresent();
   }
 
-  /** Whether it has trials, and the transaction can follow them. */
+  /** Whether it has a trial that the transaction can follow. */
   public boolean canTry(Execution run) {
-    return !trials.isEmpty()
-        && trials.stream().allMatch(each -> mayFollow(each, run))
-        && trials.stream()
-            .allMatch(
-                each ->
-                    each.isSpread()
-                        ? TableReader.canFindInOrder(each.index(), run.context().transaction())
-                        : TableReader.canUse(each.index(), run.context().transaction()));
+    return !usableTrials(run).isEmpty();
   }
 
-  /** A path that does not name its homes needs the right to read all of them. */
+  /** The trials that the transaction can follow, or else its path. Empty if it can only scan. */
+  public List<List<IndexPath>> ways(Execution run) {
+    List<List<IndexPath>> usable = usableTrials(run);
+    return usable.isEmpty() ? path.stream().map(List::of).toList() : usable;
+  }
+
+  private List<List<IndexPath>> usableTrials(Execution run) {
+    return trials.stream()
+        .filter(union -> union.stream().allMatch(each -> canFollow(each, run)))
+        .toList();
+  }
+
+  private boolean canFollow(IndexPath other, Execution run) {
+    return mayFollow(other, run)
+        && (other.isSpread()
+            ? TableReader.canFindInOrder(other.index(), run.context().transaction())
+            : TableReader.canUse(other.index(), run.context().transaction()));
+  }
+
+  /** A path that can tell of rows in any home needs the right to read all of them. */
   boolean mayFollow(IndexPath other, Execution run) {
-    return namesHomes(other) || run.context().store().canRead(table.spec());
+    Store store = run.context().store();
+    Index index = other.index();
+    return (namesHomes(other)
+            && (index.isKey() || store.sharesHomes(index.entries().spec(), table.spec())))
+        || store.canRead(table.spec());
   }
 
   /** Whether a path reads only the homes that the conditions allow. */
@@ -93,8 +113,8 @@ public record TableScan(
             && path.filter(this::namesHomes).isPresent());
   }
 
-  private Trial trial(Execution run) {
-    return run.once(this, () -> new Trial(this, run));
+  private Optional<Trial> trial(Execution run) {
+    return run.once(this, () -> Trial.findNarrow(table, usableTrials(run), run));
   }
 
   static TableReader reader(Execution run) {
@@ -152,15 +172,20 @@ public record TableScan(
         table,
         outputs,
         path.map(each -> each.reading(positions)),
-        trials.size() == 1 ? List.of(trials.get(0).reading(positions)) : trials,
+        trials.stream()
+            .map(union -> union.size() == 1 ? List.of(union.get(0).reading(positions)) : union)
+            .toList(),
         homeValues);
+  }
+
+  /** Its path, and those of its trials. */
+  public Stream<IndexPath> allPaths() {
+    return Stream.concat(path.stream(), trials.stream().flatMap(List::stream));
   }
 
   @Override
   public List<Scalar> scalars() {
-    return Stream.concat(path.stream(), trials.stream())
-        .flatMap(each -> each.scalars().stream())
-        .toList();
+    return allPaths().flatMap(each -> each.scalars().stream()).toList();
   }
 
   @Override
@@ -173,11 +198,13 @@ public record TableScan(
   }
 
   /** Its line in {@code EXPLAIN} if it {@linkplain #canTry can try}. */
-  public String describeTrials(ScalarText text) {
+  public String describeTrials(ScalarText text, Execution run) {
     return "Look up "
         + table.name()
         + " by "
-        + String.join(" and ", Lists.transform(trials, each -> each.describe(text)))
+        + usableTrials(run).stream()
+            .map(union -> String.join(" and ", Lists.transform(union, each -> each.describe(text))))
+            .collect(Collectors.joining(", or by "))
         + path.map(each -> ", or by " + each.describe(text)).orElse(", or scan")
         + " for many rows";
   }

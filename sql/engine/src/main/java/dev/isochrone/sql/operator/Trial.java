@@ -11,42 +11,56 @@ import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.LookupRanges;
 import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides in one run whether a scan reads by its {@linkplain TableScan#trials trials}. A row costs
- * a get that way, which pays only for a small part of the table. So this reads the first rows, and
- * asks the table's sample only if there are more.
+ * Decides in one run whether a scan reads by one of its {@linkplain TableScan#trials trials}. A row
+ * costs a get that way, which pays only for a small part of the table. So this reads the first
+ * rows, and asks the table's sample only if there are more.
  */
 final class Trial {
-  private final TableScan scan;
+  private final Table table;
+  private final List<IndexPath> paths;
   private final Context context;
   private final TableReader reader;
   private final List<Lookup> lookups;
-  private final boolean isNarrow;
+  private final boolean hasEnded;
 
   /** The read that the decision has begun. */
   private @Nullable Iterator<@Nullable Object[]> begun;
 
-  Trial(TableScan scan, Execution run) {
-    this.scan = scan;
+  private Trial(Table table, List<IndexPath> paths, Execution run) {
+    this.table = table;
+    this.paths = paths;
     this.context = run.context();
     this.reader = TableScan.reader(run);
-    this.lookups = scan.trials().stream().map(path -> path.evaluate(run)).toList();
+    this.lookups = paths.stream().map(path -> path.evaluate(run)).toList();
     Iterator<@Nullable Object[]> rows = read();
     List<@Nullable Object[]> first =
         Lists.newArrayList(Iterators.limit(rows, TableReader.FIRST_BATCH_ROWS));
-    this.isNarrow = first.size() < TableReader.FIRST_BATCH_ROWS || seemsNarrow();
-    this.begun = isNarrow ? Iterators.concat(first.iterator(), rows) : null;
+    this.hasEnded = first.size() < TableReader.FIRST_BATCH_ROWS;
+    this.begun = Iterators.concat(first.iterator(), rows);
   }
 
-  boolean isNarrow() {
-    return isNarrow;
+  /** The first trial that ends within its first rows, or else the first that seems narrow. */
+  static Optional<Trial> findNarrow(Table table, List<List<IndexPath>> unions, Execution run) {
+    List<Trial> longer = new ArrayList<>();
+    for (List<IndexPath> union : unions) {
+      Trial trial = new Trial(table, union, run);
+      if (trial.hasEnded) {
+        return Optional.of(trial);
+      }
+      longer.add(trial);
+    }
+    return longer.stream().filter(Trial::seemsNarrow).findFirst();
   }
 
   Iterator<@Nullable Object[]> rows() {
@@ -58,10 +72,10 @@ final class Trial {
   /** The range of an index wins without a sample, and if a scan would widen what is validated. */
   private boolean seemsNarrow() {
     boolean isIndexRange =
-        scan.trials().stream().allMatch(path -> !path.isSpread() && path.boundedSides() > 0);
+        paths.stream().allMatch(path -> !path.isSpread() && path.boundedSides() > 0);
     return (isIndexRange && context.transaction().isValidated())
         || context
-            .sample(scan.table())
+            .sample(table)
             .filter(sample -> !sample.rows().isEmpty())
             .map(this::hasFewMatches)
             .orElse(isIndexRange);
@@ -90,10 +104,10 @@ final class Trial {
 
   private Iterator<@Nullable Object[]> find(int position) {
     Lookup lookup = lookups.get(position);
-    return scan.trials().get(position).isSpread()
+    return paths.get(position).isSpread()
         ? reader
             .findInOrder(lookup, ScanDirection.ASCENDING, TableReader.FIRST_BATCH_ROWS)
             .orElseThrow()
-        : reader.find(scan.table(), lookup, Guard.NONE);
+        : reader.find(table, lookup, Guard.NONE);
   }
 }

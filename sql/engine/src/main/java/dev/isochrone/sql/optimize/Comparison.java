@@ -100,17 +100,17 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
       return (operands.get(0).type().is(Types.TEXT) && Scalars.isFixed(pattern) && !isOpen)
           ? plain(operands.get(0), PathBound.LIKE, pattern)
           : Optional.empty();
-    } else if (is(Form.IS_NULL, condition) || is(Form.IS_NOT_NULL, condition)) {
+    } else if (Form.IS_NULL.isOf(condition) || Form.IS_NOT_NULL.isOf(condition)) {
       return plain(
           operands.get(0),
-          is(Form.IS_NULL, condition) ? IS_NULL : IS_NOT_NULL,
+          Form.IS_NULL.isOf(condition) ? IS_NULL : IS_NOT_NULL,
           Scalar.Constant.TRUE);
-    } else if (!is(Form.NOT, condition)) {
+    } else if (!Form.NOT.isOf(condition)) {
       return plain(condition, "=", Scalar.Constant.TRUE);
     }
     // IS TRUE and IS FALSE are bound as IS NOT DISTINCT FROM.
     Scalar negated = operands.get(0);
-    return (is(Form.IS_DISTINCT, negated)
+    return (Form.IS_DISTINCT.isOf(negated)
             && negated.operands().get(1) instanceof Scalar.Constant constant
             && constant.value() != null)
         ? plain(negated.operands().get(0), "=", constant)
@@ -119,10 +119,6 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
 
   private static Optional<Comparison> plain(Scalar own, String symbol, Scalar other) {
     return Optional.of(new Comparison(own, symbol, other, /* isAny= */ false));
-  }
-
-  static boolean is(Form form, Scalar scalar) {
-    return scalar instanceof Scalar.Special special && special.form() == form;
   }
 
   boolean isEquality() {

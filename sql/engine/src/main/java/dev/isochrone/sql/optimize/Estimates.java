@@ -15,6 +15,7 @@ import dev.isochrone.sql.operator.Shortcut;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Costs;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
@@ -25,6 +26,7 @@ import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Subquery;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.type.Type;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -62,6 +64,14 @@ final class Estimates {
 
   double tableRows(Table table) {
     return Math.max(1, sample(table).rowCount());
+  }
+
+  /** The cost of asking the homes of a table once. */
+  double requestCost(Table table) {
+    Store store = context.store();
+    return store.homes(table.spec(), Optional.empty()).equals(Set.of(store.region()))
+        ? Costs.REQUEST
+        : Costs.ROUND_TRIP;
   }
 
   private Sample sample(Table table) {

@@ -13,10 +13,12 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /** Finds the index that narrows a scan most. */
 final class IndexChoice {
@@ -34,8 +36,11 @@ final class IndexChoice {
   /** Each {@code OR} costs a search for each of its alternatives. */
   private static final int UNIONS_MAX = 4;
 
+  /** Each trial may read its first rows in vain. */
+  private static final int TRIALS_MAX = 3;
+
   private static final Comparator<IndexPath> WORTH =
-      Comparator.<IndexPath, Reach>comparing(path -> reach(path.index().table(), path))
+      Comparator.comparing(IndexChoice::reach)
           .thenComparingLong(IndexChoice::selectiveEqualities)
           .thenComparingInt(IndexPath::boundedSides)
           .thenComparing(path -> path.index().isPartial())
@@ -61,35 +66,75 @@ final class IndexChoice {
             .filter(found -> found.symbol().equals("=") && isFreeOfRows(found.other()))
             .map(found -> new IndexPath.Equality(found.other(), found.isAny()))
             .findFirst();
-    Optional<IndexPath> best = choose(scan, conditions);
-    Optional<IndexPath> sure =
-        best.filter(path -> reach(scan.table(), path) != Reach.RANGE || !path.isFixed());
-    List<IndexPath> trials = List.of();
-    if (sure.isEmpty()
-        || (reach(scan.table(), sure.get()) == Reach.INDEX_PREFIX && sure.get().isFixed())) {
-      trials =
-          union(scan, conditions, best).orElse(sure.isEmpty() ? best.stream().toList() : List.of());
+    List<IndexPath> useful = useful(scan, conditions);
+    Optional<IndexPath> best = useful.stream().findFirst();
+    if (best.filter(path -> reach(path).compareTo(Reach.UNIQUE) >= 0 || !path.isFixed())
+        .isPresent()) {
+      return new TableScan(scan.table(), scan.outputs(), best, List.of(), homes);
     }
-    // An index without the home column could lead a query out of its homes.
-    boolean leavesHomes =
-        homes.isPresent()
-            && trials.stream()
-                .anyMatch(path -> path.index().prefixMin() == 0 && path.boundedSides() == 0);
-    return new TableScan(
-        scan.table(), scan.outputs(), sure, leavesHomes ? List.of() : trials, homes);
+    Optional<IndexPath> sure = best.flatMap(path -> sure(path, useful, homes.isPresent()));
+    Map<Object, List<IndexPath>> singles = new LinkedHashMap<>();
+    useful.stream()
+        .takeWhile(path -> !sure.equals(Optional.of(path)))
+        .filter(IndexPath::isFixed)
+        .forEach(path -> singles.putIfAbsent(narrowedBy(path), List.of(path)));
+    List<List<IndexPath>> trials =
+        Stream.concat(union(scan, conditions, best).stream(), singles.values().stream())
+            .filter(
+                union ->
+                    homes.isEmpty() || union.stream().allMatch(path -> suitsHomes(path, useful)))
+            .limit(TRIALS_MAX)
+            .toList();
+    return new TableScan(scan.table(), scan.outputs(), sure, trials, homes);
+  }
+
+  /**
+   * The path that needs no trial. A prefix of the key is cheaper than the same one of an index, and
+   * local copies can read it.
+   */
+  private static Optional<IndexPath> sure(
+      IndexPath best, List<IndexPath> useful, boolean hasHomes) {
+    long equalities = selectiveEqualities(best);
+    boolean isWholeHome = hasHomes && best.index().prefixMin() > 0 && equalities == 1;
+    return useful.stream()
+        .filter(path -> path.index().isKey() && !path.isSpread() && path.isFixed())
+        .filter(path -> selectiveEqualities(path) == equalities)
+        .findFirst()
+        .or(() -> Optional.of(best).filter(path -> reach(path) != Reach.RANGE && !isWholeHome));
+  }
+
+  /** Equal for paths with the same rows. */
+  private static Object narrowedBy(IndexPath path) {
+    return List.of(
+        path.keys().subList(0, path.equalities().size() + (path.excludesNulls() ? 1 : 0)),
+        path.isSpread(),
+        path.index().shape().predicate());
+  }
+
+  /** Only a range may lead a query out of its homes, and only if the query would scan them. */
+  private static boolean suitsHomes(IndexPath path, List<IndexPath> useful) {
+    return path.index().prefixMin() > 0
+        || (path.boundedSides() > 0
+            && useful.stream().allMatch(each -> reach(each) == Reach.RANGE));
   }
 
   Optional<IndexPath> choose(TableScan scan, List<Scalar> conditions) {
+    return useful(scan, conditions).stream().findFirst();
+  }
+
+  /** The paths that narrow a scan, best first. */
+  private List<IndexPath> useful(TableScan scan, List<Scalar> conditions) {
     IndexPaths paths = paths(scan, conditions);
     List<IndexPath> useful = new ArrayList<>();
     for (Index index : scan.table().indexes()) {
       Optional<IndexPath> path = paths.of(index).filter(IndexChoice::narrows);
       if (index.isKey() && path.filter(IndexPath::isWhole).isPresent()) {
-        return path;
+        return List.of(path.orElseThrow());
       }
       path.ifPresent(useful::add);
     }
-    return useful.stream().reduce(BinaryOperator.maxBy(WORTH));
+    useful.sort(WORTH.reversed());
+    return useful;
   }
 
   IndexPaths paths(TableScan scan, List<Scalar> conditions) {
@@ -105,13 +150,8 @@ final class IndexChoice {
   /** A path for each alternative of an {@code OR}, if they all beat the best single path. */
   private Optional<List<IndexPath>> union(
       TableScan scan, List<Scalar> conditions, Optional<IndexPath> single) {
-    List<Scalar> others =
-        conditions.stream().filter(each -> !Comparison.is(Form.OR, each)).toList();
-    for (Scalar or :
-        conditions.stream()
-            .filter(each -> Comparison.is(Form.OR, each))
-            .limit(UNIONS_MAX)
-            .toList()) {
+    List<Scalar> others = conditions.stream().filter(each -> !Form.OR.isOf(each)).toList();
+    for (Scalar or : conditions.stream().filter(Form.OR::isOf).limit(UNIONS_MAX).toList()) {
       List<List<Scalar>> alternatives = IndexPaths.alternatives(or);
       List<IndexPath> paths =
           alternatives.stream()
@@ -144,9 +184,9 @@ final class IndexChoice {
         .count();
   }
 
-  static Reach reach(Table table, IndexPath path) {
+  static Reach reach(IndexPath path) {
     if (path.isWhole() && path.index().isUnique()) {
-      return path.index().equals(table.primary()) ? Reach.KEY : Reach.UNIQUE;
+      return path.index().isKey() ? Reach.KEY : Reach.UNIQUE;
     }
     boolean hasPrefix = path.index().isKey() ? !path.isSpread() : selectiveEqualities(path) > 0;
     return hasPrefix ? Reach.INDEX_PREFIX : Reach.RANGE;

@@ -47,8 +47,7 @@ final class IndexOrder {
   private static boolean staysInHomes(TableScan scan, IndexPath other) {
     return !scan.isConfined()
         || scan.namesHomes(other)
-        || Stream.concat(scan.path().stream(), scan.trials().stream())
-            .anyMatch(path -> path.index().equals(other.index()));
+        || scan.allPaths().anyMatch(path -> path.index().equals(other.index()));
   }
 
   /** The keys with equalities have one value in each range, so they fit anywhere in the order. */

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.optimize;
 
+import com.google.common.base.Suppliers;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.IndexPath;
 import dev.isochrone.sql.operator.IndexPath.Equality;
@@ -18,6 +19,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Finds what the conditions of a scan say about each index of its table. */
 final class IndexPaths {
@@ -26,18 +29,28 @@ final class IndexPaths {
   private final Predicate<Scalar> isUsable;
   private final List<Comparison> comparisons;
 
+  /** For each condition, the comparisons of each of its alternatives. */
+  private final Supplier<List<List<List<Comparison>>>> byAlternative;
+
   /** Uses only the comparisons with values that pass a test. */
   IndexPaths(TableScan scan, List<Scalar> conditions, Predicate<Scalar> isUsable) {
     this.scan = scan;
     this.conditions = conditions;
     this.isUsable = isUsable;
     this.comparisons = comparisons(conditions);
+    this.byAlternative =
+        Suppliers.memoize(
+            () ->
+                conditions.stream()
+                    .map(each -> alternatives(each).stream().map(this::comparisons).toList())
+                    .toList());
   }
 
   /** Empty if the index may lack some of the rows, or the home of its entries is unknown. */
   Optional<IndexPath> of(Index index) {
     if (index.isPartial()
-        && !Implication.holds(conditions, IndexScalars.predicate(index, scan.outputs()))) {
+        && !Implication.holds(
+            conditions, Simplifier.conditions(IndexScalars.predicate(index, scan.outputs())))) {
       return Optional.empty();
     }
     List<Scalar> keys = IndexScalars.keys(index, scan.outputs());
@@ -80,6 +93,7 @@ final class IndexPaths {
     return all.stream()
         .flatMap(condition -> Comparison.impliedBy(condition, scan.outputs()))
         .filter(found -> isUsable.test(found.other()))
+        .flatMap(found -> Stream.concat(Stream.of(found), TimeBounds.impliedBy(found)))
         .toList();
   }
 
@@ -104,9 +118,8 @@ final class IndexPaths {
     }
     Scalar first = keys.get(0);
     List<PathBound> bounds = new ArrayList<>();
-    for (Scalar condition : conditions) {
-      List<Alternative> each =
-          alternatives(condition).stream().map(all -> bound(comparisons(all), keys, side)).toList();
+    for (List<List<Comparison>> condition : byAlternative.get()) {
+      List<Alternative> each = condition.stream().map(all -> bound(all, keys, side)).toList();
       if (each.stream().noneMatch(bound -> bound.values().isEmpty())) {
         bounds.add(new PathBound(each));
       }
@@ -144,9 +157,9 @@ final class IndexPaths {
    * A condition as an {@code OR} of lists of conditions. Parts with many alternatives stay whole.
    */
   static List<List<Scalar>> alternatives(Scalar condition) {
-    boolean isOr = Comparison.is(Form.OR, condition);
+    boolean isOr = Form.OR.isOf(condition);
     List<List<Scalar>> whole = List.of(List.of(condition));
-    if (!isOr && !Comparison.is(Form.AND, condition)) {
+    if (!isOr && !Form.AND.isOf(condition)) {
       return whole;
     }
     List<List<Scalar>> all = isOr ? List.of() : List.of(List.of());

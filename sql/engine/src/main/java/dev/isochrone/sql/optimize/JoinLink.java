@@ -49,7 +49,8 @@ enum JoinLink {
     List<ValueSlot> own = input.outputs();
     List<Scalar> joining =
         conditions.stream().filter(each -> Scalars.readsAny(each, joined)).toList();
-    if (joining.stream().anyMatch(each -> isKey(each, own))
+    if (joining.stream()
+            .anyMatch(each -> isKey(each, own) || JoinConditions.isInOuterArray(each, own))
         || isOneRow(input, conditions, indexes)) {
       return DIRECT;
     }

@@ -183,7 +183,7 @@ final class JoinOrder {
     return node instanceof TableScan scan
         ? indexes
             .choose(scan, own)
-            .map(path -> Comparators.max(plain, IndexChoice.reach(scan.table(), path)))
+            .map(path -> Comparators.max(plain, IndexChoice.reach(path)))
             .orElse(plain)
         : plain;
   }

@@ -13,7 +13,6 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
-import dev.isochrone.sql.store.Store;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -154,7 +153,7 @@ final class JoinSearch {
       return estimates.rows(input) * Costs.HASHED_ROW;
     }
     double whole = estimates.rows(scan) * Costs.ROW;
-    return roundTrip(scan)
+    return estimates.requestCost(scan.table())
         + (indexes.choose(scan, local).isPresent() ? Math.min(whole, filtered * Costs.KEY) : whole);
   }
 
@@ -170,13 +169,8 @@ final class JoinSearch {
             && Colocation.of(first).holdsFor(new KeyLookup(scan, usable, plain), context.store());
     return isColocated
         ? outer * Costs.COLOCATED_KEY + found
-        : outer * Costs.KEY + found * Costs.HASHED_ROW + Math.ceil(outer / 1_000) * roundTrip(scan);
-  }
-
-  private double roundTrip(TableScan scan) {
-    Store store = context.store();
-    return store.homes(scan.table().spec(), Optional.empty()).equals(Set.of(store.region()))
-        ? Costs.REQUEST
-        : Costs.ROUND_TRIP;
+        : outer * Costs.KEY
+            + found * Costs.HASHED_ROW
+            + Math.ceil(outer / 1_000) * estimates.requestCost(scan.table());
   }
 }

@@ -19,6 +19,7 @@ import dev.isochrone.sql.operator.Sort;
 import dev.isochrone.sql.operator.SortKey;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Costs;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
@@ -37,9 +38,6 @@ import java.util.function.Function;
 record Shortcuts(IndexChoice indexes, Estimates estimates) {
   /** Each shortcut doubles its part of a plan, and shortcuts can nest. */
   private static final int NODES_MAX = 200;
-
-  /** Below this, one lookup for many outer rows beats an ordered read for each. */
-  private static final double PARTNERS_MIN = 100;
 
   /**
    * Adds a shortcut to the sort below a planned limit.
@@ -160,7 +158,7 @@ record Shortcuts(IndexChoice indexes, Estimates estimates) {
           : ordered(join.left(), keys, skipsNulls).map(join::withFirstInput);
     } else if (node instanceof KeyLookup lookup) {
       return scan(lookup.scan(), lookup.conditions(), keys, skipsNulls)
-          .filter(any -> estimates.rows(lookup) >= PARTNERS_MIN);
+          .filter(any -> isWorthARequest(estimates.rows(lookup), lookup.scan()));
     }
     List<Scalar> conditions = new ArrayList<>();
     Node bottom = node;
@@ -169,12 +167,18 @@ record Shortcuts(IndexChoice indexes, Estimates estimates) {
       bottom = bottom.inputs().get(0);
     }
     if (bottom instanceof TableScan scan) {
-      return scan(scan, conditions, keys, skipsNulls);
+      return scan(scan, conditions, keys, skipsNulls)
+          .filter(any -> !hashes(node) || isWorthARequest(estimates.rows(scan), scan));
     }
     return (node instanceof Filter filter
             && JoinConditions.of(filter.scalars(), filter.outputs()).keys().isEmpty())
         ? ordered(filter.input(), keys, skipsNulls).map(filter::withInput)
         : Optional.empty();
+  }
+
+  /** Whether a request for each outer row beats passing so many rows that were read in bulk. */
+  private boolean isWorthARequest(double rows, TableScan scan) {
+    return rows * Costs.ROW >= estimates.requestCost(scan.table());
   }
 
   /** Whether a node only tests the conditions that read no row. */

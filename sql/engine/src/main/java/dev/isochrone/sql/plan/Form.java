@@ -34,6 +34,11 @@ public enum Form {
     return new Scalar.Special(type, this, operands);
   }
 
+  /** Whether a scalar has this form. */
+  public boolean isOf(Scalar scalar) {
+    return scalar instanceof Scalar.Special special && special.form() == this;
+  }
+
   /** A form whose result is a boolean. */
   public Scalar test(Scalar... operands) {
     return of(Types.BOOL, List.of(operands));

@@ -43,7 +43,7 @@ public final class Implication {
   private record Test(Scalar subject, Set<Integer> signs, int side, Object constant) {
     static Optional<Test> of(Scalar condition) {
       if (!(condition instanceof Scalar.Call call) || !SIGNS.containsKey(call.routine().name())) {
-        boolean isNegated = is(condition, Form.NOT);
+        boolean isNegated = Form.NOT.isOf(condition);
         return Optional.of(
             new Test(
                 isNegated ? condition.operands().get(0) : condition, Set.of(0), 1, !isNegated));
@@ -86,16 +86,16 @@ public final class Implication {
     }
     Scalar known = expanded(condition);
     Scalar wanted = expanded(predicate);
-    if (is(wanted, Form.AND)) {
+    if (Form.AND.isOf(wanted)) {
       return wanted.operands().stream().allMatch(part -> implies(known, part));
-    } else if (is(known, Form.OR)) {
+    } else if (Form.OR.isOf(known)) {
       return known.operands().stream().allMatch(part -> implies(part, wanted));
-    } else if (is(wanted, Form.OR)
+    } else if (Form.OR.isOf(wanted)
         && wanted.operands().stream().anyMatch(part -> implies(known, part))) {
       return true;
-    } else if (is(known, Form.AND)) {
+    } else if (Form.AND.isOf(known)) {
       return known.operands().stream().anyMatch(part -> implies(part, wanted));
-    } else if (is(wanted, Form.IS_NOT_NULL)) {
+    } else if (Form.IS_NOT_NULL.isOf(wanted)) {
       Scalar value = wanted.operands().get(0);
       Scalar needed =
           (known instanceof Quantified any && !any.isAll() && any.operator().isStrict())
@@ -127,7 +127,7 @@ public final class Implication {
   private static boolean isNullWith(Scalar scalar, Scalar value) {
     boolean isStrict =
         scalar instanceof Scalar.Conversion
-            || is(scalar, Form.NOT)
+            || Form.NOT.isOf(scalar)
             || (scalar instanceof Scalar.Call call && call.routine().isStrict());
     return scalar.equals(value)
         || (isStrict && scalar.operands().stream().anyMatch(operand -> isNullWith(operand, value)));
@@ -150,12 +150,8 @@ public final class Implication {
 
   private static boolean isLiteral(Scalar part) {
     return part instanceof Scalar.Constant
-        || is(part, Form.ARRAY)
+        || Form.ARRAY.isOf(part)
         || (part instanceof Scalar.Conversion cast
             && Immutability.isImmutable(cast.operand().type(), cast.type()));
-  }
-
-  private static boolean is(Scalar scalar, Form form) {
-    return scalar instanceof Scalar.Special special && special.form() == form;
   }
 }

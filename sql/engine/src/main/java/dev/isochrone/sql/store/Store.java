@@ -37,6 +37,11 @@ public interface Store {
     return false;
   }
 
+  /** Whether each entry of an index has the home of its row. A move of rows ends that. */
+  default boolean sharesHomes(TableSpec index, TableSpec table) {
+    return true;
+  }
+
   /** Whether this region encrypts its disks. */
   default boolean isEncrypted() {
     return false;

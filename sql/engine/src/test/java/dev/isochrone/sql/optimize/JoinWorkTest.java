@@ -65,6 +65,10 @@ class JoinWorkTest {
 1000 | t a WHERE k IN (SELECT k FROM t b WHERE b.tenant = a.tenant)
 500 | t a WHERE EXISTS (SELECT FROM t b JOIN t c ON c.k = b.k WHERE b.k + c.k = a.k)
 1000 | t a WHERE EXISTS (SELECT FROM t b JOIN t c ON c.id = b.k WHERE b.tenant = a.tenant AND c.k = a.k)
+1000 | t a JOIN t b ON nullif(b.k, 900) IS NOT DISTINCT FROM nullif(a.k, 900)
+1000 | t a JOIN t b ON (b.tenant, b.k * 1.0) IS NOT DISTINCT FROM (a.tenant, a.k)
+1999 | t b JOIN t a ON b.k = ANY (ARRAY[a.k, a.k, NULL, a.k + 1])
+1000 | t a JOIN t b ON b.tenant = a.tenant AND b.k IN (a.k, a.k + 1)
 1000 | t a, LATERAL (SELECT DISTINCT k FROM t WHERE tenant = a.tenant) b WHERE b.k = a.k
 """)
   void join_withAnEquality_isLinearWhateverTheSampleSays(String count, String from) {
@@ -80,6 +84,16 @@ class JoinWorkTest {
           .as("estimates times %s:%n%s", error, plan)
           .isBetween(1L * ROWS, 64L * ROWS);
     }
+  }
+
+  @Test
+  void join_keyThatFailsOnlyForRejectedRows_succeeds() {
+    assertThat(
+            session.run(
+                """
+    SELECT count(b.id) FROM generate_series(1, 9) a
+      LEFT JOIN t b ON b.tenant = a % 2 AND b.k = a AND 0 / (b.k - 500) = a - a"""))
+        .containsExactly("9");
   }
 
   @Test

@@ -90,6 +90,7 @@ public final class MemoryStore implements Store {
   final AtomicLong rowsRead = new AtomicLong();
   volatile boolean canScanInOrder = true;
   private volatile boolean canReadAllHomes = true;
+  private volatile boolean hasMovedRows;
   private volatile Runnable interleaved = () -> {};
 
   /** A cluster of the regions eu-west, which has this node, and us-east. */
@@ -236,6 +237,15 @@ public final class MemoryStore implements Store {
   @Override
   public boolean canRead(TableSpec table) {
     return canReadAllHomes;
+  }
+
+  @Override
+  public boolean sharesHomes(TableSpec index, TableSpec table) {
+    return !hasMovedRows;
+  }
+
+  public void setHasMovedRows(boolean has) {
+    hasMovedRows = has;
   }
 
   public void setCanReadAllHomes(boolean can) {

@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
@@ -115,6 +116,34 @@ Round trips between regions: 0, and 1 for each batch of rows""");
         .doesNotContain("everywhere");
     assertThat(run("EXPLAIN SELECT id FROM visits WHERE region = 'us-east' AND at IS NULL"))
         .doesNotContain("everywhere");
+  }
+
+  @Test
+  void explain_movedRowsAndRightsToSomeHomes_triesNoIndex() throws SQLException {
+    run(
+        "CREATE TABLE visits (region text, id int, at int, PRIMARY KEY (region, id)) WITH (home_column = 'region')");
+    run("CREATE INDEX by_home ON visits (region, at)");
+    String query = "EXPLAIN SELECT max(at) FROM visits WHERE region = 'eu-west' AND at < 5";
+    store.setCanReadAllHomes(false);
+    assertThat(run(query)).contains("by_home");
+
+    store.setHasMovedRows(true);
+
+    assertThat(run(query)).doesNotContain("by_home");
+  }
+
+  @Test
+  void explain_firstRowOfAnotherRegionForEachRow_readsInBulk() throws SQLException {
+    run("INSERT INTO orders SELECT g, 1, 1 FROM generate_series(1, 200) g");
+
+    for (String condition : List.of("total = c.id", "id < c.id")) {
+      assertThat(
+              run(
+                  "EXPLAIN SELECT (SELECT max(id) FROM orders WHERE "
+                      + condition
+                      + ") FROM customers c"))
+          .doesNotEndWith("for each row");
+    }
   }
 
   @Test

@@ -37,6 +37,15 @@ class RowsReadTest {
         INSERT INTO account SELECT g, 'a' || g FROM generate_series(0, 2) g;
         INSERT INTO event SELECT g, g % 3, nullif(g / 4, 9), CASE WHEN g > 3 THEN 'u' || g + 10000 END, g % 400 = 0, g / 2 - 3, 'n' || g FROM generate_series(1, ROWS) g;
         INSERT INTO pair SELECT 'k' || g % 2, md5(g::text)::uuid FROM generate_series(1, ROWS) g;
+        CREATE TABLE visit (region text, id int, at timestamp(3), day date, PRIMARY KEY (region, id)) WITH (home_column = 'region', partition_key = 'region, id');
+        CREATE INDEX ON visit (region, at);
+        CREATE INDEX ON visit (day);
+        CREATE INDEX ON visit (at) WHERE NOT (id % 500 > 0 AND day IS NOT NULL);
+        INSERT INTO visit SELECT 'eu-west', g, timestamp '2024-03-25' + g * interval '20 min', date '2024-01-01' + g FROM generate_series(1, ROWS) g;
+        CREATE TABLE line (doc int, n int, at int, PRIMARY KEY (doc, n));
+        CREATE INDEX ON line (doc, at);
+        INSERT INTO line SELECT g / 10, g, g FROM generate_series(1, 200) g;
+        SET TIME ZONE 'Europe/Berlin';
         PREPARE page(int, int, int, int, int) AS SELECT id FROM event WHERE account > $1 OR (account = $2 AND at > $3) ORDER BY account, at, id LIMIT $4 OFFSET $5;
         PREPARE search(varchar) AS SELECT count(*) FROM event WHERE mail LIKE $1;
         """
@@ -83,6 +92,10 @@ class RowsReadTest {
         "SELECT b FROM pair ORDER BY a DESC, b DESC LIMIT 2",
         "SELECT b FROM pair WHERE (a, b) > ('k0', 'ffffffff-ffff-ffff-ffff-ffffffffffff') ORDER BY a, b LIMIT 2",
         "SELECT b FROM pair WHERE a = 'k1' AND b <= md5('1')::uuid ORDER BY b DESC LIMIT 2",
+        "SELECT count(*) FROM visit WHERE NOT (id % 500 > 0 AND day IS NOT NULL)",
+        "SELECT count(*) FROM visit WHERE region = 'eu-west' AND at = timestamptz '2024-03-31 01:20Z'",
+        "SELECT count(*) FROM visit WHERE region = 'eu-west' AND at > timestamptz 'infinity'",
+        "SELECT count(*) FROM visit WHERE day > timestamp '2024-02-01 12:00' AND day < timestamptz '2024-02-04 23:30Z'",
         "EXECUTE page(1, 1, 20, 2, 1)",
         "EXECUTE page(2, 1, NULL, 2, NULL)",
         "EXECUTE search('u1012%')",
@@ -105,6 +118,30 @@ class RowsReadTest {
       })
   void query_thatPassesMostRows_soonScans(String query) {
     assertThat(rowsRead(query)).isBetween((long) ROWS, ROWS + Costs.FEW_KEYS + 1L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT count(*) FROM event WHERE is_open = true AND at > 0",
+        "SELECT count(*) FROM event WHERE id BETWEEN 1 AND 9999 AND at > 372",
+        "SELECT id FROM event WHERE is_open AND at > 0 ORDER BY at LIMIT 5",
+        "SELECT count(day) FROM visit WHERE region = 'eu-west' AND id < 5"
+      })
+  void query_whoseFirstIndexHasMostRows_triesTheNext(String query) {
+    assertThat(rowsRead(query)).isLessThan(400);
+  }
+
+  @Test
+  void query_ofACopyByAPrefixOfKeyAndIndex_followsTheKey() {
+    session.run("SET isochrone.consistency = 'snapshot'");
+    try {
+      long before = store.rowsRead();
+      assertThat(session.run("SELECT n FROM line WHERE doc = 1 AND at > 18")).containsExactly("19");
+      assertThat(store.rowsRead() - before).isEqualTo(10);
+    } finally {
+      session.run("RESET isochrone.consistency");
+    }
   }
 
   @Test

@@ -168,6 +168,11 @@ final class NodeStore implements Store {
   }
 
   @Override
+  public boolean sharesHomes(TableSpec index, TableSpec table) {
+    return grants.sharesHomes(index, table);
+  }
+
+  @Override
   public boolean hasCopy(TableSpec table) {
     return context.hasCopy(table);
   }

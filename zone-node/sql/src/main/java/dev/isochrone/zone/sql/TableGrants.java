@@ -186,7 +186,7 @@ record TableGrants(
         });
   }
 
-  private boolean sharesHomes(TableSpec index, TableSpec table) {
+  boolean sharesHomes(TableSpec index, TableSpec table) {
     Set<Integer> moved = context.directory().overrides().byTable().keySet();
     return index.placement().rule().equals(table.placement().rule())
         && !index.placement().rule().columns().isEmpty()
