@@ -147,6 +147,11 @@ final class Cluster implements AutoCloseable {
     return HlcTimestamp.endOf(millis);
   }
 
+  /** The same after a {@link #pause}. */
+  HlcTimestamp present() {
+    return HlcTimestamp.endOf(now().millis() + overrides.skippedMillis.get());
+  }
+
   Sql connectSql(Region region) throws SQLException {
     Sql sql = Sql.connect(servers.sqlAddress(node(region).id()), "user=postgres");
     sql.run("SET TIME ZONE 'UTC'");

@@ -198,6 +198,16 @@ class NamedLocksTest {
   }
 
   @Test
+  void delete_byKey_waitsOnlyForACommittedRowThatItWants() throws SQLException {
+    a.run("BEGIN; SELECT FROM t FOR UPDATE; INSERT INTO t VALUES (2)");
+    b.run("SET lock_timeout = 1");
+
+    assertThat(List.of("id = 2", "id = 1 AND id % 2 = 0", "id = 1"))
+        .extracting(where -> b.state("DELETE FROM t WHERE " + where))
+        .containsExactly(DONE, DONE, BUSY);
+  }
+
+  @Test
   void grpcWriter_holdsTheTable_andWaitsForIt() throws Exception {
     try (IsochroneClient client = cluster.connect(Cluster.US);
         Transaction writer = client.begin()) {
@@ -214,6 +224,50 @@ class NamedLocksTest {
       a.run("COMMIT");
       assertThat(put.get()).isNotNull();
     }
+  }
+
+  @Test
+  void holder_isPassedByAWrite_losesItsConnection_andTheWriteStays() throws SQLException {
+    a.run("CREATE TABLE passed (id int PRIMARY KEY)", "INSERT INTO passed VALUES (1)");
+    String undrop = "table undrop passed --as-of " + cluster.present();
+    a.run("DELETE FROM passed", "BEGIN; LOCK passed; INSERT INTO t SELECT id + 1 FROM passed");
+    cluster.run(Cluster.EU, undrop, any -> {}).requireDone();
+    a.run("TRUNCATE passed");
+
+    assertThat(a.state("COMMIT")).isEqualTo("57P01");
+    assertThat(a.connection().isValid(60)).isFalse();
+    assertThat(b.rows("TABLE passed")).containsExactly("1");
+  }
+
+  @Test
+  @Tag("full")
+  void holder_throughExpiryASplitAndItsOwnDdl_commits() throws Exception {
+    a.run(
+        "CREATE TABLE brief (id int PRIMARY KEY)",
+        "CREATE TABLE kept (id serial PRIMARY KEY, n int)",
+        "CREATE TABLE gone (id int)",
+        "INSERT INTO kept (n) SELECT generate_series(1, 50)");
+    cluster.run(Cluster.EU, "table alter brief --ttl 3s", any -> {}).requireDone();
+    a.run("INSERT INTO brief VALUES (1)", "BEGIN; LOCK brief, kept, gone");
+    Cluster.patiently().until(() -> a.rows("TABLE brief").isEmpty());
+    cluster.split(Cluster.EU);
+    a.run(
+        "CREATE UNIQUE INDEX ON kept (n)", "ALTER TABLE kept ALTER n TYPE text", "DROP TABLE gone");
+
+    assertThat(a.state("INSERT INTO kept (n) VALUES ('x'); COMMIT")).isEqualTo(DONE);
+  }
+
+  @Test
+  @Tag("full")
+  void writer_couldNotVisitTheHome_failsToCommitOnce() throws Exception {
+    a.run("CREATE TABLE far (id int PRIMARY KEY)");
+    cluster.kill(Cluster.EU);
+    b.run("BEGIN; LOCK far IN ROW EXCLUSIVE MODE");
+    cluster.restart(Cluster.EU);
+    b.run("INSERT INTO far VALUES (1)");
+
+    assertThat(b.state("COMMIT")).isEqualTo("40001");
+    b.run("BEGIN; INSERT INTO far VALUES (1); COMMIT");
   }
 
   @Test

@@ -65,11 +65,19 @@ public record Lock(
             .filter(KeyValues::fits)
             .map(
                 key ->
-                    locker(run).lockUnread(key, mode, onLocked, row -> meetsConditions(row, run)))
+                    locker(run)
+                        .lockUnread(
+                            key, mode, onLocked, row -> meetsConditions(row, run), hasOnlyKey()))
             .orElse(List.of());
     return one.isEmpty()
         ? readAndLock(run)
         : Cursors.over(one.get(0).stream().iterator(), scan.outputs(), run);
+  }
+
+  /** Whether the locking get has no condition besides its key. */
+  private boolean hasOnlyKey() {
+    return ((Filter) input).scalars().size()
+        == lockingGet().orElseThrow().path().orElseThrow().equalities().size();
   }
 
   private boolean meetsConditions(@Nullable Object[] row, Execution run) {

@@ -68,12 +68,19 @@ public record RowLocker(StoreTransaction transaction, Table table) {
    * Locks the row with a key without reading it first, which saves a request. Empty if the caller
    * must read it after all, because it may be absent or unwanted.
    *
+   * @param isAnyWanted whether the key is the only condition, so that it can wait for an unread row
    * @return the result of {@link #lockFound} for that row
    */
   public List<Optional<@Nullable Object[]>> lockUnread(
-      Key key, RowLockMode mode, LockWait wait, Predicate<@Nullable Object[]> isWanted) {
+      Key key,
+      RowLockMode mode,
+      LockWait wait,
+      Predicate<@Nullable Object[]> isWanted,
+      boolean isAnyWanted) {
     boolean canUnlock = transaction.canUnlock(table.spec());
-    LockedRow locked = lock(List.of(key), mode, canUnlock ? LockWait.SKIP_LOCKED : wait).get(0);
+    LockWait first =
+        (isAnyWanted && wait == LockWait.WAIT) ? LockWait.WAIT_IF_PRESENT : LockWait.SKIP_LOCKED;
+    LockedRow locked = lock(List.of(key), mode, canUnlock ? first : wait).get(0);
     Optional<@Nullable Object[]> row = decode(key, locked).filter(isWanted);
     if (canUnlock ? row.isEmpty() : locked.isSkipped()) {
       giveBack(List.of(key), List.of(locked), any -> true);
@@ -165,9 +172,7 @@ public record RowLocker(StoreTransaction transaction, Table table) {
 
   private List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait wait) {
     List<LockedRow> rows =
-        keys.isEmpty()
-            ? List.of()
-            : transaction.lock(table.spec(), keys, mode, wait != LockWait.WAIT);
+        keys.isEmpty() ? List.of() : transaction.lock(table.spec(), keys, mode, wait);
     if (wait == LockWait.NOWAIT
         && rows.stream().anyMatch(row -> row.isSkipped() && row.document().isPresent())) {
       throw SqlState.LOCK_NOT_AVAILABLE.error(

@@ -13,6 +13,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.WriteConcern;
@@ -132,10 +133,10 @@ public interface StoreTransaction {
   /**
    * Locks rows, and returns them in the order of the keys. It may use a stronger mode.
    *
-   * @param skipsLocked whether it passes over the rows for which it would have to wait
+   * @param onLocked the rows for which it does not wait are skipped
    */
   default List<LockedRow> lock(
-      TableSpec table, List<Key> keys, RowLockMode mode, boolean skipsLocked) {
+      TableSpec table, List<Key> keys, RowLockMode mode, LockWait onLocked) {
     return Lists.transform(get(table, keys, Guard.LOCK), LockedRow::held);
   }
 

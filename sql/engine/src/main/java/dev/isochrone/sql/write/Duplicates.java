@@ -1,6 +1,7 @@
 package dev.isochrone.sql.write;
 
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.read.RowLocker;
@@ -132,7 +133,7 @@ record Duplicates(StoreTransaction transaction, Table table) {
   /** The newest version of a row, without waiting for its holder. */
   private Optional<@Nullable Object[]> peek(Key row) {
     return transaction
-        .lock(table.spec(), List.of(row), RowLockMode.NONE, /* skipsLocked= */ true)
+        .lock(table.spec(), List.of(row), RowLockMode.NONE, LockWait.SKIP_LOCKED)
         .get(0)
         .document()
         .map(document -> table.codec().decode(row, document));
@@ -143,9 +144,7 @@ record Duplicates(StoreTransaction transaction, Table table) {
   }
 
   private LockedRow lock(Value value, RowLockMode mode) {
-    return transaction
-        .lock(value.spec(), List.of(value.key()), mode, /* skipsLocked= */ false)
-        .get(0);
+    return transaction.lock(value.spec(), List.of(value.key()), mode, LockWait.WAIT).get(0);
   }
 
   private void unlock(Value value) {

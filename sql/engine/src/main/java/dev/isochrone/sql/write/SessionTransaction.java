@@ -13,6 +13,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.WriteConcern;
@@ -306,10 +307,10 @@ public final class SessionTransaction implements StoreTransaction {
 
   @Override
   public List<LockedRow> lock(
-      TableSpec table, List<Key> keys, RowLockMode mode, boolean skipsLocked) {
+      TableSpec table, List<Key> keys, RowLockMode mode, LockWait onLocked) {
     checkLocal(table, Lists.transform(keys, ScanRange::of));
     boolean unused = onRead(table, Guard.LOCK);
-    return inner.lock(table, keys, mode, skipsLocked);
+    return inner.lock(table, keys, mode, onLocked);
   }
 
   @Override

@@ -2,7 +2,6 @@ package dev.isochrone.zone.transaction;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
@@ -12,7 +11,6 @@ import dev.isochrone.model.table.Cut;
 import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.wire.failover.CutAnswer;
 import dev.isochrone.zone.gateway.Gateway;
-import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.transaction.coordinator.Coordinator;
@@ -23,8 +21,8 @@ import dev.isochrone.zone.transaction.participant.Participant;
 import dev.isochrone.zone.transaction.participant.SnapshotReads;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.NamedLocks;
 import dev.isochrone.zone.transaction.protocol.OpenTransaction;
-import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Step;
 import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
@@ -33,7 +31,6 @@ import dev.isochrone.zone.transaction.recovery.Recovery;
 import dev.isochrone.zone.transaction.recovery.Verdicts;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
@@ -55,7 +52,7 @@ public final class Transactions {
   private final Cuts cuts;
   private final LockRecovery lockRecovery;
   private volatile @Nullable FragmentServer fragments;
-  private volatile Optional<NamedLocks> namedLocks = Optional.empty();
+  private volatile NamedLocks namedLocks = NamedLocks.NONE;
 
   /**
    * Starts no threads.
@@ -74,7 +71,8 @@ public final class Transactions {
     this.homes = new Homes(self, gateway);
     this.calls = new Calls(self, gateway, replicas, environment, this::answer);
     this.reads = new SnapshotReads(homes, replicas, environment);
-    this.lockRecovery = new LockRecovery(calls, self, replicas, gateway.writes().locks());
+    this.lockRecovery =
+        new LockRecovery(calls, self, replicas, gateway.writes().locks(), () -> namedLocks);
     this.participant = new Participant(homes, replicas, environment, lockRecovery);
     this.recovery = new Recovery(calls, self, replicas, gateway.writes().locks());
     this.cuts = new Cuts(homes, replicas, new Verdicts(calls), environment);
@@ -88,7 +86,7 @@ public final class Transactions {
 
   /** Call it before the node's ports open. */
   public void respect(NamedLocks locks) {
-    namedLocks = Optional.of(locks);
+    namedLocks = locks;
   }
 
   /** Creates the server of fragments. Call it before the node's ports open. */
@@ -123,33 +121,15 @@ public final class Transactions {
     } else if (call instanceof Call.Cancel cancel) {
       return requireNonNull(fragments).cancel(partition, cancel.id());
     }
-    return isFenced(call)
-        ? Step.refused(Refusals.SKIPPED)
-        : participant.serve(partition, call, deadline);
+    return participant.serve(partition, call, deadline);
   }
 
   /** In the search for deadlocks, a connection waits for its own transactions. */
   private Reply status(TransactionId id) {
     Reply reply = coordinator.status(id);
     return reply instanceof Reply.Unknown
-        ? namedLocks
-            .flatMap(locks -> locks.transactionsOf(id))
-            .<Reply>map(Reply.Waiting::new)
-            .orElse(reply)
+        ? namedLocks.transactionsOf(id).<Reply>map(Reply.Waiting::new).orElse(reply)
         : reply;
-  }
-
-  private boolean isFenced(Call call) {
-    return (call instanceof Call.Write write && isFenced(write.id(), write.command().mutations()))
-        || (call instanceof Call.Prepare prepare
-            && isFenced(prepare.owner(), prepare.command().mutations()));
-  }
-
-  private boolean isFenced(TransactionId writer, List<Mutation> rows) {
-    NamedLocks locks = namedLocks.orElse(null);
-    return locks != null
-        && Iterables.any(
-            rows, row -> !row.isCheck() && locks.isFenced(writer, row.key().tableId()));
   }
 
   /**

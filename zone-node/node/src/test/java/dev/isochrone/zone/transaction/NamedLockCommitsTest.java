@@ -7,10 +7,12 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.transaction.coordinator.TableWatch;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.NamedLocks;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -43,12 +45,45 @@ class NamedLockCommitsTest extends BankFixture {
       Transaction locker = banks.eu.begin();
       done(get(locker, true, ann));
       done(commit(locker));
-      assertThat(done(watch.isWritten(homes, /* countsGaps= */ true, banks.deadline()).future()))
+      assertThat(done(watch.isWritten(homes, /* hasSkipped= */ true, banks.deadline()).future()))
           .isFalse();
 
       done(commit(transfer(banks.eu, ann, to)));
-      assertThat(done(watch.isWritten(homes, /* countsGaps= */ false, banks.deadline()).future()))
+      assertThat(done(watch.isWritten(homes, /* hasSkipped= */ false, banks.deadline()).future()))
           .isTrue();
+    }
+  }
+
+  @Test
+  void commit_afterTheHoldersLastQuestion_isRefusedByALeaderThatHadMissedTheLock() {
+    int table = banks.directory.table(TwoBanks.ACCOUNTS).orElseThrow().id();
+    Set<Origin> homes = Set.of(banks.eu.region.origin());
+    done(commit(transfer(banks.eu, ann, bob)));
+    Transaction late = transfer(banks.eu, ann, amy);
+    banks.eu.transactions.respect(new MissedFence());
+    TableWatch watch =
+        done(
+            TableWatch.begin(banks.asia.transactions.coordinator(), table, homes, banks.deadline())
+                .future());
+
+    assertThat(done(watch.isWritten(homes, /* hasSkipped= */ true, banks.deadline()).future()))
+        .isFalse();
+
+    assertThat(codeOf(commit(late))).isEqualTo(RefusalCode.TRANSACTION_CONFLICT);
+  }
+
+  private static final class MissedFence implements NamedLocks {
+    private boolean isCollected;
+
+    @Override
+    public CompletableFuture<Boolean> collectFences() {
+      isCollected = true;
+      return CompletableFuture.completedFuture(true);
+    }
+
+    @Override
+    public boolean isFenced(TransactionId writer, int tableId) {
+      return isCollected;
     }
   }
 
@@ -56,10 +91,6 @@ class NamedLockCommitsTest extends BankFixture {
   void commit_ofASkippedGateway_isRefusedByTheLeaders() {
     banks.eu.transactions.respect(
         new NamedLocks() {
-          @Override
-          public Optional<List<TransactionId>> transactionsOf(TransactionId owner) {
-            return Optional.empty();
-          }
 
           @Override
           public boolean isFenced(TransactionId writer, int tableId) {

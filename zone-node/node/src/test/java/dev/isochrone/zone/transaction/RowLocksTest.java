@@ -7,10 +7,12 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Placement;
+import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.transaction.coordinator.LockRequest;
 import dev.isochrone.zone.transaction.coordinator.LockedRows;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
@@ -47,6 +49,27 @@ class RowLocksTest extends BankFixture {
     put(older, bob, 11);
 
     List.of(older, younger, bystander).forEach(each -> done(commit(each)));
+  }
+
+  @Test
+  void lock_ifPresent_waitsForARowButNotForANewKey() {
+    String absent = banks.account(TwoRegions.EU, 0, 77);
+    Transaction holder = begin(banks.eu);
+    Transaction other = begin(banks.asia);
+    done(lock(holder, ann, RowLockMode.WRITE));
+    done(lock(holder, absent, RowLockMode.WRITE));
+
+    assertThat(done(lock(other, absent, RowLockMode.WRITE, LockWait.WAIT_IF_PRESENT)).skipped())
+        .hasSize(1);
+    var waiting = lock(other, ann, RowLockMode.WRITE, LockWait.WAIT_IF_PRESENT);
+    assertThat(waiting).isNotDone();
+    holder.rollBack();
+
+    assertThat(done(waiting).granted()).hasSize(1);
+    Transaction third = begin(banks.eu);
+    assertThat(done(lock(third, absent, RowLockMode.WRITE, LockWait.SKIP_LOCKED)).skipped())
+        .isEmpty();
+    List.of(other, third).forEach(Transaction::rollBack);
   }
 
   @Test
@@ -153,11 +176,16 @@ class RowLocksTest extends BankFixture {
 
   private CompletableFuture<Outcome<LockedRows>> lock(
       Transaction transaction, String account, RowLockMode mode) {
+    return lock(transaction, account, mode, LockWait.WAIT);
+  }
+
+  private CompletableFuture<Outcome<LockedRows>> lock(
+      Transaction transaction, String account, RowLockMode mode, LockWait onLocked) {
     return transaction
         .locking()
         .lock(
             List.of(place(account)),
-            new LockRequest(mode, /* skipsLocked= */ false, Duration.ZERO, banks::deadline));
+            new LockRequest(mode, onLocked, Duration.ZERO, banks::deadline));
   }
 
   private CompletableFuture<Outcome<Transaction.Committed>> tryCommit(Transaction transaction) {

@@ -6,11 +6,12 @@ import dev.isochrone.sql.store.LockName;
 import dev.isochrone.zone.sql.lock.Claims;
 import dev.isochrone.zone.sql.lock.LockEnvironment;
 import dev.isochrone.zone.sql.lock.LockKeeper;
-import dev.isochrone.zone.transaction.NamedLocks;
+import dev.isochrone.zone.transaction.protocol.NamedLocks;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
@@ -71,6 +72,11 @@ public final class GatewayLocks implements NamedLocks {
 
   Optional<OwnerLocks> find(TransactionId id) {
     return Optional.ofNullable(owners.get(id));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> collectFences() {
+    return claims.collectFences();
   }
 
   @Override

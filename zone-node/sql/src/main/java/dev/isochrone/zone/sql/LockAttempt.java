@@ -67,8 +67,8 @@ final class LockAttempt {
     do {
       round = ask(new Claim.Request(mode, since, /* isBid= */ true), BID_PATIENCE);
     } while (round.lease().isExpired());
-    if (round.vote().isFree()) {
-      var unused = waiter.await(claims.take(own, mode, round));
+    if (round.vote().isFree() && !waiter.await(claims.take(own, mode, round))) {
+      throw SqlErrors.of(NO_QUORUM);
     }
     return round.vote().isFree();
   }

@@ -5,7 +5,6 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.model.table.Ttl;
 import dev.isochrone.sql.store.LockName;
 import dev.isochrone.zone.sql.lock.Claim;
 import dev.isochrone.zone.sql.lock.OwnClaim;
@@ -28,15 +27,19 @@ final class LockedTables {
 
   /**
    * Lets this node learn the strong locks of a table, and their future holders learn of this node.
-   * If the homes are silent the statement goes on, because it may not need them.
+   * Returns false if the homes are silent.
    */
-  void visit(LockName name, Waiter waiter) {
+  boolean visit(LockName name, Waiter waiter) {
     Set<LockName> ready = context.locks().readyAt(context.directory().version());
-    if (!ready.contains(name)
-        && (!isTransactional(name)
-            || waiter.await(context.locks().claims().visit(name, homesOf(name))))) {
+    if (ready.contains(name)) {
+      return true;
+    }
+    boolean isReady =
+        !isTransactional(name) || waiter.await(context.locks().claims().visit(name, homesOf(name)));
+    if (isReady) {
       ready.add(name);
     }
+    return isReady;
   }
 
   /**
@@ -80,12 +83,8 @@ final class LockedTables {
             .contains(true);
   }
 
-  /** Expiry ignores table locks, so its tables are checked only if a node was skipped. */
   private Step<Boolean> isWritten(Claim claim, TableWatch watch, Waiter waiter) {
-    boolean hasSkipped = !claim.skipped().isEmpty();
-    return hasSkipped || is(claim.name(), table -> table.attributes().ttl().equals(Ttl.NONE))
-        ? watch.isWritten(originsOf(claim.name()), hasSkipped, waiter.deadline())
-        : Step.done(false);
+    return watch.isWritten(originsOf(claim.name()), !claim.skipped().isEmpty(), waiter.deadline());
   }
 
   /** Those that are not failed over. */

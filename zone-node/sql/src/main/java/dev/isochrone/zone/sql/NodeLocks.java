@@ -6,6 +6,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.request.WriteConcern;
@@ -112,8 +113,8 @@ final class NodeLocks {
   }
 
   /** Locks any number of rows, in parts that fit into an answer. */
-  List<LockedRows> lockParts(List<PlacedKey> keys, RowLockMode mode, boolean skipsLocked) {
-    LockRequest request = new LockRequest(mode, skipsLocked, timeout.get(), waiter::deadline);
+  List<LockedRows> lockParts(List<PlacedKey> keys, RowLockMode mode, LockWait onLocked) {
+    LockRequest request = new LockRequest(mode, onLocked, timeout.get(), waiter::deadline);
     return inParts(
         keys,
         some -> {
@@ -151,13 +152,13 @@ final class NodeLocks {
 
   /** Locks rows that the statement may have found in this view. */
   List<LockedRow> lock(
-      List<PlacedKey> keys, RowLockMode mode, boolean skipsLocked, Transaction.View view) {
+      List<PlacedKey> keys, RowLockMode mode, LockWait onLocked, Transaction.View view) {
     HlcTimestamp seenAt =
         skippedAt
             .min(view.snapshot().orElse(HlcTimestamp.MAX))
             .min(children.flatMap(Transaction.View::snapshot).orElse(HlcTimestamp.MAX));
     List<LockedRow> rows = new ArrayList<>(keys.size());
-    for (LockedRows part : lockParts(keys, mode, skipsLocked)) {
+    for (LockedRows part : lockParts(keys, mode, onLocked)) {
       skippedAt = part.skipped().isEmpty() ? skippedAt : skippedAt.min(part.at());
       for (Transaction.Row row : part.rows()) {
         StoredKey key = keys.get(rows.size()).stored();
@@ -184,7 +185,7 @@ final class NodeLocks {
         lockParts(
             parents.stream().filter(key -> locking.modeOf(key) != RowLockMode.KEY_WRITE).toList(),
             RowLockMode.KEY_WRITE,
-            /* skipsLocked= */ false);
+            LockWait.WAIT);
     searches.add(new Search(parents, table, hasOrphans));
     children = Optional.of(locking.searchChildren(parents, table));
     return Guard.CHILDREN;
@@ -254,8 +255,10 @@ final class NodeLocks {
 
   private void shareParents(boolean waits) {
     try {
-      var unused = lockParts(locking.needed(), RowLockMode.SHARE, /* skipsLocked= */ !waits);
-      unused = lockParts(locking.needed(), RowLockMode.KEY_SHARE, /* skipsLocked= */ false);
+      var unused =
+          lockParts(
+              locking.needed(), RowLockMode.SHARE, waits ? LockWait.WAIT : LockWait.SKIP_LOCKED);
+      unused = lockParts(locking.needed(), RowLockMode.KEY_SHARE, LockWait.WAIT);
     } catch (RefusedException e) {
       throw SqlErrors.of(e.refusal());
     }
@@ -264,7 +267,7 @@ final class NodeLocks {
   private boolean findsOrphans() {
     locking.forgetSearches();
     for (Search search : searches) {
-      var unused = lockParts(search.parents(), RowLockMode.KEY_WRITE, /* skipsLocked= */ false);
+      var unused = lockParts(search.parents(), RowLockMode.KEY_WRITE, LockWait.WAIT);
       if (findsOrphans(search)) {
         return true;
       }

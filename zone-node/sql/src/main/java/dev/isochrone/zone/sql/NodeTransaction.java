@@ -20,6 +20,7 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.SessionToken;
@@ -272,11 +273,11 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public List<LockedRow> lock(
-      TableSpec table, List<Key> keys, RowLockMode mode, boolean skipsLocked) {
+      TableSpec table, List<Key> keys, RowLockMode mode, LockWait onLocked) {
     if (isPlainWrite(table)) {
-      return StoreTransaction.super.lock(table, keys, mode, skipsLocked);
+      return StoreTransaction.super.lock(table, keys, mode, onLocked);
     } else if (!hasLockModes) {
-      return lockWithoutModes(table, keys, skipsLocked);
+      return lockWithoutModes(table, keys, onLocked);
     }
     RowLockMode taken = mode == RowLockMode.NONE && !isFlexible ? RowLockMode.WRITE : mode;
     grants.get(
@@ -285,11 +286,11 @@ final class NodeTransaction implements StoreTransaction {
         table,
         keys,
         LockedRow.held(Optional.empty()),
-        placed -> begun().locks().lock(placed, taken, skipsLocked, view(table, Guard.LOCK)));
+        placed -> begun().locks().lock(placed, taken, onLocked, view(table, Guard.LOCK)));
   }
 
-  private List<LockedRow> lockWithoutModes(TableSpec table, List<Key> keys, boolean skipsLocked) {
-    if (skipsLocked) {
+  private List<LockedRow> lockWithoutModes(TableSpec table, List<Key> keys, LockWait onLocked) {
+    if (onLocked.neverWaits()) {
       throw SqlException.notSupported("NOWAIT or SKIP LOCKED during an upgrade")
           .withHint("Run 'isochrone upgrade finalize'.");
     }
@@ -359,8 +360,7 @@ final class NodeTransaction implements StoreTransaction {
     if (guard == Guard.PRESENCE && hasLockModes && options.isReadCommitted()) {
       NodeLocks locks = begun().locks();
       List<LockedRow> rows =
-          locks.lock(
-              keys, RowLockMode.KEY_SHARE, /* skipsLocked= */ false, view(table, Guard.LOCK));
+          locks.lock(keys, RowLockMode.KEY_SHARE, LockWait.WAIT, view(table, Guard.LOCK));
       locks.unlock(
           IntStream.range(0, keys.size())
               .filter(i -> rows.get(i).isNew() && rows.get(i).document().isEmpty())
@@ -376,7 +376,7 @@ final class NodeTransaction implements StoreTransaction {
     Transaction transaction = begun().transaction();
     if (guard == Guard.LOCK || (guard == Guard.PRESENCE && hasLockModes)) {
       RowLockMode mode = guard == Guard.LOCK ? RowLockMode.WRITE : RowLockMode.KEY_SHARE;
-      return begun().locks().lockParts(keys, mode, /* skipsLocked= */ false).stream()
+      return begun().locks().lockParts(keys, mode, LockWait.WAIT).stream()
           .flatMap(part -> part.rows().stream())
           .toList();
     }

@@ -27,6 +27,7 @@ import dev.isochrone.zone.sql.lock.OwnClaim;
 import dev.isochrone.zone.sql.lock.WeakLocks;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.coordinator.Waits;
+import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,6 +62,11 @@ final class OwnerLocks implements StoreLocks {
   private final LockedTables tables;
   private final Waiter waiter;
   private final Map<LockName, OwnClaim> byName = new ConcurrentHashMap<>();
+
+  /**
+   * Locks of writers whose visits have failed, so that a strong request would not look for them.
+   */
+  private final Set<NamedLock> unannounced = ConcurrentHashMap.newKeySet();
 
   private final ConnectionTransactions transactions;
   private final TransactionId id;
@@ -121,7 +127,9 @@ final class OwnerLocks implements StoreLocks {
       if (lock.mode().isStrong()) {
         throw SqlException.notSupported("an advisory lock in a write through gRPC");
       }
-      return locks.acquireInPool(lock, patience, waiter.checkCancelled());
+      boolean isGranted = locks.acquireInPool(lock, patience, waiter.checkCancelled());
+      locks.guard(transaction);
+      return isGranted;
     };
   }
 
@@ -158,8 +166,11 @@ final class OwnerLocks implements StoreLocks {
     Waiter cancellable = new Waiter(waiter.ticker(), checkCancelled, waiter.usedNanos());
     if (FormatFeature.NAMED_LOCKS.isOn(context.node().formatLevel())) {
       awaitCollected(lock, cancellable);
-      if (lock.name().isTable()) {
-        tables.visit(lock.name(), cancellable);
+      // The statement goes on without a visit, because it may not need the homes.
+      if (lock.name().isTable()
+          && !tables.visit(lock.name(), cancellable)
+          && lock.mode() == LockMode.ROW_EXCLUSIVE) {
+        unannounced.add(lock);
       }
     } else if (lock.mode().isStrong()) {
       return true; // Only TRUNCATE comes here, and its commit validates what it has deleted.
@@ -248,6 +259,9 @@ final class OwnerLocks implements StoreLocks {
   @Override
   public void release(List<NamedLock> locks) {
     locks.forEach(weak::release);
+    if (!unannounced.isEmpty()) {
+      locks.forEach(unannounced::remove);
+    }
     if (byName.isEmpty()) {
       return;
     }
@@ -276,9 +290,11 @@ final class OwnerLocks implements StoreLocks {
     kept.keySet().forEach(tables::onReleased);
   }
 
-  /** Lets a commit fail if a lock is lost before its rows are prepared. */
+  /** Lets a commit fail if a lock is unannounced, or is lost before its rows are prepared. */
   void guard(Transaction transaction) {
-    if (Iterables.any(byName.values(), own -> own.get().holdsStrong())) {
+    if (!unannounced.isEmpty()) {
+      transaction.locking().requireLease(() -> Optional.of(Refusals.SKIPPED));
+    } else if (Iterables.any(byName.values(), own -> own.get().holdsStrong())) {
       transaction.locking().requireLease(this::findLoss);
     }
   }

@@ -111,7 +111,7 @@ final class Acquisition {
       replies.clear();
     }
     return locks
-        .acquire(batches.get(replies.size()), request.mode(), limit(patience), deadline)
+        .acquire(batches.get(replies.size()), request, limit(patience), deadline)
         .orElse(
             refusal -> {
               if (refusal.code() == RefusalCode.LOCKED) {
@@ -128,7 +128,7 @@ final class Acquisition {
   }
 
   private Duration limit(Duration patience) {
-    if (request.skipsLocked()) {
+    if (request.onLocked().neverWaits()) {
       return Duration.ZERO;
     }
     return request.timeout().isZero()

@@ -9,6 +9,7 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
@@ -119,7 +120,8 @@ final class HeldLocks {
   }
 
   /** Asks a leader once. Answers with {@link Reply.Locked} or {@link Reply.Waiting}. */
-  Step<Reply> acquire(Routes.Batch batch, RowLockMode mode, Duration patience, TimeLimit deadline) {
+  Step<Reply> acquire(
+      Routes.Batch batch, LockRequest request, Duration patience, TimeLimit deadline) {
     if (isReleased) {
       return Step.refused(Refusals.ENDED);
     }
@@ -128,7 +130,13 @@ final class HeldLocks {
     long collections = leaders.collections();
     Call call =
         calls.isOn(FormatFeature.LOCK_MODES)
-            ? new Call.Acquire(id, batch.keys(), mode, patience, leaders.isInDoubt())
+            ? new Call.Acquire(
+                id,
+                batch.keys(),
+                request.mode(),
+                patience,
+                request.onLocked() == LockWait.WAIT_IF_PRESENT,
+                leaders.isInDoubt())
             : new Call.Lock(id, batch.keys());
     return trips
         .send(batch.partition(), call, calls.attempt(deadline))
@@ -139,8 +147,9 @@ final class HeldLocks {
                     : reply)
         .then(
             reply ->
-                reply instanceof Reply.Locked locked && !note(batch, mode, locked, collections)
-                    ? acquire(batch, mode, patience, deadline)
+                reply instanceof Reply.Locked locked
+                        && !note(batch, request.mode(), locked, collections)
+                    ? acquire(batch, request, patience, deadline)
                     : Step.done(reply));
   }
 

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.transaction.coordinator;
 
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -8,16 +9,15 @@ import java.util.function.Supplier;
 /**
  * How a statement locks rows.
  *
- * @param skipsLocked whether it passes over the rows for which it would have to wait
+ * @param onLocked the rows for which it does not wait are skipped
  * @param timeout how long it waits for the rows of one call; zero for no limit
  * @param deadline gives the end of the next call, with its repetitions. An end that is near stops
  *     the wait
  */
 public record LockRequest(
-    RowLockMode mode, boolean skipsLocked, Duration timeout, Supplier<TimeLimit> deadline) {
+    RowLockMode mode, LockWait onLocked, Duration timeout, Supplier<TimeLimit> deadline) {
   /** A request that waits until the deadline for the right to write. */
   static LockRequest toWrite(TimeLimit deadline) {
-    return new LockRequest(
-        RowLockMode.WRITE, /* skipsLocked= */ false, Duration.ZERO, () -> deadline);
+    return new LockRequest(RowLockMode.WRITE, LockWait.WAIT, Duration.ZERO, () -> deadline);
   }
 }

@@ -33,7 +33,7 @@ public final class TableWatch {
   /** Begins after the commits that have prepared rows of the table. */
   public static Step<TableWatch> begin(
       Coordinator node, int tableId, Set<Origin> homes, TimeLimit deadline) {
-    return ask(node.calls(), new Call.LastWrite(tableId, /* countsGaps= */ false), homes, deadline)
+    return ask(node.calls(), new Call.LastWrite(tableId, /* hasSkipped= */ false), homes, deadline)
         .map(
             replies ->
                 new TableWatch(
@@ -43,10 +43,11 @@ public final class TableWatch {
   /**
    * Whether the table has been written since the begin.
    *
-   * @param countsGaps the answer if a leader can't tell, because of a restart, split or merge
+   * @param hasSkipped whether the lock has skipped a node. It is also the answer if a leader can't
+   *     tell, because of a restart, split or merge
    */
-  public Step<Boolean> isWritten(Set<Origin> homes, boolean countsGaps, TimeLimit deadline) {
-    return ask(calls, new Call.LastWrite(tableId, countsGaps), homes, deadline)
+  public Step<Boolean> isWritten(Set<Origin> homes, boolean hasSkipped, TimeLimit deadline) {
+    return ask(calls, new Call.LastWrite(tableId, hasSkipped), homes, deadline)
         .map(
             replies ->
                 replies.entrySet().stream()

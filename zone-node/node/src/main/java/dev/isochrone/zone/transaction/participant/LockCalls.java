@@ -20,6 +20,7 @@ import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Confirmed;
+import dev.isochrone.zone.transaction.protocol.NamedLocks;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Step;
@@ -54,6 +55,7 @@ record LockCalls(
             call.keys(),
             RowLockMode.WRITE,
             PATIENCE_WITHOUT_MODES,
+            /* skipsAbsent= */ false,
             /* needsLeader= */ false);
     return acquire(leader, write, deadline)
         .map(reply -> reply instanceof Reply.Locked locked ? locked.rows() : reply);
@@ -74,9 +76,22 @@ record LockCalls(
       return read(leader, call, locks.acquireFree(call.id(), call.keys(), call.mode()));
     }
     Optional<LockQueue.Turn> turn = locks.acquire(call.id(), call.keys(), call.mode());
+    if (turn.isPresent() && call.skipsAbsent() && !isKnownPresent(leader, turn.get().key())) {
+      locks.leave(call.id(), call.keys());
+      return read(leader, call, locks.acquireFree(call.id(), call.keys(), call.mode()));
+    }
     return turn.isPresent()
         ? await(leader, call, turn.get(), deadline)
         : read(leader, call, List.of());
+  }
+
+  private static boolean isKnownPresent(PartitionReplica leader, StoredKey key) {
+    return !leader.store().needsDisk(key)
+        && leader
+            .store()
+            .newest(key)
+            .filter(row -> !RecordCodec.isTombstone(row.record()))
+            .isPresent();
   }
 
   private Step<Reply> await(
@@ -180,9 +195,10 @@ record LockCalls(
         .map(any -> Refusals.CHECKED);
   }
 
-  static Step<Reply> lastWrite(PartitionReplica leader, Call.LastWrite call) {
+  Step<Reply> lastWrite(PartitionReplica leader, Call.LastWrite call) {
     StoredKeyRange table = StoredKeyRange.ofTable(call.tableId());
-    return Step.unless(leader.confirmLeadership(Consistency.STRONG))
+    return (call.hasSkipped() ? raiseFences(leader) : Step.OK)
+        .then(any -> Step.unless(leader.confirmLeadership(Consistency.STRONG)))
         .then(any -> Step.unless(leader.awaitDecided(leader.transactions().writing(table))))
         .map(
             any -> {
@@ -196,11 +212,16 @@ record LockCalls(
               HlcTimestamp possible = written.max(leader.arrivals().ofSlots());
               return new Reply.Rows(
                   possible.max(leader.metadata().time().last()),
-                  call.countsGaps() ? possible : written,
+                  call.hasSkipped() ? possible : written,
                   own,
                   List.of(),
                   Optional.empty());
             });
+  }
+
+  /** Afterwards, each write of a skipped node is either applied or will be refused. */
+  private Step<Step.Ok> raiseFences(PartitionReplica leader) {
+    return recovery.collectFences().then(any -> SnapshotReads.mark(leader, HlcTimestamp.MIN));
   }
 
   /** After its deadline, the owner may have asked for these locks again. */
@@ -214,12 +235,23 @@ record LockCalls(
 
   /** A commit does not wait for a lock: its reads would be outdated by then. */
   Step<Step.Ok> lockWrites(PartitionReplica leader, TransactionId owner, List<Mutation> mutations) {
+    return checkFences(leader, owner, mutations)
+        .then(any -> locks.tryAcquire(owner, mutations) ? Step.OK : Step.refused(HELD));
+  }
+
+  /** Refuses writes to a table whose lock has skipped their gateway. */
+  Step<Step.Ok> checkFences(
+      PartitionReplica leader, TransactionId owner, List<Mutation> mutations) {
     Step<Step.Ok> recovered = recovery.await(leader);
     if (!recovered.future().isDone()) {
       // The admission of the rows is outdated after the wait.
       return recovered.then(any -> Step.refused(Refusals.OTHER_DIRECTORY));
     }
-    return locks.tryAcquire(owner, mutations) ? Step.OK : Step.refused(HELD);
+    NamedLocks named = recovery.namedLocks();
+    return Iterables.any(
+            mutations, row -> !row.isCheck() && named.isFenced(owner, row.key().tableId()))
+        ? Step.refused(Refusals.SKIPPED)
+        : Step.OK;
   }
 
   private void admit(PartitionReplica leader, Collection<StoredKey> keys) throws RefusedException {

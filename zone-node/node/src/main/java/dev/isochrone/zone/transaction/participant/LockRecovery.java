@@ -16,6 +16,7 @@ import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.NamedLocks;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
@@ -29,10 +30,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Gives a new leader the locks that earlier leaders of its rows have granted. After an election, a
- * split or a merge, it collects them from the coordinators before it grants any.
+ * split or a merge, it collects them from the coordinators before it grants any. It also collects
+ * the fences of table locks.
  *
  * <p>It asks the nodes of its own region, and the <b>guests</b>: nodes of other regions that hold
  * locks here. A guest announces itself once a second. A node that does not answer loses its locks,
@@ -62,14 +66,25 @@ public final class LockRecovery {
   private final LocalNode self;
   private final LocalReplicas replicas;
   private final LockQueue locks;
+  private final Supplier<NamedLocks> namedLocks;
   private final Map<NodeId, Guest> guests = new ConcurrentSkipListMap<>();
   private final Map<Integer, Tenure> tenures = new ConcurrentHashMap<>();
 
-  public LockRecovery(Calls calls, LocalNode self, LocalReplicas replicas, LockQueue locks) {
+  public LockRecovery(
+      Calls calls,
+      LocalNode self,
+      LocalReplicas replicas,
+      LockQueue locks,
+      Supplier<NamedLocks> namedLocks) {
     this.calls = calls;
     this.self = self;
     this.replicas = replicas;
     this.locks = locks;
+    this.namedLocks = namedLocks;
+  }
+
+  NamedLocks namedLocks() {
+    return namedLocks.get();
   }
 
   public void onVisit(TransactionId guest) {
@@ -124,9 +139,21 @@ public final class LockRecovery {
   private Step<?> collect(List<SlotRange> slots) {
     Map<NodeId, Origin> nodes = new TreeMap<>(Maps.transformValues(guests, Guest::region));
     self.region().nodes().keySet().forEach(node -> nodes.put(node, calls.origin()));
-    return Step.all(
-        nodes.entrySet().stream()
-            .map(node -> collect(node.getValue(), node.getKey(), slots, Optional.empty())));
+    Step<?> fences =
+        calls.repeat(Refusals::isTransient, calls.in(REPEATS_MAX), this::collectFences);
+    Step<?> rows =
+        Step.all(
+            nodes.entrySet().stream()
+                .map(node -> collect(node.getValue(), node.getKey(), slots, Optional.empty())));
+    return Step.all(Stream.of(fences.then(any -> Step.OK), rows.then(any -> Step.OK)));
+  }
+
+  Step<Step.Ok> collectFences() {
+    return Step.unless(
+        namedLocks()
+            .collectFences()
+            .thenApply(
+                hasAll -> hasAll ? Optional.empty() : Optional.of(Refusals.OTHER_DIRECTORY)));
   }
 
   private Step<Step.Ok> collect(

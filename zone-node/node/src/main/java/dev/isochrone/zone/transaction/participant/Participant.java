@@ -94,7 +94,7 @@ public final class Participant {
     } else if (call instanceof Call.Weaken weaken) {
       return lockCalls.weaken(leader, weaken, deadline).map(any -> DONE);
     } else if (call instanceof Call.LastWrite last) {
-      return LockCalls.lastWrite(leader, last);
+      return lockCalls.lastWrite(leader, last);
     } else if (call instanceof Call.Unlock unlock) {
       locks.release(unlock.id());
       return Step.done(DONE);
@@ -120,7 +120,7 @@ public final class Participant {
     homes.admit(write.command().mutations(), leader);
     Step<?> locked =
         write.isRepeated()
-            ? Step.OK
+            ? lockCalls.checkFences(leader, write.id(), write.command().mutations())
             : lockCalls.lockWrites(leader, write.id(), write.command().mutations());
     // A failed condition would carry the row to the coordinator.
     return locked

@@ -160,16 +160,17 @@ public record SnapshotReads(
 
   /** A promise in the leader's memory would not bind the next leader. */
   private static Step<Step.Ok> close(PartitionReplica leader, HlcTimestamp at) {
-    return !at.isAfter(leader.metadata().time().closed())
-        ? Step.OK
-        : Participant.logged(leader.log(new TransactionCommand.Mark(), at))
-            .handle(
-                any -> Step.OK,
-                refusal ->
-                    Step.refused(
-                        refusal.kind() == RefusalKind.UNKNOWN
-                            ? Refusals.OTHER_DIRECTORY
-                            : refusal));
+    return at.isAfter(leader.metadata().time().closed()) ? mark(leader, at) : Step.OK;
+  }
+
+  /** Logs a command without effect, after this time and all queued commands. */
+  static Step<Step.Ok> mark(PartitionReplica leader, HlcTimestamp at) {
+    return Participant.logged(leader.log(new TransactionCommand.Mark(), at))
+        .handle(
+            any -> Step.OK,
+            refusal ->
+                Step.refused(
+                    refusal.kind() == RefusalKind.UNKNOWN ? Refusals.OTHER_DIRECTORY : refusal));
   }
 
   /**

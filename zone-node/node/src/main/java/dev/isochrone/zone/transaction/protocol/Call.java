@@ -141,6 +141,7 @@ public sealed interface Call {
    * or with {@link Reply.Waiting} and the holders; the next call keeps the place in the queue.
    *
    * @param patience how long to wait for a row before answering; zero skips the locked rows
+   * @param skipsAbsent whether it also skips them if one is not known to exist
    * @param needsLeader whether the leader must confirm that it still leads
    */
   record Acquire(
@@ -148,6 +149,7 @@ public sealed interface Call {
       List<StoredKey> keys,
       RowLockMode mode,
       Duration patience,
+      boolean skipsAbsent,
       boolean needsLeader)
       implements Call {}
 
@@ -175,9 +177,10 @@ public sealed interface Call {
    * Waits for the prepares that write a table. Answers with a {@link Reply.Rows} without rows,
    * whose {@code since} is the table's last write. It needs {@code NAMED_LOCKS}.
    *
-   * @param countsGaps whether the time before the replica had its slots counts as a write
+   * @param hasSkipped whether the lock has skipped a node. Then the leader first learns the fences,
+   *     and the time before it had its slots counts as a write
    */
-  record LastWrite(int tableId, boolean countsGaps) implements Call {}
+  record LastWrite(int tableId, boolean hasSkipped) implements Call {}
 
   /** Gives up the locks of a transaction on the leader's node. */
   record Unlock(TransactionId id) implements Call {}

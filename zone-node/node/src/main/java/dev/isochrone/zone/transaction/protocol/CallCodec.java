@@ -80,7 +80,7 @@ public final class CallCodec {
     } else if (call instanceof Call.Visit visit) {
       visit.id().write(out.u8(19));
     } else if (call instanceof Call.LastWrite last) {
-      out.u8(20).u32(last.tableId()).u8(last.countsGaps() ? 1 : 0);
+      out.u8(20).u32(last.tableId()).u8(last.hasSkipped() ? 1 : 0);
     } else {
       ((Call.Status) call).id().write(out.u8(11));
     }

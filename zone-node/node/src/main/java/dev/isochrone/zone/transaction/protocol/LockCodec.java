@@ -27,6 +27,7 @@ final class LockCodec {
     CallCodec.keys(call.id().write(out), call.keys())
         .u8(MODES.indexOf(call.mode()))
         .varint(call.patience().toMillis())
+        .u8(call.skipsAbsent() ? 1 : 0)
         .u8(call.needsLeader() ? 1 : 0);
   }
 
@@ -53,6 +54,7 @@ final class LockCodec {
         in.list(1, CallCodec::key),
         mode(in),
         Duration.ofMillis(in.varint()),
+        in.u8() != 0,
         in.u8() != 0);
   }
 

@@ -17,7 +17,7 @@ public final class Refusals {
       conflict("rows that the transaction scanned have moved");
   public static final Refusal SKIPPED =
       conflict(
-          "another session has locked a table of the transaction while this node did not answer");
+          "another session may have locked a table of the transaction while this node was cut off");
   public static final Refusal SNAPSHOT_TOO_OLD =
       conflict(
           "the snapshot is too old: the history of a table does not reach back to it, or its rows were moved or loaded since");

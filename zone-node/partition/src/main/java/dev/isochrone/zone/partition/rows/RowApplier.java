@@ -57,6 +57,9 @@ public record RowApplier(
       }
     }
     mutations.forEach(mutation -> events.onCommit(mutation, at));
+    if (write.session().isPresent()) { // A transaction has one, and expiry has none.
+      events.onWrites(mutations, at);
+    }
     changes.apply();
     return new ApplyResult.Written(rules.versionAt(mutations.get(0), at));
   }
@@ -179,6 +182,7 @@ public record RowApplier(
       RoutingRules rules,
       HlcTimestamp at) {
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
+    events.onWrites(mutations, at);
     for (Mutation mutation : mutations) {
       StoredKey key = mutation.key();
       events.onCommit(mutation, at);

@@ -5,6 +5,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.StoredKey;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -29,11 +30,18 @@ public final class RowEvents {
 
   private volatile HlcTimestamp lastCheck = HlcTimestamp.MIN;
 
+  /** Notes a commit for {@link #writtenAt}. */
+  void onWrites(List<Mutation> mutations, HlcTimestamp at) {
+    for (Mutation mutation : mutations) {
+      if (!mutation.isCheck() && mutation.effect() != Mutation.Effect.ERASURE) {
+        tableWrites.put(mutation.key().tableId(), at);
+      }
+    }
+  }
+
   /** Call it before readers can see the mutation. */
   void onCommit(Mutation mutation, HlcTimestamp at) {
-    if (!mutation.isCheck() && mutation.effect() != Mutation.Effect.ERASURE) {
-      tableWrites.put(mutation.key().tableId(), at);
-    }
+
     if (mutation.effect() == Mutation.Effect.KEY_CHANGE) {
       onKeyChange(mutation.key().hashCode(), at);
     } else if (mutation.isCheck()) {
@@ -58,7 +66,7 @@ public final class RowEvents {
     return keyChanges.getOrDefault(key.hashCode(), forgottenKeyChange);
   }
 
-  /** The last commit that has written any row of a table. Erasures don't count. */
+  /** The last commit that has written any row of a table. Expiry and erasures don't count. */
   public HlcTimestamp writtenAt(int tableId) {
     return tableWrites.getOrDefault(tableId, HlcTimestamp.MIN);
   }

@@ -151,6 +151,15 @@ final class GrpcLocks implements LockEnvironment {
       }
 
       @Override
+      public CompletableFuture<Optional<List<Claim>>> fences() {
+        return call(
+            other,
+            SqlLocksGrpc.getListFencesMethod(),
+            request(List.of(), Duration.ZERO),
+            answer -> LockWire.fromProto(answer.getClaimList()));
+      }
+
+      @Override
       public CompletableFuture<Optional<List<Claim>>> visit(NodeId guest, LockName table) {
         return call(
             other,
@@ -204,6 +213,13 @@ final class GrpcLocks implements LockEnvironment {
           return done(keeper.collect());
         },
         (LockPeer.Collected collected) -> LockWire.toProto(collected));
+    servers.add(
+        SqlLocksGrpc.getListFencesMethod(),
+        request -> {
+          checkCluster(request.getClusterId());
+          return done(keeper.fences());
+        },
+        claims -> LockWire.toProto(new LockPeer.Collected(claims, List.of())));
     servers.add(
         SqlLocksGrpc.getVisitMethod(),
         request -> {

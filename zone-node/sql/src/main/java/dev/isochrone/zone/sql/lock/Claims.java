@@ -100,6 +100,13 @@ public final class Claims {
             });
   }
 
+  /** Lets this node learn the fences of its region. False if no majority has answered. */
+  public CompletableFuture<Boolean> collectFences() {
+    Set<NodeId> region = cluster.neighbors();
+    Predicate<Map<NodeId, List<Claim>>> isEnough = answers -> answers.size() > region.size() / 2;
+    return gather(region, node -> local.copyFences(peer(node)), isEnough).thenApply(isEnough::test);
+  }
+
   /** Puts a request to its keepers. It stays until {@link #take} or {@link #keepOnly}. */
   public CompletableFuture<Round> ask(OwnClaim own, Claim.Request request, Duration patience) {
     own.change(own.get().held(), Optional.of(request));
@@ -204,14 +211,21 @@ public final class Claims {
     return Maps.filterValues(votes, isCounted::test).keySet();
   }
 
-  /** Takes the mode of a bid that was free. Completes when the skipped nodes are fenced. */
-  public CompletableFuture<?> take(OwnClaim own, LockMode mode, Round bid) {
+  /**
+   * Takes the mode of a bid that was free. False if it has skipped nodes, and no majority has
+   * stored their fences.
+   */
+  public CompletableFuture<Boolean> take(OwnClaim own, LockMode mode, Round bid) {
     if (mode.isStrong()) {
       own.onAccepted(bid.accepting(), bid.lease());
     }
     own.change(own.heldWith(mode), Optional.empty());
-    CompletableFuture<?> published = publish(own.get().isStrong() ? List.of(own) : List.of());
-    return own.get().skipped().isEmpty() ? CompletableFuture.completedFuture(true) : published;
+    if (!own.get().isStrong()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    CompletableFuture<Boolean> isStored =
+        publishAlike(List.of(own)).thenApply(receipts -> own.isQuorum(receipts.keySet()));
+    return own.get().skipped().isEmpty() ? CompletableFuture.completedFuture(true) : isStored;
   }
 
   /** Withdraws requests, and releases all other modes. Completes when a bid would not meet them. */
@@ -279,7 +293,7 @@ public final class Claims {
   }
 
   /** Publishes claims with the same keepers. It does not wait for skipped ones again. */
-  private CompletableFuture<?> publishAlike(List<OwnClaim> some) {
+  private CompletableFuture<Map<NodeId, Receipt>> publishAlike(List<OwnClaim> some) {
     OwnClaim first = some.get(0);
     Set<NodeId> awaited =
         Sets.union(

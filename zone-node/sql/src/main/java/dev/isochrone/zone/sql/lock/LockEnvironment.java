@@ -22,6 +22,14 @@ public interface LockEnvironment {
   /** The nodes of each region that is not failed over. */
   Map<Region, Set<NodeId>> regions();
 
+  /** The nodes of this one's region; none if that is failed over. */
+  default Set<NodeId> neighbors() {
+    return regions().values().stream()
+        .filter(region -> region.contains(self()))
+        .findAny()
+        .orElse(Set.of());
+  }
+
   default boolean isFailedOver(NodeId node) {
     return regions().values().stream().noneMatch(region -> region.contains(node));
   }

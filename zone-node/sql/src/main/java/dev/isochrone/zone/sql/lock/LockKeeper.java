@@ -31,14 +31,11 @@ public final class LockKeeper implements LockPeer {
   public static final Duration EXPIRY = Duration.ofSeconds(12);
 
   private static final Duration QUEUED_EXPIRY = Duration.ofSeconds(3);
-  private static final Duration FENCE_AGE_MAX = Duration.ofDays(1);
 
   private record Id(TransactionId owner, LockName name) {}
 
   /** It outlasts a release, so that a late message can't bring the claim back. */
   private record Received(HlcTimestamp version, TimeLimit expiry) {}
-
-  private record Skipped(NodeId node, LockName table) {}
 
   private final LockEnvironment cluster;
   private final Collection<WeakLocks> weakLocks;
@@ -56,10 +53,9 @@ public final class LockKeeper implements LockPeer {
 
   private final Guests guests = new Guests();
 
-  /** The last claim that has skipped a node. */
-  private final Map<Skipped, Received> fences = new ConcurrentHashMap<>();
+  private final Fences fences = new Fences();
 
-  /** The nodes whose claims this one may have forgotten when it restarted. */
+  /** The nodes whose claims and visits this one may have forgotten when it restarted. */
   private final Set<NodeId> uncollected = ConcurrentHashMap.newKeySet();
 
   private final TimeLimit forgottenExpiry;
@@ -90,12 +86,16 @@ public final class LockKeeper implements LockPeer {
    * majority of each holder.
    */
   public boolean hasCollected(Supplier<Set<Region>> tableHomes) {
-    if (uncollected.isEmpty()) {
+    if (knowsAllClaims()) {
       return true;
     }
     Set<NodeId> collected = Sets.difference(cluster.nodes(), uncollected);
     Set<Region> homes = Sets.intersection(tableHomes.get(), cluster.regions().keySet());
     return homes.isEmpty() || homes.stream().anyMatch(each -> cluster.isMajority(collected, each));
+  }
+
+  private boolean knowsAllClaims() {
+    return uncollected.isEmpty() || forgottenExpiry.isExpired();
   }
 
   @Override
@@ -115,10 +115,13 @@ public final class LockKeeper implements LockPeer {
   private synchronized Vote vote(Claim claim) {
     followHome();
     boolean isValid =
-        uncollected.isEmpty()
+        knowsAllClaims()
             && (claim.name().isTable()
                 || (cluster.servesAdvisoryHome() && formerHomeExpiry.isExpired()));
-    return find(claim.name()).vote(claim, isValid, guests.of(claim.name()));
+    // Unlike a claim, a visit does not expire.
+    Set<NodeId> possibleGuests =
+        Set.copyOf(Sets.union(guests.of(claim.name()), Set.copyOf(uncollected)));
+    return find(claim.name()).vote(claim, isValid, possibleGuests);
   }
 
   private synchronized LockClaims find(LockName name) {
@@ -129,10 +132,7 @@ public final class LockKeeper implements LockPeer {
   public CompletableFuture<Optional<Receipt>> publish(List<Claim> claims) {
     List<Claim> foreign = claims.stream().filter(claim -> !isOwn(claim)).toList();
     foreign.forEach(this::put);
-    cluster.regions().values().stream()
-        .filter(region -> region.contains(cluster.self()))
-        .flatMap(Set::stream)
-        .forEach(neighbor -> relay(foreign, neighbor));
+    cluster.neighbors().forEach(neighbor -> relay(foreign, neighbor));
     Set<NodeId> theirGuests = new HashSet<>();
     claims.forEach(claim -> theirGuests.addAll(guests.of(claim.name())));
     return CompletableFuture.completedFuture(
@@ -169,6 +169,21 @@ public final class LockKeeper implements LockPeer {
     return CompletableFuture.completedFuture(Optional.of(List.copyOf(find(table).strong())));
   }
 
+  @Override
+  public CompletableFuture<Optional<List<Claim>>> fences() {
+    return CompletableFuture.completedFuture(Optional.of(fences.list()));
+  }
+
+  /** Stores the fences of another keeper, and returns its answer. */
+  CompletableFuture<Optional<List<Claim>>> copyFences(LockPeer from) {
+    return from.fences()
+        .thenApply(
+            answer -> {
+              answer.ifPresent(claims -> claims.forEach(fences::add));
+              return answer;
+            });
+  }
+
   /** Stores the claims that another keeper has listed. */
   void learn(List<Claim> claims) {
     claims.stream().filter(claim -> !isOwn(claim)).forEach(this::put);
@@ -195,10 +210,7 @@ public final class LockKeeper implements LockPeer {
    * the result to {@link #wake} once it holds no monitor.
    */
   synchronized List<CompletableFuture<Boolean>> store(Claim claim) {
-    for (NodeId node : claim.skipped()) {
-      fences.merge(
-          new Skipped(node, claim.name()), receive(claim, FENCE_AGE_MAX), LockKeeper::later);
-    }
+    fences.add(claim);
     if (!isOwn(claim) && !renew(claim)) {
       return List.of();
     }
@@ -254,25 +266,21 @@ public final class LockKeeper implements LockPeer {
     if (fences.isEmpty()) {
       return false;
     }
-    Skipped skipped = new Skipped(writer.node(), LockName.ofTable(tableId));
-    Received fence = fences.get(skipped);
-    return fence != null && (fence.version().isAfter(writer.began()) || isStillLocked(skipped));
+    LockName table = LockName.ofTable(tableId);
+    return fences.stops(writer, table) || (isContended(table) && isSkipped(writer.node(), table));
   }
 
-  private synchronized boolean isStillLocked(Skipped skipped) {
-    return find(skipped.table()).strong().stream()
-        .anyMatch(claim -> claim.excludesWriters() && claim.skipped().contains(skipped.node()));
+  private synchronized boolean isSkipped(NodeId node, LockName table) {
+    return find(table).strong().stream()
+        .anyMatch(claim -> claim.excludesWriters() && claim.skipped().contains(node));
   }
 
   /** Call it several times a second. */
   public void tick() {
     followHome();
     wake(expire());
-    fences.values().removeIf(fence -> fence.expiry().isExpired());
-
-    if (forgottenExpiry.isExpired()) {
-      uncollected.clear();
-    }
+    fences.expire(cluster.now());
+    uncollected.retainAll(cluster.nodes());
     List<CompletableFuture<?>> awaited = new ArrayList<>();
     for (NodeId other : uncollected) {
       CompletableFuture<?> call = collectFrom(other);
@@ -296,6 +304,7 @@ public final class LockKeeper implements LockPeer {
                       learn(its.claims());
                       its.visited().forEach(table -> guests.add(other, table));
                       uncollected.remove(other);
+                      var unused = copyFences(cluster.peer(other));
                     }));
   }
 

@@ -25,6 +25,9 @@ public interface LockPeer {
 
   CompletableFuture<Optional<Collected>> collect();
 
+  /** Lists the last claims that have skipped nodes, also released ones. */
+  CompletableFuture<Optional<List<Claim>>> fences();
+
   /** Notes a guest of a table, and answers with the table's strong claims. */
   CompletableFuture<Optional<List<Claim>>> visit(NodeId guest, LockName table);
 }

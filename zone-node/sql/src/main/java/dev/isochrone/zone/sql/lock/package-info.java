@@ -26,8 +26,8 @@
  *
  * <p>A strong claim names the nodes that it has <b>skipped</b> for their silence. Every leader is a
  * keeper too, and refuses their writes to the table. Keepers relay the claim to the skipped nodes
- * of their region. A leader may still miss it, so the holder asks the logs before it commits
- * whether the table was written.
+ * of their region. New leaders collect these <b>fences</b> from a majority, and so do those that a
+ * holder asks before its commit whether the table was written.
  */
 @NullMarked
 package dev.isochrone.zone.sql.lock;

@@ -211,6 +211,61 @@ class ClaimsTest {
   }
 
   @Test
+  void node_hasMissedAWholeLock_collectsItsFence_alsoAfterTheOthersHaveRestarted() {
+    TransactionId writer = c.newId();
+    cutOff.add(c);
+    a.release(a.tryLock(TABLE, LockMode.SHARE).orElseThrow());
+    List.of(a, b).forEach(Node::restart);
+    pass(13);
+    assertThat(c.claims.collectFences()).isCompletedWithValue(false);
+    cutOff.clear();
+    assertThat(c.keeper.isFenced(writer, 7)).isFalse();
+
+    assertThat(c.claims.collectFences()).isCompletedWithValue(true);
+
+    assertThat(c.keeper.isFenced(writer, 7)).isTrue();
+    assertThat(c.keeper.isFenced(c.newId(), 7)).isFalse();
+  }
+
+  @Test
+  void fence_withoutARelease_stopsWritersThatBeganAfterTheLastRenewal() {
+    cutOff.add(c);
+    assertThat(a.tryLock(TABLE, LockMode.SHARE)).isPresent();
+    TransactionId writer = c.newId();
+    cutOff.add(a);
+    pass(13);
+
+    assertThat(b.keeper.isFenced(writer, 7)).isTrue();
+    assertThat(b.keeper.isFenced(c.newId(), 7)).isFalse();
+  }
+
+  @Test
+  void take_noMajorityStoresTheFence_fails() {
+    cutOff.add(c);
+    OwnClaim own = a.claim(TABLE);
+    var request = new Claim.Request(LockMode.SHARE, a.now(), /* isBid= */ true);
+    Claims.Round bid = a.claims.ask(own, request, Duration.ZERO).join();
+    cutOff.add(b);
+
+    assertThat(a.claims.take(own, LockMode.SHARE, bid)).isCompletedWithValue(false);
+  }
+
+  @Test
+  void home_restartsWhileAGuestIsCutOff_fencesItAndLaterAsksIt() {
+    TransactionId writer = d.newId();
+    assertThat(d.weak.tryTake(new NamedLock(TABLE, LockMode.ROW_EXCLUSIVE))).isTrue();
+    cutOff.add(d);
+    List.of(a, b, c).forEach(Node::restart);
+    pass(13);
+
+    a.release(a.tryLock(TABLE, LockMode.SHARE).orElseThrow());
+    assertThat(b.keeper.isFenced(writer, 7)).isTrue();
+    cutOff.clear();
+    pass(1);
+    assertThat(a.tryLock(TABLE, LockMode.SHARE)).isEmpty();
+  }
+
+  @Test
   void queuedRequest_ofACutOffGateway_isNoHolder_andExpiresSoon() {
     assertThat(a.tryLock(TABLE, LockMode.ACCESS_SHARE)).isPresent();
     assertThat(d.queue(LockMode.ACCESS_EXCLUSIVE).areHolders()).isTrue();
@@ -378,6 +433,11 @@ class ClaimsTest {
         @Override
         public CompletableFuture<Optional<List<Claim>>> visit(NodeId guest, LockName table) {
           return call(to, () -> to.keeper.visit(guest, table));
+        }
+
+        @Override
+        public CompletableFuture<Optional<List<Claim>>> fences() {
+          return call(to, to.keeper::fences);
         }
 
         @Override
