@@ -39,8 +39,8 @@ record LocatedScan(
   /** The keys that are left of a scan in the order of the primary key. */
   StoredKeyRange keysInOrder(ScanDirection direction) {
     // Within a partition key both orders are the same, and rows are cheaper by slot.
-    boolean isBySlot = place.partitionKey().isPresent() && direction == ScanDirection.ASCENDING;
-    StoredKeyRange keys = isBySlot ? place.keys() : request.range().byTuple(table.id());
+    StoredKeyRange keys =
+        place.partitionKey().isPresent() ? place.keys() : request.range().byTuple(table.id());
     return request
         .resume()
         .flatMap(ResumeToken::afterKey)

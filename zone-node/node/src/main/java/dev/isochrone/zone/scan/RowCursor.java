@@ -52,7 +52,6 @@ public final class RowCursor {
     this(source, range, ScanDirection.ASCENDING, filter);
   }
 
-  /** Only a range {@linkplain StoredKeyRange#isByTuple by tuple} can descend. */
   public RowCursor(Source source, StoredKeyRange range, ScanDirection direction, Filter filter) {
     this.source = source;
     this.filter = filter;

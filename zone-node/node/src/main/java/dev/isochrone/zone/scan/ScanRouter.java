@@ -2,7 +2,6 @@ package dev.isochrone.zone.scan;
 
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
-import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.Outcome;
@@ -65,7 +64,7 @@ final class ScanRouter {
   }
 
   private Outcome<LocatedScan> locate(Directory directory, TableSpec table, ScanRequest request) {
-    Optional<Refusal> refusal = checkToken(table, request).or(() -> checkOrder(table, request));
+    Optional<Refusal> refusal = checkToken(table, request).or(() -> checkPart(table, request));
     if (refusal.isPresent()) {
       return Outcome.refused(refusal.get());
     }
@@ -101,16 +100,11 @@ final class ScanRouter {
         .orElseGet(scan::firstSlot);
   }
 
-  private Optional<Refusal> checkOrder(TableSpec table, ScanRequest request) {
-    if (request.part().isPresent()) {
-      return ScanParts.exists(request.part().get(), layout(), table.id())
-          ? Optional.empty()
-          : Optional.of(OwnSlots.SPLITTING);
-    }
-    return request.order().isPresent()
-            && !FormatFeature.ORDERED_READS.isOn(context.formatLevel().getAsInt())
-        ? Optional.of(ScanParts.NEEDS_UPGRADE)
-        : Optional.empty();
+  private Optional<Refusal> checkPart(TableSpec table, ScanRequest request) {
+    return request
+        .part()
+        .filter(part -> !ScanParts.exists(part, layout(), table.id()))
+        .map(any -> OwnSlots.SPLITTING);
   }
 
   /** The partitions of this region with their slots. */

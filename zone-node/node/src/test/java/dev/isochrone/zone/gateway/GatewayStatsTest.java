@@ -8,12 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.isochrone.api.internal.v1.ForwardedOperations;
+import dev.isochrone.api.internal.v1.ForwardedScan;
 import dev.isochrone.api.internal.v1.ForwardingGrpc;
 import dev.isochrone.api.v1.Condition;
 import dev.isochrone.api.v1.DataGrpc;
 import dev.isochrone.api.v1.OpenSessionRequest;
 import dev.isochrone.api.v1.OperationAnswers;
 import dev.isochrone.api.v1.Operations;
+import dev.isochrone.api.v1.ScanInOrderRequest;
+import dev.isochrone.api.v1.ScanRequest;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.server.ListenConfig;
@@ -156,6 +159,30 @@ class GatewayStatsTest {
 
     assertThat(nonZeroCounts(stats.gateways())).containsOnly(Map.entry("PUT done", 1L));
     assertThat(nonZeroCounts(stats.clients())).isEmpty();
+  }
+
+  @Test
+  void scanInOrder_nodeHasNotLearnedOfTheUpgrade_servesOnlyOtherNodes() {
+    var scan = ScanRequest.newBuilder().setTable(TwoRegions.CITIES.toString());
+    scan.getHeaderBuilder().setRequestId("r-1");
+    var ofClient = ScanInOrderRequest.newBuilder().setScan(scan).build();
+    var neighbour =
+        new ForwardingGateway(
+            node.gateway.directory().cluster().id(), TwoRegions.NEIGHBOUR, TwoRegions.EU);
+    var ofNode =
+        ForwardedScan.newBuilder()
+            .setHeader(ForwardingGatewayWire.toProto(neighbour))
+            .setScan(scan)
+            .setOrder(ForwardedScan.Order.getDefaultInstance())
+            .build();
+
+    assertThat(
+            catchThrowable(() -> DataGrpc.newBlockingStub(channel()).scanInOrder(ofClient).next()))
+        .hasMessageContaining("upgrade finalize");
+    assertThat(ForwardingGrpc.newBlockingStub(channel()).scan(ofNode)).toIterable().hasSize(1);
+
+    assertThat(nonZeroCounts(stats.clients())).containsOnly(Map.entry("SCAN NOT_SUPPORTED", 1L));
+    assertThat(nonZeroCounts(stats.gateways())).containsOnly(Map.entry("SCAN done", 1L));
   }
 
   private void awaitAnswers(int count) throws InterruptedException {

@@ -104,7 +104,6 @@ final class ScanFixture implements AutoCloseable {
   private long versions = 1L << 40;
 
   Optional<ScanForwarder> forwarder = Optional.empty();
-  int formatLevel = FormatFeature.ORDERED_READS.level();
 
   private ScanFixture(ScanLimits limits, Layout layout, Set<Integer> partitions)
       throws IOException {
@@ -129,7 +128,8 @@ final class ScanFixture implements AutoCloseable {
             Runnable::run);
     scans =
         new ScanManager(
-            new ScanManager.Context(self, gateway, replicaLookup, nanos::get, () -> formatLevel),
+            new ScanManager.Context(
+                self, gateway, replicaLookup, nanos::get, FormatFeature.ORDERED_READS::level),
             limits);
 
     String name = InProcessServerBuilder.generateName();

@@ -76,7 +76,7 @@ class ScanInOrderTest {
   }
 
   @Test
-  void scanInOrder_tokenOfAnotherOrderOrOldFormatLevel_isRefused() throws Exception {
+  void scanInOrder_tokenOfAnotherOrder_isRefused() throws Exception {
     try (ScanFixture node = ScanFixture.open(ScanLimits.DEFAULT)) {
       var last = node.stored(ScanFixture.key("FR", 1));
       var ascending =
@@ -94,10 +94,6 @@ class ScanInOrderTest {
                   node.pages(request(ScanRange.ALL).withRest(ALL.limits(), Optional.of(ascending)))
                       .next())
           .hasMessageContaining("another order");
-
-      node.formatLevel = 3;
-      assertThatThrownBy(() -> pages(node, ALL, /* isPacked= */ true))
-          .hasMessageContaining("upgrade finalize");
     }
   }
 

@@ -17,6 +17,7 @@ import dev.isochrone.api.v1.ScanInOrderRequest;
 import dev.isochrone.api.v1.ScanPage;
 import dev.isochrone.api.v1.ScanRequest;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.request.OpenedSession;
 import dev.isochrone.model.request.ReadAnswer;
@@ -33,11 +34,13 @@ import dev.isochrone.wire.ScanOrderWire;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.CallDeadlines;
 import dev.isochrone.zone.health.stats.RequestKind;
+import dev.isochrone.zone.health.stats.RequestOutcome;
 import dev.isochrone.zone.health.stats.RequestStats;
 import dev.isochrone.zone.health.stats.SlowRequest;
 import dev.isochrone.zone.health.stats.SlowRequestLog;
 import dev.isochrone.zone.routing.ShownRows;
 import dev.isochrone.zone.scan.ScanManager;
+import dev.isochrone.zone.scan.ScanParts;
 import dev.isochrone.zone.scan.grpc.ScanCall;
 import dev.isochrone.zone.scan.grpc.ScanForwarder;
 import dev.isochrone.zone.security.grpc.AccessInterceptor;
@@ -214,6 +217,14 @@ public final class DataService extends DataGrpc.DataImplBase {
 
   @Override
   public void scanInOrder(ScanInOrderRequest request, StreamObserver<ScanPage> observer) {
+    // Only the first node checks this, because the next one may learn of an upgrade's end later.
+    if (!FormatFeature.ORDERED_READS.isOn(scans.context().formatLevel().getAsInt())) {
+      stats.record(
+          RequestKind.SCAN, RequestOutcome.of(ScanParts.NEEDS_UPGRADE.code()), stats.nanos());
+      UnaryResponses.refuse(
+          observer, ScanParts.NEEDS_UPGRADE, requestId(request.getScan().getHeader()));
+      return;
+    }
     serve(
         request.getScan(),
         Optional.of(new Order(ScanOrderWire.direction(request.getDescending()))),

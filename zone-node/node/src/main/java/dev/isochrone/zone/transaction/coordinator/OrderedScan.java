@@ -150,13 +150,11 @@ public final class OrderedScan {
               ? 0
               : KeyTuple.encode(bounds.prefix().orElseThrow().prefix(request.skipped())).length();
       var range = new OrderedSource.Range(sources.size(), skippedBytes, request.direction());
-      // Within a partition key both orders agree. That by slot is cheaper, but stores only ascend
-      // it.
-      StoredKeyRange byTuple = bounds.byTuple(table.id());
-      StoredKeyRange cheapest = location.partitionKey().isPresent() ? location.keys() : byTuple;
-      StoredKeyRange stored = request.direction() == ScanDirection.ASCENDING ? cheapest : byTuple;
-      homes.forEach(home -> sources.add(Stored.of(range, home.origin(), location, stored)));
-      sources.add(Written.of(range, cheapest, statements.writes()));
+      // Within a partition key both orders agree, and that by slot is cheaper.
+      StoredKeyRange keys =
+          location.partitionKey().isPresent() ? location.keys() : bounds.byTuple(table.id());
+      homes.forEach(home -> sources.add(Stored.of(range, home.origin(), location, keys)));
+      sources.add(Written.of(range, keys, statements.writes()));
     }
     return sources;
   }

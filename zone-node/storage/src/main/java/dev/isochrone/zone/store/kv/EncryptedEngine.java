@@ -4,6 +4,7 @@ import com.google.common.collect.Iterators;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.Keyring;
 import java.io.IOException;
@@ -134,6 +135,12 @@ public final class EncryptedEngine implements FileEngine {
     @Override
     public Optional<KvEntry> row(StoredKey key) {
       return stored.row(key).map(entry -> decrypted(ColumnFamily.ROWS, entry));
+    }
+
+    @Override
+    public Iterator<KvEntry> descendingBySlot(StoredKeyRange range) {
+      return Iterators.transform(
+          stored.descendingBySlot(range), entry -> decrypted(ColumnFamily.ROWS, entry));
     }
 
     @Override

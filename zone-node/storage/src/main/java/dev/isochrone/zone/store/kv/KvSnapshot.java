@@ -27,6 +27,14 @@ public interface KvSnapshot extends AutoCloseable {
         .filter(entry -> RowKey.belongsTo(key, entry.key()));
   }
 
+  /** The entries of the rows in a range of either kind. Lazy. */
+  default Iterator<KvEntry> rows(StoredKeyRange range, ScanDirection direction) {
+    if (range.isByTuple()) {
+      return rowsByTuple(range, direction);
+    }
+    return direction == ScanDirection.ASCENDING ? rowsBySlot(range) : descendingBySlot(range);
+  }
+
   /** The entries of the rows in a range by slot, ascending. Lazy. */
   default Iterator<KvEntry> rowsBySlot(StoredKeyRange range) {
     // The version follows the row's key, so the first entry can belong to a row below the range.
@@ -36,9 +44,12 @@ public interface KvSnapshot extends AutoCloseable {
         .iterator();
   }
 
+  /** The same, descending. The range must lie within one table. */
+  Iterator<KvEntry> descendingBySlot(StoredKeyRange range);
+
   /** The entries of the rows in a range {@linkplain StoredKeyRange#isByTuple by tuple}. Lazy. */
   default Iterator<KvEntry> rowsByTuple(StoredKeyRange range, ScanDirection direction) {
-    return new TupleSort(this, range, direction);
+    return new SlotMerge(this, range, direction);
   }
 
   /**

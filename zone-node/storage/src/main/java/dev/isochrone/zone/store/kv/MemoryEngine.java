@@ -1,7 +1,9 @@
 package dev.isochrone.zone.store.kv;
 
+import com.google.common.collect.ImmutableList;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKeyRange;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Iterator;
@@ -102,6 +104,11 @@ public final class MemoryEngine implements KvEngine {
     @Override
     public Optional<KvEntry> firstAtOrAfter(ColumnFamily family, Bytes key) {
       return Optional.ofNullable(store(family).ceilingEntry(key)).map(Snapshot::entry);
+    }
+
+    @Override
+    public Iterator<KvEntry> descendingBySlot(StoredKeyRange range) {
+      return ImmutableList.copyOf(rowsBySlot(range)).reverse().iterator();
     }
 
     @Override

@@ -133,13 +133,10 @@ public final class StoreSnapshot implements AutoCloseable {
   }
 
   /**
-   * The same in a direction. Only a range {@linkplain StoredKeyRange#isByTuple by tuple} can
-   * descend. Each of its rows costs as much as a get.
+   * The same in a direction. Each row of a range {@linkplain StoredKeyRange#isByTuple by tuple}
+   * costs as much as a get.
    */
   public Iterator<KeyedRow> rows(StoredKeyRange range, ScanDirection direction) {
-    if (direction == ScanDirection.DESCENDING && !range.isByTuple()) {
-      throw new IllegalArgumentException("a range by slot can't descend");
-    }
     requireOpen();
     // The rows of a cleared table stay until the next flush.
     if (range.isInOneTable() && metadata.isCleared(range.tableId())) {
@@ -149,10 +146,7 @@ public final class StoreSnapshot implements AutoCloseable {
     for (Memtable memtable : Lists.reverse(view.oldestFirst())) {
       newestFirst.addAll(memtable.rows().range(range, direction, entryNumber));
     }
-    newestFirst.add(
-        Iterators.transform(
-            range.isByTuple() ? engine.rowsByTuple(range, direction) : engine.rowsBySlot(range),
-            KeyedRow::of));
+    newestFirst.add(Iterators.transform(engine.rows(range, direction), KeyedRow::of));
     Iterator<KeyedRow> merged =
         Iterators.filter(
             MergingIterator.of(newestFirst, row -> range.positionOf(row.key()), direction),
@@ -181,7 +175,7 @@ public final class StoreSnapshot implements AutoCloseable {
     return new SkippingRows(this, deadRanges, range, direction, at);
   }
 
-  /** Without runs, each seek by tuple reads the whole table. */
+  /** Without runs, each seek by tuple visits all slots. */
   boolean canSeek(StoredKeyRange range) {
     return !range.isByTuple() || engine.isInRuns(ColumnFamily.ROWS);
   }

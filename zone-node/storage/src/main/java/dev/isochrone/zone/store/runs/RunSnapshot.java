@@ -64,7 +64,10 @@ final class RunSnapshot implements KvSnapshot {
     }
     Bytes start = RunKeys.of(family, key);
     return Iterators.filter(
-        scan(family == ColumnFamily.ROWS ? rowAround(start) : start, RunKeys.endOf(family)),
+        scan(
+            family == ColumnFamily.ROWS ? rowAround(start) : start,
+            RunKeys.endOf(family),
+            ScanDirection.ASCENDING),
         entry -> entry.key().compareTo(key) >= 0);
   }
 
@@ -75,18 +78,28 @@ final class RunSnapshot implements KvSnapshot {
     return below.hasNext() ? below.next().key() : bound;
   }
 
-  private Iterator<KvEntry> scan(Bytes from, Bytes to) {
+  private Iterator<KvEntry> scan(Bytes from, Bytes to, ScanDirection direction) {
     return Iterators.transform(
-        list.scan(from, to, ScanDirection.ASCENDING),
-        entry -> RunKeys.toEngine(entry.key(), entry.value()));
+        list.scan(from, to, direction), entry -> RunKeys.toEngine(entry.key(), entry.value()));
   }
 
   @Override
   public Iterator<KvEntry> rowsBySlot(StoredKeyRange range) {
+    return list.isComplete() ? scanRows(range, ScanDirection.ASCENDING) : records.rowsBySlot(range);
+  }
+
+  @Override
+  public Iterator<KvEntry> descendingBySlot(StoredKeyRange range) {
     return list.isComplete()
-        ? scan(
-            RunKeys.of(ColumnFamily.ROWS, range.from()), RunKeys.of(ColumnFamily.ROWS, range.to()))
-        : records.rowsBySlot(range);
+        ? scanRows(range, ScanDirection.DESCENDING)
+        : records.descendingBySlot(range);
+  }
+
+  private Iterator<KvEntry> scanRows(StoredKeyRange range, ScanDirection direction) {
+    return scan(
+        RunKeys.of(ColumnFamily.ROWS, range.from()),
+        RunKeys.of(ColumnFamily.ROWS, range.to()),
+        direction);
   }
 
   @Override

@@ -6,9 +6,11 @@ import com.google.common.primitives.Ints;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +38,13 @@ record WithoutTables(KvSnapshot all, Set<Integer> tables) implements KvSnapshot 
   @Override
   public Optional<KvEntry> firstAtOrAfter(ColumnFamily family, Bytes key) {
     return Streams.stream(from(family, key)).findFirst();
+  }
+
+  @Override
+  public Iterator<KvEntry> descendingBySlot(StoredKeyRange range) {
+    return tables.contains(range.tableId())
+        ? Collections.emptyIterator()
+        : all.descendingBySlot(range);
   }
 
   @Override

@@ -1,7 +1,10 @@
 package dev.isochrone.zone.store.xodus;
 
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Streams;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
@@ -12,6 +15,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import jetbrains.exodus.ArrayByteIterable;
 import jetbrains.exodus.ByteIterable;
@@ -65,6 +69,22 @@ final class XodusSnapshot implements KvSnapshot {
 
   @Override
   public Iterator<KvEntry> from(ColumnFamily family, Bytes key) {
+    return walk(family, cursor -> seek(cursor, key), Cursor::getNext);
+  }
+
+  /** Xodus steps back correctly only because no key of a row is a prefix of another. */
+  @Override
+  public Iterator<KvEntry> descendingBySlot(StoredKeyRange range) {
+    // The version follows the row's key, so the first entry above the range can belong to it.
+    Predicate<Cursor> toEnd = cursor -> seek(cursor, range.to()) || cursor.getLast();
+    return Streams.stream(walk(ColumnFamily.ROWS, toEnd, Cursor::getPrev))
+        .dropWhile(entry -> RowKey.rowOf(entry.key()).bytes().compareTo(range.to()) >= 0)
+        .takeWhile(entry -> range.contains(RowKey.rowOf(entry.key())))
+        .iterator();
+  }
+
+  private Iterator<KvEntry> walk(
+      ColumnFamily family, Predicate<Cursor> first, Predicate<Cursor> next) {
     // The cursor needs no close: the transaction owns its only resource.
     Cursor cursor = read(family, () -> store(stores, family).openCursor(transaction));
     return new AbstractIterator<>() {
@@ -72,7 +92,7 @@ final class XodusSnapshot implements KvSnapshot {
 
       @Override
       protected @Nullable KvEntry computeNext() {
-        boolean hasNext = read(family, () -> hasBegun ? cursor.getNext() : seek(cursor, key));
+        boolean hasNext = read(family, () -> (hasBegun ? next : first).test(cursor));
         hasBegun = true;
         return hasNext ? read(family, () -> currentEntry(cursor)) : endOfData();
       }

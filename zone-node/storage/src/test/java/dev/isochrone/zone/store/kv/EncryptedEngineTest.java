@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.row.RowKey;
 import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.store.GoldenKeys;
@@ -39,6 +46,25 @@ class EncryptedEngineTest {
         .toIterable()
         .extracting(KvEntry::value)
         .containsExactly(VALUE, VALUE, VALUE);
+  }
+
+  @Test
+  void rowsByTuple_firstAndLastRow_readNothingFromTheMiddle() {
+    DataKey unknown = DataKey.generate(2);
+    for (int id = 0; id < 30; id++) {
+      StoredKey key = StoredKey.row(1, new Slot(id % 3), KeyTuple.encode(Key.of(id)));
+      with(id / 10 == 1 ? unknown : first)
+          .write(
+              Samples.put(
+                  ColumnFamily.ROWS, new RowKey(key, Samples.version(1)).encode(), text("" + id)));
+    }
+    KvSnapshot snapshot = with(first).snapshot();
+    StoredKeyRange all = StoredKeyRange.ofTuples(1, Bytes.EMPTY);
+
+    assertThat(snapshot.rowsByTuple(all, ScanDirection.ASCENDING).next().value())
+        .isEqualTo(text("0"));
+    assertThat(snapshot.rowsByTuple(all, ScanDirection.DESCENDING).next().value())
+        .isEqualTo(text("29"));
   }
 
   @Test

@@ -3,10 +3,19 @@ package dev.isochrone.zone.store.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Streams;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.row.RowKey;
 import dev.isochrone.testing.ForSeeds;
 import dev.isochrone.zone.store.Samples;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -23,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -202,6 +212,55 @@ public abstract class KvEngineContract {
       try (KvSnapshot snapshot = engine.snapshot()) {
         for (ColumnFamily family : ColumnFamily.values()) {
           compare(snapshot, family, store(model, family), random);
+        }
+      }
+    }
+  }
+
+  /** The seeds differ in density, because Xodus has a format of tree nodes for each. */
+  @ForSeeds(12)
+  void rows_bySlotOrTupleInBothDirections_matchSortedKeys(long seed) {
+    RandomGenerator random = random(seed);
+    int count = List.of(0, 3_000, 300, 40, 2, 1).get(Math.floorMod(seed, 6));
+    int slots = Math.floorMod(seed, 12) < 6 ? 1 : 300;
+    IntFunction<StoredKey> row =
+        n -> StoredKey.row(1 + n / 700, new Slot(n % slots), KeyTuple.encode(Key.of(n)));
+    List<StoredKey> keys =
+        random.ints(2L * count, 0, 900).distinct().limit(count).mapToObj(row).toList();
+    engine.write(
+        KvBatch.of(
+            keys.stream()
+                .<KvChange>map(
+                    key ->
+                        new KvChange.Put(
+                            ColumnFamily.ROWS,
+                            new RowKey(key, Samples.version(1)).encode(),
+                            key(1)))
+                .toList()));
+
+    try (KvSnapshot snapshot = engine.snapshot()) {
+      for (int i = 0; i < 24; i++) {
+        StoredKey bound = row.apply(random.nextInt(900));
+        StoredKeyRange all =
+            i % 4 == 0
+                ? StoredKeyRange.ofTuples(bound.tableId(), Bytes.EMPTY)
+                : StoredKeyRange.ofTable(bound.tableId());
+        StoredKeyRange range =
+            List.of(
+                    all.after(bound),
+                    all.below(all.positionOf(bound)),
+                    all.below(all.after(bound).from()))
+                .get(i % 3);
+        for (ScanDirection direction : ScanDirection.values()) {
+          assertThat(
+                  Streams.stream(snapshot.rows(range, direction))
+                      .map(entry -> RowKey.rowOf(entry.key()))
+                      .toList())
+              .isEqualTo(
+                  keys.stream()
+                      .filter(range::contains)
+                      .sorted(Comparator.comparing(range::positionOf, direction.<Bytes>order()))
+                      .toList());
         }
       }
     }

@@ -236,7 +236,7 @@ class DeadRangesTest {
     for (ScanDirection side : ScanDirection.values()) {
       range = random.nextInt(3) == 0 ? range.after(key(random.nextInt(IDS)), side) : range;
     }
-    ScanDirection direction = (range.isByTuple() && random.nextBoolean()) ? DESCENDING : ASCENDING;
+    ScanDirection direction = random.nextBoolean() ? DESCENDING : ASCENDING;
     HlcTimestamp at =
         random.nextBoolean() ? HlcTimestamp.MAX : new HlcTimestamp(time.get() - random.nextInt(90));
     SkippingRows rows = snapshot.skippingRows(range, direction, at);

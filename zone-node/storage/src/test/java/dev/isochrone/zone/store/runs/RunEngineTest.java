@@ -311,7 +311,10 @@ class RunEngineTest {
       same.accept(snapshot -> snapshot.firstAtOrAfter(ColumnFamily.ROWS, bound));
       same.accept(
           snapshot ->
-              first(50, snapshot.rowsBySlot(StoredKeyRange.ofTable(key.tableId()).after(key))));
+              first(
+                  50,
+                  snapshot.rows(
+                      StoredKeyRange.ofTable(key.tableId()).after(key, direction), direction)));
       same.accept(snapshot -> first(ROWS, snapshot.rowsByTuple(tuples, direction)));
     }
   }
