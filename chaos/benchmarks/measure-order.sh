@@ -49,7 +49,7 @@ printf '%s\n' "listen_addresses = '127.0.0.1'" "unix_socket_directories = ''" 's
 # The servers of a local cluster have small heaps and caches, and no optimizing compiler. This gives them a node's defaults.
 options='-XX:TieredStopAtLevel=4 -Xmx1g -XX:-UseSerialGC -XX:+UseG1GC -Xmn32m -XX:MaxTenuringThreshold=0 -XX:MaxHeapFreeRatio=100'
 options+=' -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=700 -XX:LoopOptsCount=8 -XX:+UseTransparentHugePages'
-options+=' -XX:+IgnoreUnrecognizedVMOptions -XX:+AOTReplayTraining' # only Java 25 has it
+options+=' -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:+AOTReplayTraining' # only Java 25 has it
 "$isochrone" local up --dir cluster --timeout 300 --regions eu-west --zones 3 --partitions 4 >>log 2>&1
 "$isochrone" local down --dir cluster >>log
 sed -i '/^  cache:/d; /^store:/,/^  row-cache:/d' cluster/eu-west-?/server.yaml

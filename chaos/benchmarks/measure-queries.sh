@@ -39,7 +39,7 @@ run() {
 # The servers of a local cluster have small heaps and no optimizing compiler. This gives them the options of the launcher.
 options='-XX:TieredStopAtLevel=4 -Xmx1g -XX:-UseSerialGC -XX:+UseG1GC -Xmn32m -XX:MaxTenuringThreshold=0 -XX:MaxHeapFreeRatio=100'
 options+=' -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=700 -XX:LoopOptsCount=8 -XX:+UseTransparentHugePages'
-options+=' -XX:+IgnoreUnrecognizedVMOptions -XX:+AOTReplayTraining' # only Java 25 has it
+options+=' -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:+AOTReplayTraining' # only Java 25 has it
 [ "$mode" != faults ] || options=-Xmx1g # The compilers of that many servers would fill a small machine.
 up() {
   _JAVA_OPTIONS=$options "$isochrone" local up --dir cluster --timeout 300 "$@" >>log 2>&1

@@ -40,7 +40,7 @@ done
 # The servers of a local cluster have small heaps and caches, and no optimizing compiler. This gives them a node's defaults.
 options='-XX:TieredStopAtLevel=4 -Xmx1g -XX:-UseSerialGC -XX:+UseG1GC -Xmn32m -XX:MaxTenuringThreshold=0 -XX:MaxHeapFreeRatio=100'
 options+=' -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=700 -XX:LoopOptsCount=8 -XX:+UseTransparentHugePages'
-options+=' -XX:+IgnoreUnrecognizedVMOptions -XX:+AOTReplayTraining' # only Java 25 has it
+options+=' -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:+AOTReplayTraining' # only Java 25 has it
 "$isochrone" local up --dir cluster --regions eu-west --zones 3 >>log 2>&1
 "$isochrone" local down --dir cluster >>log
 sed -i '/^  cache:/d; /^store:/,/^  row-cache:/d' cluster/eu-west-?/server.yaml
