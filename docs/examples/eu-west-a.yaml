@@ -12,7 +12,7 @@ store:
   memtable: 40MiB
   memory: 192MiB
   flush-interval: 30s
-  row-cache: 64MiB
+  row-cache: 1GiB
   checkpoint-every: 256MiB
 group:
   election-timeout-min: 500ms

@@ -105,6 +105,9 @@ class GoldenFilesTest {
               "resume-token.hex",
               "7c1bb92d8fb7fa68948caeea41aa6f2182d835d431b9d3b41a7c2fb68ce606e4"),
           entry(
+              "resume-token-key.hex",
+              "1734ee4c544f62d1dc3d320147191e544da96b559d4bcfc743c69f0a26655d38"),
+          entry(
               "resume-token-slot.hex",
               "a36cb8511d5db41c19398dec561178d62e132178ad2f6fbd8b827a4bca45a315"),
           entry("row-key.hex", "5c865caf1c4f18627a235c258a1fa31e2887e12332e93a4c598201b708636687"),

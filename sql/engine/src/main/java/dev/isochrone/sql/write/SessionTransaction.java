@@ -42,7 +42,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Order;
 
 /**
  * The transaction of a session. It adds {@code TRUNCATE} and {@link PendingChecks}, and lifts the

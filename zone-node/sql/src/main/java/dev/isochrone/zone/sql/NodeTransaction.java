@@ -62,7 +62,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Order;
 
 /**
  * A transaction of SQL. It checks grants, and chooses how to reach the rows. Not thread-safe.
