@@ -176,6 +176,11 @@ final class Maintenance {
     if (!config.mayConvert().getAsBoolean() || !budget.tryConvert(this)) {
       return false;
     }
+    if (commits.list().equals(RunList.NONE) && !Conversion.hasEntries(records)) {
+      // In one step, or a new store's first flush could put readable keys into Xodus.
+      commits.commit(RunList.EMPTY, NO_RECORDS, editor.step());
+      return true;
+    }
     if (Conversion.isCopied(commits.list())) {
       scrubStack(editor);
       return true;

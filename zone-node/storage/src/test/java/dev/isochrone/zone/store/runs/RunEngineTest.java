@@ -122,6 +122,18 @@ class RunEngineTest {
   }
 
   @Test
+  void write_newStoreAfterOneStepOfMaintenance_putsNoRowIntoXodus() {
+    mayConvert = true;
+    try (RunEngine engine = open()) {
+      assertThat(engine.maintain(() -> {})).isTrue();
+      Bytes row = versionOf(key(1), Samples.random(1));
+      engine.write(Samples.put(ColumnFamily.ROWS, row, number(1)));
+
+      assertThat(Conversion.hasEntries(records)).isFalse();
+    }
+  }
+
+  @Test
   void write_clearsTables_freesALargeOneAndRewritesNothingForASmallOne() throws IOException {
     RandomGenerator random = Samples.random(1);
     mayConvert = true;
