@@ -38,14 +38,10 @@ public enum MutatedClass {
   /** The store persists its position first, and the rows only later. */
   FLUSHED_IN_PARTS(
       "Flusher",
-      "engine.write(batch, pace::step);",
-      "var parts = batch.changes().stream()"
-          + ".collect(java.util.stream"
-          + ".Collectors.partitioningBy(one -> one.family()"
-          + " == dev.isochrone.zone.store.kv.ColumnFamily.ROWS));"
-          + " engine.write(dev.isochrone.zone.store.kv.KvBatch.of(parts.get(false)));"
+      "engine.write(batch, rows,",
+      "engine.write(batch);"
           + " java.util.concurrent.locks.LockSupport.parkNanos(20_000_000_000L);"
-          + " engine.write(dev.isochrone.zone.store.kv.KvBatch.of(parts.get(true)));"),
+          + " engine.write(KvBatch.of(List.of()), rows,"),
   /** Some changes of other regions are marked as applied, but are not applied. */
   CHANGES_SWALLOWED(
       "RowHandler",
@@ -148,8 +144,7 @@ public enum MutatedClass {
       "Mutation.check(key, reads.condition(key),",
       "Mutation.check(key, dev.isochrone.model.request.Condition.None.NONE,"),
   /** A leader serves a snapshot without closing its time in the log. */
-  SNAPSHOTS_UNMARKED(
-      "SnapshotReads", "return !at.isAfter(leader.metadata().time().closed())", "return true"),
+  SNAPSHOTS_UNMARKED("SnapshotReads", "? mark(leader, at) : Step.OK", "? Step.OK : Step.OK"),
   /** Snapshots don't wait for the prepares that write their rows. */
   SNAPSHOTS_PASS_PREPARES("SnapshotReads", "writer.at().isAfter(view.at())", "true"),
   /** Strong reads don't wait for the prepares that write their rows. */
