@@ -329,10 +329,16 @@ class BadInputTest {
   @Test
   void writeWithNoForward_isRefusedWithLeader() {
     RequestHeader noForward = RequestHeader.newBuilder().setNoForward(true).build();
+    PutRequest atHome = put("cities", text("FR/2")).toBuilder().setHeader(noForward).build();
     NodeId leader = cluster.leader(EU_WEST);
+    ManagedChannel follower = channel(followerOfEurope()); // The class's follower may lead by now.
 
-    assertThat(refusalOf(put("cities", text("FR/2")).toBuilder().setHeader(noForward).build()))
-        .contains("NOT_LEADER", leader.name());
+    try {
+      assertThat(RawGrpcClient.refusalOf(() -> DataGrpc.newBlockingStub(follower).put(atHome)))
+          .contains("NOT_LEADER", leader.name());
+    } finally {
+      follower.shutdownNow();
+    }
     assertThat(refusalOf(put("cities", text("US/2")).toBuilder().setHeader(noForward).build()))
         .contains("NOT_HOME", US_EAST.name());
   }
