@@ -31,11 +31,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scans in the order of keys, over two homes with two partitions each. */
+@Tag("ci")
 class OrderedScanTest extends BankFixture {
   private static final List<String> HOMES = List.of(TwoRegions.EU.name(), TwoRegions.ASIA.name());
 

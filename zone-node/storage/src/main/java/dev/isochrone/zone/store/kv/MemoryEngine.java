@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.kv;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterators;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKeyRange;
@@ -113,7 +114,9 @@ public final class MemoryEngine implements KvEngine {
 
     @Override
     public Iterator<KvEntry> from(ColumnFamily family, Bytes key) {
-      return store(family).tailMap(key, true).entrySet().stream().map(Snapshot::entry).iterator();
+      // A stream would first count all entries after the key.
+      return Iterators.transform(
+          store(family).tailMap(key, true).entrySet().iterator(), Snapshot::entry);
     }
 
     @Override

@@ -51,10 +51,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares readers that skip with readers that don't, on a store with runs. */
+@Tag("ci")
 class DeadRangesTest {
   private static final StoredKeyRange BY_SLOT = StoredKeyRange.ofTable(1);
   private static final StoredKeyRange BY_TUPLE = StoredKeyRange.ofTuples(1, Bytes.EMPTY);

@@ -40,10 +40,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the engine with one in memory, through conversions, merges and restarts. */
+@Tag("ci")
 class RunEngineTest {
   private static final int ROWS = 6_000;
 
