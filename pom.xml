@@ -795,6 +795,7 @@
       <!-- Error Prone, NullAway, the format and the limits on sizes. -->
       <id>lint</id>
       <modules>
+        <module>chaos/limits</module>
         <module>chaos/lint</module>
       </modules>
       <build>

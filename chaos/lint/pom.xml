@@ -64,35 +64,6 @@
 
   <build>
     <plugins>
-      <!-- 12.3.1 is the last Checkstyle that runs on Java 17. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <version>3.6.0</version>
-        <dependencies>
-          <dependency>
-            <groupId>com.puppycrawl.tools</groupId>
-            <artifactId>checkstyle</artifactId>
-            <version>12.3.1</version>
-          </dependency>
-        </dependencies>
-        <configuration>
-          <configLocation>${lint.root}/chaos/checkstyle.xml</configLocation>
-          <sourceDirectories>
-            <sourceDirectory>${lint.root}</sourceDirectory>
-          </sourceDirectories>
-          <includes>${lint.files}</includes>
-          <excludes>**/target/**</excludes>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
