@@ -1,0 +1,53 @@
+package dev.isochrone.sql.store;
+
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import java.util.List;
+
+/**
+ * Commits definitions together with any number of rows: docs/adr/0142. Not thread-safe. Calls
+ * block, and throw {@code SqlException}.
+ *
+ * <p>Tables are given as the transaction sees them. They have the ids of their stored forms, and
+ * new ones a provisional id.
+ */
+public interface StagedCommit {
+
+  /** What uploaded rows are to their table. */
+  enum Role {
+    /** The rows of a table that the transaction creates. */
+    NEW,
+    /** They replace all rows of a closed table, which may get another key and placement. */
+    REPLACEMENT,
+    /** Puts and deletions in a table that is closed before the commit. */
+    PATCH
+  }
+
+  /**
+   * The rows for one table.
+   *
+   * @param writes each key once, in any order. They can be read again until the commit ends
+   */
+  record Upload(TableSpec table, Role role, Iterable<Write> writes) {}
+
+  /** Returns when no other transaction can change the rows or definitions of these tables. */
+  void close(List<TableSpec> tables);
+
+  /** Takes back a {@link #close}, before the upload. */
+  void reopen(List<TableSpec> tables);
+
+  /** Stores rows without showing them. Call it at most once. */
+  void upload(List<Upload> uploads);
+
+  /**
+   * Commits the uploads with a change, which may be empty. When it returns true, {@link
+   * Store#tables} shows the change.
+   *
+   * @param change its tables may exchange their names. Created ones keep their first ids
+   * @return false if the tables have changed since the basis; the caller may try a newer one
+   */
+  boolean commit(TableChange change);
+
+  /** Does nothing after the commit has been decided. */
+  void rollBack();
+}
