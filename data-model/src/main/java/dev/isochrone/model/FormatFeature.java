@@ -104,7 +104,10 @@ public enum FormatFeature {
   /** Logs remove dropped tables as a whole. */
   CLEARED_TABLES(4),
   /** Leaders read rows in the order of their primary keys, in both directions. */
-  ORDERED_READS(4);
+  ORDERED_READS(4),
+
+  /** DDL is transactional, and transactions can be large. */
+  STAGED_COMMITS(4);
 
   private final int level;
 

@@ -87,6 +87,21 @@ public interface Store {
    */
   StoreLoad load(StoredTables basis, Map<Integer, TableSpec> successors, Runnable checkCancelled);
 
+  /** Refuses a change that the caller may not make, or that the cluster can't take. */
+  default void checkChange(TableChange change) {
+    throw new UnsupportedOperationException();
+  }
+
+  /** A number that no table will get as its id. A new table may take it as its first id. */
+  default int reserveTableId(Runnable checkCancelled) {
+    throw new UnsupportedOperationException();
+  }
+
+  /** Begins a staged commit. It costs nothing until it is used. */
+  default StagedCommit stage(Runnable checkCancelled) {
+    throw new UnsupportedOperationException();
+  }
+
   /**
    * The regions that a strong read asks for the rows whose keys begin with a prefix, or for all.
    */

@@ -58,6 +58,8 @@ public interface StoreTransaction {
     VALIDATE,
     /** Reads the snapshot of the last {@link StoreTransaction#searchChildren}. */
     CHILDREN,
+    /** Reads the present of a table that the transaction has closed. Nothing needs validating. */
+    CLOSED,
     /** Locks rows in the mode WRITE, and reads their newest versions. Only for gets. */
     LOCK
   }
@@ -271,6 +273,26 @@ public interface StoreTransaction {
 
   /** The round trips between regions so far. */
   int roundTrips();
+
+  /** What counts against the limits of an ordinary commit. */
+  record Size(long rows, long bytes) {}
+
+  default Size size() {
+    throw new UnsupportedOperationException();
+  }
+
+  /** The last write of each row of a table, for a {@link StagedCommit}. */
+  default List<Write> written(TableSpec table) {
+    throw new UnsupportedOperationException();
+  }
+
+  /**
+   * Fails with 40001 where a commit would, because a row, range or definition has changed. It keeps
+   * the locks, and moves a validated snapshot to the present.
+   */
+  default void validate() {
+    throw new UnsupportedOperationException();
+  }
 
   void commit();
 
