@@ -10,6 +10,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.spill.Scratch;
 import dev.isochrone.sql.spill.SpillFile;
 import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.Store;
@@ -85,6 +86,10 @@ public final class Engine {
         0,
         () -> transaction,
         (notice, isWarning) -> {});
+  }
+
+  Scratch newScratch() {
+    return new Scratch(spillSpace, random);
   }
 
   Memory newMemory(long workBytes) {

@@ -1,0 +1,108 @@
+package dev.isochrone.sql.spill;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One write to {@link PrivateRows}. Cells are ordered by key, and then from new to old.
+ *
+ * @param sequence the number of the write, from 1
+ * @param document empty for a deletion
+ */
+record Cell(Bytes key, long sequence, Bytes document) implements Comparable<Cell> {
+  private static final int OVERHEAD_BYTES = 160;
+
+  /** Refuses what the store would refuse at the commit. */
+  static Cell of(Write write, long sequence) {
+    try {
+      Bytes document =
+          write.document().isEmpty() ? Bytes.EMPTY : DocumentCodec.encode(write.document().get());
+      Bytes key = KeyTuple.encode(write.key());
+      checkSize("key", key, KeyTuple.BYTES_MAX);
+      checkSize("document", document, DocumentCodec.BYTES_MAX);
+      return new Cell(key, sequence, document);
+    } catch (FormatException e) {
+      throw SqlState.DATA_EXCEPTION.error("%s", e.getMessage());
+    }
+  }
+
+  private static void checkSize(String what, Bytes bytes, int bytesMax) {
+    if (bytes.length() > bytesMax) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+          "the %s has %s bytes; the maximum is %s", what, bytes.length(), bytesMax);
+    }
+  }
+
+  /** The position of the first cell of a key that a mark may show. */
+  static Cell at(Bytes key, long mark) {
+    return new Cell(key, mark, Bytes.EMPTY);
+  }
+
+  static Cell before(Bytes key) {
+    return at(key, Scratch.NEWEST);
+  }
+
+  static Cell after(Bytes key) {
+    return at(key, 0);
+  }
+
+  /** This cell without its document. */
+  Cell position() {
+    return at(key, sequence);
+  }
+
+  void writeTo(ByteWriter out) {
+    out.bytes(key).varint(sequence).bytes(document);
+  }
+
+  static List<Cell> readAll(ByteReader in) {
+    try {
+      List<Cell> cells = new ArrayList<>();
+      while (in.remaining() > 0) {
+        cells.add(new Cell(in.bytes(), in.varint(), in.bytes()));
+      }
+      return cells;
+    } catch (FormatException e) {
+      throw damaged(e);
+    }
+  }
+
+  Write toWrite() {
+    try {
+      return new Write(
+          KeyTuple.decode(key),
+          document.isEmpty()
+              ? Optional.empty()
+              : Optional.of(DocumentCodec.fromVerifiedRecord(document)));
+    } catch (FormatException e) {
+      throw damaged(e);
+    }
+  }
+
+  private static IllegalStateException damaged(FormatException cause) {
+    return new IllegalStateException("a temporary file is damaged", cause);
+  }
+
+  int memoryBytes() {
+    return OVERHEAD_BYTES + key.length() + document.length();
+  }
+
+  boolean isBefore(Cell other) {
+    return compareTo(other) < 0;
+  }
+
+  @Override
+  public int compareTo(Cell other) {
+    int order = key.compareTo(other.key);
+    return order != 0 ? order : Long.compare(other.sequence, sequence);
+  }
+}

@@ -1,0 +1,294 @@
+package dev.isochrone.sql.spill;
+
+import static dev.isochrone.model.key.ScanDirection.ASCENDING;
+
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The puts and deletions of one table that only their session sees, sorted by key. Not thread-safe.
+ *
+ * <p>This is a log-structured merge tree: docs/adr/0146. Each write has a number. A read ignores
+ * the numbers above its mark, and those that were rolled back.
+ */
+public final class PrivateRows {
+  /** A run is merged with the newer ones when they are so many times as large. */
+  private static final int MERGE_RATIO = 3;
+
+  private final Scratch scratch;
+  private final SegmentFiles files;
+  private final NavigableSet<Cell> memtable = new TreeSet<>();
+
+  /** From the newest writes to the oldest. */
+  private final List<SortedRun> runs = new ArrayList<>();
+
+  private final RangeSet<Long> undone = TreeRangeSet.create();
+  private long firstWrite = Scratch.NEWEST;
+  private long lastWrite;
+  private long memoryBytes;
+  private long compactedBytes;
+
+  /** Changes with the runs, so that scans find their place again. */
+  private long generation;
+
+  PrivateRows(Scratch scratch, SegmentFiles files) {
+    this.scratch = scratch;
+    this.files = files;
+  }
+
+  /** Whether there are no writes, except those that were rolled back. */
+  public boolean isEmpty() {
+    return firstWrite == Scratch.NEWEST;
+  }
+
+  /** Puts or deletes rows in this order. After an exception, the first of them may be written. */
+  public void write(List<Write> writes) {
+    if (scratch.hasEnded(lastWrite) && bytes() > 2 * compactedBytes) {
+      compact();
+    }
+    for (Write write : writes) {
+      scratch.beforeWrite(this);
+      Cell cell = Cell.of(write, scratch.nextSequence());
+      add(cell);
+      lastWrite = cell.sequence();
+      firstWrite = Math.min(firstWrite, lastWrite);
+    }
+  }
+
+  /** The last write of a key up to a mark. */
+  public Optional<Write> find(Key key, long mark) {
+    return mark < firstWrite
+        ? Optional.empty()
+        : Optional.ofNullable(findCell(key, mark)).map(Cell::toWrite);
+  }
+
+  public boolean isWrittenSince(Key key, long mark) {
+    Cell cell = lastWrite <= mark ? null : findCell(key, Scratch.NEWEST);
+    return cell != null && cell.sequence() > mark;
+  }
+
+  /** Reads the last write of each key up to a mark. It is lazy, but shows no later write. */
+  public Iterator<Write> scan(ScanRange range, ScanDirection direction, long mark) {
+    return mark < firstWrite
+        ? Collections.emptyIterator()
+        : Iterators.transform(new Scan(range, direction, Math.min(mark, lastWrite)), Cell::toWrite);
+  }
+
+  private @Nullable Cell findCell(Key key, long mark) {
+    Cell start = Cell.at(KeyTuple.encode(key), mark);
+    Cell found = findInMemory(start);
+    for (int i = 0; found == null && i < runs.size(); i++) {
+      found = runs.get(i).mayContain(start) ? findIn(runs.get(i), start) : null;
+    }
+    return found;
+  }
+
+  private @Nullable Cell findInMemory(Cell start) {
+    Cell cell = memtable.ceiling(start);
+    for (; cell != null && cell.key().equals(start.key()); cell = memtable.higher(cell)) {
+      if (!isUndone(cell)) {
+        return cell;
+      }
+    }
+    return null;
+  }
+
+  private @Nullable Cell findIn(SortedRun run, Cell start) {
+    return Iterators.tryFind(
+            run.from(start, ASCENDING), cell -> !cell.key().equals(start.key()) || !isUndone(cell))
+        .toJavaUtil()
+        .filter(cell -> cell.key().equals(start.key()))
+        .orElse(null);
+  }
+
+  private boolean isUndone(Cell cell) {
+    return !undone.isEmpty() && undone.contains(cell.sequence());
+  }
+
+  void rollBackTo(long mark) {
+    if (mark < firstWrite) {
+      clear();
+    } else if (mark < lastWrite) {
+      undone.add(Range.openClosed(mark, lastWrite));
+    }
+  }
+
+  void clear() {
+    clearMemory();
+    free(runs);
+    undone.clear();
+    firstWrite = Scratch.NEWEST;
+    compactedBytes = 0;
+  }
+
+  long memoryBytes() {
+    return memoryBytes;
+  }
+
+  /** Moves the memtable to a file. Ascending keys extend one run, which is never merged. */
+  void flush() {
+    if (!runs.isEmpty() && runs.get(0).endsBefore(memtable.first())) {
+      runs.get(0).append(memtable.iterator());
+    } else {
+      runs.add(0, new SortedRun(files, memtable.iterator()));
+    }
+    clearMemory();
+    int merged = 0;
+    long newerBytes = 0;
+    for (int i = 0; i < runs.size(); newerBytes += runs.get(i++).bytes()) {
+      merged = newerBytes >= MERGE_RATIO * runs.get(i).bytes() ? i + 1 : merged;
+    }
+    if (merged > 1) {
+      List<SortedRun> newest = runs.subList(0, merged);
+      Iterator<Cell> cells = merge(newest, Cell.before(Bytes.EMPTY), ASCENDING);
+      replace(newest, Iterators.filter(cells, cell -> !isUndone(cell)));
+    }
+  }
+
+  /** Keeps only the present rows. No mark may be older than the last write. */
+  private void compact() {
+    Iterator<Cell> present =
+        Iterators.filter(
+            new Scan(ScanRange.ALL, ASCENDING, lastWrite), cell -> !cell.document().isEmpty());
+    if (bytes() == memoryBytes) {
+      List<Cell> cells = Lists.newArrayList(present);
+      clearMemory();
+      cells.forEach(this::add);
+    } else {
+      replace(runs, present);
+      clearMemory();
+    }
+    undone.clear();
+    compactedBytes = bytes();
+  }
+
+  private long bytes() {
+    return memoryBytes + runs.stream().mapToLong(SortedRun::bytes).sum();
+  }
+
+  private void add(Cell cell) {
+    memtable.add(cell);
+    memoryBytes += cell.memoryBytes();
+    scratch.addMemory(cell.memoryBytes());
+  }
+
+  private void clearMemory() {
+    memtable.clear();
+    scratch.addMemory(-memoryBytes);
+    memoryBytes = 0;
+    generation++;
+  }
+
+  private void replace(List<SortedRun> old, Iterator<Cell> cells) {
+    SortedRun run = new SortedRun(files, cells);
+    free(old);
+    old.add(run);
+  }
+
+  private static void free(List<SortedRun> old) {
+    old.forEach(SortedRun::free);
+    old.clear();
+  }
+
+  private static Iterator<Cell> merge(List<SortedRun> runs, Cell start, ScanDirection direction) {
+    return Iterators.mergeSorted(
+        Lists.transform(runs, run -> run.from(start, direction)), direction.<Cell>order());
+  }
+
+  /** The newest visible cell of each key in a range. */
+  private final class Scan extends AbstractIterator<Cell> {
+    private final ScanDirection direction;
+    private final long mark;
+    private Cell low;
+    private Cell high;
+    private long seenGeneration = -1;
+    private Iterator<Cell> filed = Collections.emptyIterator();
+    private @Nullable Cell nextFiled;
+    private @Nullable Cell nextInMemory;
+
+    Scan(ScanRange range, ScanDirection direction, long mark) {
+      StoredKeyRange keys = range.byTuple(1);
+      int header = ScanRange.ALL.byTuple(1).from().length();
+      this.low = Cell.before(keys.from().slice(header, keys.from().length()));
+      this.high = Cell.before(keys.to().slice(header, keys.to().length()));
+      this.direction = direction;
+      this.mark = mark;
+    }
+
+    @Override
+    protected @Nullable Cell computeNext() {
+      if (seenGeneration != generation) {
+        seenGeneration = generation;
+        filed = merge(runs, direction == ASCENDING ? low : high, direction);
+        advanceFiled();
+        advanceInMemory();
+      }
+      for (Cell at = head(); at != null && low.isBefore(at) && at.isBefore(high); at = head()) {
+        Cell visible = pass(at.key());
+        if (visible != null) {
+          return visible;
+        }
+      }
+      return endOfData();
+    }
+
+    private @Nullable Cell head() {
+      if (nextFiled == null || nextInMemory == null) {
+        return nextFiled == null ? nextInMemory : nextFiled;
+      }
+      return nextFiled.isBefore(nextInMemory) == (direction == ASCENDING)
+          ? nextFiled
+          : nextInMemory;
+    }
+
+    /** Moves past all cells of the next key, and returns the visible one. */
+    private @Nullable Cell pass(Bytes key) {
+      if (direction == ASCENDING) {
+        low = Cell.after(key);
+      } else {
+        high = Cell.before(key);
+      }
+      Cell visible = null;
+      if (nextInMemory != null && nextInMemory.key().equals(key)) {
+        visible = findInMemory(Cell.at(key, mark));
+        advanceInMemory();
+      }
+      for (Cell cell = nextFiled; cell != null && cell.key().equals(key); cell = nextFiled) {
+        if (cell.sequence() <= mark
+            && (visible == null || cell.isBefore(visible))
+            && !isUndone(cell)) {
+          visible = cell;
+        }
+        advanceFiled();
+      }
+      return visible;
+    }
+
+    private void advanceFiled() {
+      nextFiled = filed.hasNext() ? filed.next() : null;
+    }
+
+    private void advanceInMemory() {
+      nextInMemory = direction == ASCENDING ? memtable.higher(low) : memtable.lower(high);
+    }
+  }
+}

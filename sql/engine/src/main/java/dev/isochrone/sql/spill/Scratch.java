@@ -1,0 +1,91 @@
+package dev.isochrone.sql.spill;
+
+import com.google.common.collect.Sets;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The {@link PrivateRows} of a session, which share their memory, files and marks. It holds nothing
+ * until rows are written. Not thread-safe.
+ */
+public final class Scratch {
+  /** The mark that shows all writes. */
+  public static final long NEWEST = Long.MAX_VALUE;
+
+  private static final int MEMORY_BYTES_MAX = 4 << 20;
+
+  private final SegmentFiles files;
+  private final long memoryBytesMax;
+  private final Set<PrivateRows> written = new LinkedHashSet<>();
+  private long memoryBytes;
+
+  /** The number of the last write. */
+  private long sequence;
+
+  /** The number of the last write of the transactions that have ended. */
+  private long ended;
+
+  /** The source of random numbers must be secure. */
+  public Scratch(SpillSpace space, LongSupplier random) {
+    this(() -> new SpillFile(space, random), MEMORY_BYTES_MAX);
+  }
+
+  public Scratch(Supplier<SpillFile> files, long memoryBytesMax) {
+    this.files = new SegmentFiles(files);
+    this.memoryBytesMax = memoryBytesMax;
+  }
+
+  public PrivateRows newRows() {
+    return new PrivateRows(this, files);
+  }
+
+  /** Names the present state of all rows, until the transaction ends. It needs no release. */
+  public long mark() {
+    return sequence;
+  }
+
+  /** Undoes the writes after a mark, which stays valid. It can't fail. */
+  public void rollBackTo(long mark) {
+    if (mark < sequence) {
+      written.forEach(rows -> rows.rollBackTo(mark));
+    }
+  }
+
+  /**
+   * Ends a transaction with its marks and scans, and frees all other rows. The kept ones may forget
+   * their deletions. It can't fail.
+   */
+  public void keepOnly(Collection<PrivateRows> kept) {
+    ended = sequence;
+    if (!written.isEmpty()) {
+      Set<PrivateRows> staying = Set.copyOf(kept);
+      Sets.difference(written, staying).forEach(PrivateRows::clear);
+      written.retainAll(staying);
+    }
+  }
+
+  boolean hasEnded(long write) {
+    return write <= ended;
+  }
+
+  /** Makes room for a write. */
+  void beforeWrite(PrivateRows rows) {
+    written.add(rows);
+    while (memoryBytes > memoryBytesMax) {
+      Collections.max(written, Comparator.comparingLong(PrivateRows::memoryBytes)).flush();
+    }
+  }
+
+  long nextSequence() {
+    return ++sequence;
+  }
+
+  void addMemory(long bytes) {
+    memoryBytes += bytes;
+  }
+}

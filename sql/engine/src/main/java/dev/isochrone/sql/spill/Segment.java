@@ -1,0 +1,125 @@
+package dev.isochrone.sql.spill;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import com.google.common.hash.BloomFilter;
+import com.google.common.hash.Funnels;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.ScanDirection;
+import java.lang.ref.SoftReference;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A part of a {@link SortedRun}: blocks of cells in a file. Their index takes about a hundredth of
+ * their size in the heap. Only lookups build the filter, so rows that are only scanned have none.
+ */
+final class Segment {
+  private static final int BYTES_MAX = 512 << 10;
+  private static final int BLOCK_BYTES_MIN = 8 << 10;
+  private static final int BLOCK_BYTES_PER_KEY_BYTE = 100;
+  private static final double FALSE_POSITIVES = 0.005;
+
+  private record Block(int number, List<Cell> cells) {}
+
+  private final SegmentFiles.Place place;
+
+  /** The position of each block's last cell. */
+  private final List<Cell> lasts = new ArrayList<>();
+
+  private final List<Integer> offsets = new ArrayList<>(List.of(0));
+  private @Nullable SoftReference<BloomFilter<byte[]>> filter;
+  private @Nullable WeakReference<Block> lastRead;
+
+  /** Writes some of these sorted cells, and at least one. */
+  Segment(Iterator<Cell> cells, SegmentFiles files) {
+    ByteWriter out = new ByteWriter();
+    while (cells.hasNext() && bytes() < BYTES_MAX) {
+      Cell cell = cells.next();
+      cell.writeTo(out);
+      int blockBytes = BLOCK_BYTES_MIN + BLOCK_BYTES_PER_KEY_BYTE * cell.key().length();
+      if (out.size() - bytes() >= blockBytes || !cells.hasNext()) {
+        lasts.add(cell.position());
+        offsets.add(out.size());
+      }
+    }
+    this.place = files.write(out.toBytes());
+  }
+
+  SegmentFiles.Place place() {
+    return place;
+  }
+
+  int bytes() {
+    return offsets.get(lasts.size());
+  }
+
+  Cell last() {
+    return lasts.get(lasts.size() - 1);
+  }
+
+  boolean mayContain(Bytes key) {
+    BloomFilter<byte[]> keys = filter == null ? null : filter.get();
+    if (keys == null) {
+      List<Cell> cells = read(0, bytes());
+      keys = BloomFilter.create(Funnels.byteArrayFunnel(), cells.size(), FALSE_POSITIVES);
+      for (Cell cell : cells) {
+        keys.put(cell.key().shared());
+      }
+      filter = new SoftReference<>(keys);
+    }
+    return keys.mightContain(key.shared());
+  }
+
+  /** The cells from a position on, or backwards those before it. */
+  Iterator<Cell> from(Cell start, ScanDirection direction) {
+    return concat(
+        lasts,
+        start,
+        direction,
+        number -> {
+          List<Cell> cells = block(number);
+          int at = search(cells, start);
+          return direction == ScanDirection.ASCENDING
+              ? cells.listIterator(at)
+              : Lists.reverse(cells.subList(0, at)).iterator();
+        });
+  }
+
+  /** Reads numbered parts lazily, given their last cells. It begins with that of a position. */
+  static Iterator<Cell> concat(
+      List<Cell> lasts, Cell start, ScanDirection direction, IntFunction<Iterator<Cell>> part) {
+    int at = search(lasts, start);
+    IntStream numbers =
+        direction == ScanDirection.ASCENDING
+            ? IntStream.range(at, lasts.size())
+            : IntStream.iterate(Math.min(at, lasts.size() - 1), i -> i >= 0, i -> i - 1);
+    return Iterators.concat(Iterators.transform(numbers.iterator(), part::apply));
+  }
+
+  /** The number of cells before a position. */
+  static int search(List<Cell> sorted, Cell position) {
+    int at = Collections.binarySearch(sorted, position);
+    return at < 0 ? -at - 1 : at;
+  }
+
+  private List<Cell> block(int number) {
+    Block block = lastRead == null ? null : lastRead.get();
+    if (block == null || block.number() != number) {
+      block = new Block(number, read(offsets.get(number), offsets.get(number + 1)));
+      lastRead = new WeakReference<>(block);
+    }
+    return block.cells();
+  }
+
+  private List<Cell> read(int from, int to) {
+    return Cell.readAll(place.file().read(place.from() + from, place.from() + to));
+  }
+}
