@@ -103,6 +103,9 @@ public enum FormatFeature {
   RANGES_WITHOUT_TOMBSTONES(4),
   /** Logs remove dropped tables as a whole. */
   CLEARED_TABLES(4),
+
+  /** A node's copy of the directory has its tables only once, and its file takes changes. */
+  TABLES_APART(4),
   /** Leaders read rows in the order of their primary keys, in both directions. */
   ORDERED_READS(4),
 

@@ -1,6 +1,7 @@
 package dev.isochrone.placement;
 
 import dev.isochrone.model.Region;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import java.util.Collection;
 import java.util.Collections;
@@ -47,7 +48,7 @@ public record CopyPlan(SortedMap<Integer, SortedMap<Region, Entry>> byTable) {
   /** Forgets all other tables. */
   public CopyPlan retaining(Collection<TableSpec> tables) {
     SortedMap<Integer, SortedMap<Region, Entry>> kept = new TreeMap<>(byTable);
-    kept.keySet().retainAll(tables.stream().map(TableSpec::id).toList());
+    kept.keySet().retainAll(new SqlTables(tables).byId().keySet());
     return new CopyPlan(kept);
   }
 

@@ -2,9 +2,9 @@ package dev.isochrone.placement;
 
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Coordinates;
-import dev.isochrone.model.IndexedMap;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.geography.GreatCircle;
 import dev.isochrone.model.home.Relocation;
@@ -87,9 +87,7 @@ public record Directory(
 
   public Directory {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
-    tables =
-        new IndexedMap<>(
-            tables, all -> all.stream().collect(Collectors.toMap(TableSpec::id, table -> table)));
+    tables = SharedMap.copyOf(tables);
     domains = Collections.unmodifiableSortedMap(new TreeMap<>(domains));
     departures = List.copyOf(departures);
     joinedLater = Collections.unmodifiableSortedSet(new TreeSet<>(joinedLater));
@@ -99,7 +97,7 @@ public record Directory(
     regions.forEach((name, entry) -> checkListedUnderOwnName(name, entry.region()));
     tables.forEach((name, table) -> checkListedUnderOwnName(name, table.name()));
     domains.forEach((name, domain) -> checkListedUnderOwnName(name, domain.name()));
-    checkDistinct(tables.values().stream().map(TableSpec::id), "two tables have the id %s");
+
     if (lastTableId < greatestId(tables)) {
       throw new IllegalArgumentException(
           "a table has a greater id than the last one assigned, " + lastTableId);
@@ -111,7 +109,7 @@ public record Directory(
     for (ResidencyDomain domain : domains.values()) {
       checkRegionsExist(domain.regions(), regions.keySet(), "residency domain " + domain.name());
     }
-    for (TableSpec table : tables.values()) {
+    for (TableSpec table : new SqlTables(tables.values()).withDistinctHomes()) {
       checkRegionsExist(table.placement().rule().homes(), regions.keySet(), "" + table.name());
       checkResidency(table, table.placement().rule().homes(), domains);
     }
@@ -396,7 +394,7 @@ public record Directory(
   }
 
   private static Optional<TableSpec> find(int id, SortedMap<TableName, TableSpec> tables) {
-    return Optional.ofNullable(IndexedMap.<Map<Integer, TableSpec>>indexOf(tables).get(id));
+    return Optional.ofNullable(new SqlTables(tables.values()).byId().get(id));
   }
 
   /** Finds a table by the id that it had before its first load. */
@@ -446,7 +444,7 @@ public record Directory(
   }
 
   private static int greatestId(SortedMap<TableName, TableSpec> tables) {
-    return tables.values().stream().mapToInt(TableSpec::id).max().orElse(0);
+    return tables.isEmpty() ? 0 : new SqlTables(tables.values()).byId().lastKey();
   }
 
   private static void checkDistinct(Stream<?> values, String problem) {

@@ -126,7 +126,7 @@ final class ControllerReconciler {
     if (globalDirectory.group().isMember()) {
       isCopyOlder = false;
     } else if (mirroring.isDone()) {
-      mirroring = voters.mirror(globalDirectory.state().version()).thenAccept(this::updateMirror);
+      mirroring = voters.mirror(globalDirectory.state()).thenAccept(this::updateMirror);
     }
     bind();
     if (!regionDirectory.isMember()) {
@@ -174,7 +174,7 @@ final class ControllerReconciler {
       mirroring =
           roster
               .client(List.of(others.get(Math.floorMod(questions++, others.size()))))
-              .mirror(globalDirectory.state().version())
+              .mirror(globalDirectory.state())
               .thenAccept(
                   answer ->
                       answer

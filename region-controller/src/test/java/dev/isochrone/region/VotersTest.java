@@ -27,6 +27,7 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.Places;
 import dev.isochrone.region.directory.RegionRole;
 import dev.isochrone.region.directory.RegionSpec;
+import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.grpc.DirectoriesWire;
 import dev.isochrone.region.homes.LeaseCommand;
 import dev.isochrone.region.votes.RestoreOrder;
@@ -177,7 +178,9 @@ class VotersTest {
       }
       FetchAnswer copy =
           nodes.copyFrom(controllers, "eu-c0", it -> it.getDirectory().getTableCount() == 4);
-      assertThat(copy.getGlobalState().size()).isBetween((3 << 20) - 20_000, 3 << 20);
+      assertThat(copy.getGlobalState().size()).isLessThan(20_000);
+      assertThat(new GlobalStateCodec().encode(controllers.global("eu-c0")).length())
+          .isBetween((3 << 20) - 20_000, 3 << 20);
       var tables = controllers.global("eu-c0").tables();
       Stream.of("us-c0", "sa-c0").parallel().forEach(controllers::stop);
 

@@ -49,6 +49,12 @@ public final class DirectoryWire {
   private DirectoryWire() {}
 
   public static dev.isochrone.api.v1.Directory toProto(Directory directory) {
+    var proto = toProtoWithoutTables(directory).toBuilder();
+    directory.tables().values().forEach(table -> proto.addTable(TableWire.toProto(table)));
+    return proto.build();
+  }
+
+  public static dev.isochrone.api.v1.Directory toProtoWithoutTables(Directory directory) {
     dev.isochrone.api.v1.Directory.Builder proto =
         dev.isochrone.api.v1.Directory.newBuilder()
             .setVersion(directory.version())
@@ -56,7 +62,6 @@ public final class DirectoryWire {
             .setClusterName(directory.cluster().name())
             .setLastTableId(directory.lastTableId());
     directory.regions().values().forEach(region -> proto.addRegion(region(region)));
-    directory.tables().values().forEach(table -> proto.addTable(TableWire.toProto(table)));
     directory.domains().values().forEach(domain -> proto.addDomain(toProto(domain)));
     overrides(directory.overrides(), proto);
     directory.joinedLater().forEach(region -> proto.addJoinedLater(region.name()));
@@ -151,7 +156,28 @@ public final class DirectoryWire {
     return FieldPath.toOutcome(() -> read(directory, FieldPath.of("directory")));
   }
 
+  /** Reads only the tables. */
+  public static SortedMap<TableName, TableSpec> readTables(
+      dev.isochrone.api.v1.Directory directory, FieldPath path) throws RefusedException {
+    SortedMap<TableName, TableSpec> tables = new TreeMap<>();
+    for (dev.isochrone.api.v1.Table entry : directory.getTableList()) {
+      FieldPath entryPath = path.field("table").element(tables.size());
+      TableSpec table = TableWire.read(entry, entryPath);
+      entryPath.field("name").require(tables.put(table.name(), table) == null, "named twice");
+    }
+    return tables;
+  }
+
   static Directory read(dev.isochrone.api.v1.Directory directory, FieldPath path)
+      throws RefusedException {
+    return read(directory, readTables(directory, path), path);
+  }
+
+  /** Reads everything but the tables. */
+  public static Directory read(
+      dev.isochrone.api.v1.Directory directory,
+      SortedMap<TableName, TableSpec> tables,
+      FieldPath path)
       throws RefusedException {
     ClusterId id =
         path.field("cluster_id").construct(() -> new ClusterId(directory.getClusterId()));
@@ -161,12 +187,7 @@ public final class DirectoryWire {
       RegionEntry region = region(entry, entryPath);
       entryPath.field("name").require(regions.put(region.region(), region) == null, "named twice");
     }
-    SortedMap<TableName, TableSpec> tables = new TreeMap<>();
-    for (dev.isochrone.api.v1.Table entry : directory.getTableList()) {
-      FieldPath entryPath = path.field("table").element(tables.size());
-      TableSpec table = TableWire.read(entry, entryPath);
-      entryPath.field("name").require(tables.put(table.name(), table) == null, "named twice");
-    }
+
     SortedMap<DomainName, ResidencyDomain> domains = new TreeMap<>();
     for (dev.isochrone.api.v1.ResidencyDomain entry : directory.getDomainList()) {
       FieldPath entryPath = path.field("domain").element(domains.size());

@@ -1,18 +1,20 @@
 package dev.isochrone.model.backup;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Delta;
+import dev.isochrone.model.Grouping;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +33,9 @@ public record TableHistory(List<Change> changes) {
 
   /** About the size of a name with its type. */
   private static final int NAME_BYTES = 64;
+
+  private static final Grouping<Duration, TableSpec> BY_WINDOW =
+      new Grouping<>(TableSpec::id, table -> List.of(table.attributes().history()));
 
   /**
    * A table has come into use, has left it, or has got another name, columns or attributes.
@@ -61,15 +66,19 @@ public record TableHistory(List<Change> changes) {
    */
   public TableHistory plus(long version, HlcTimestamp at, SqlTables before, SqlTables after) {
     List<Change> all = new ArrayList<>(changes);
-    Map<Integer, TableSpec> old =
-        before.all().stream()
-            .filter(table -> !table.isHidden())
-            .collect(Collectors.toMap(TableSpec::id, table -> table));
-    for (int id : changedIds(before.inUseById(), after.inUseById())) {
-      all.add(new Change(version, at, id, Optional.ofNullable(old.get(id))));
+    Delta<TableSpec> delta = Delta.between(before.all(), after.all());
+    SqlTables removed = new SqlTables(delta.removed());
+    Map<Integer, TableSpec> old = removed.byId();
+    for (int id : changedIds(removed.inUseById(), new SqlTables(delta.added()).inUseById())) {
+      all.add(
+          new Change(
+              version,
+              at,
+              id,
+              Optional.ofNullable(old.get(id)).filter(table -> !table.isHidden())));
     }
     long windowMillis =
-        after.all().stream()
+        BY_WINDOW.firsts(after.all()).stream()
             .mapToLong(table -> table.attributes().history().toMillis())
             .max()
             .orElse(0);
@@ -87,7 +96,11 @@ public record TableHistory(List<Change> changes) {
 
   /** The changes that a directory of this version lacks. */
   public TableHistory after(long version) {
-    return new TableHistory(changes.stream().filter(change -> change.version > version).toList());
+    int first = changes.size();
+    while (first > 0 && changes.get(first - 1).version > version) {
+      first--;
+    }
+    return new TableHistory(changes.subList(first, changes.size()));
   }
 
   /** The ids of the tables that one side lacks, or has with another name, columns or attributes. */

@@ -1,5 +1,7 @@
 package dev.isochrone.model.subject;
 
+import dev.isochrone.model.SharedMap;
+import dev.isochrone.model.Summary;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.KeyTuple;
@@ -18,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * All subjects of a cluster, with indexes for requests. Erased ones stay, so that their rows read
@@ -31,6 +32,9 @@ public final class Subjects {
   public static final int COUNT_MAX = 1_000;
 
   private static final int BYTES_MAX = 400 << 10;
+
+  private static final Summary<TableSpec, SharedMap<Integer, Integer>> FIRST_IDS =
+      Summary.byId(TableSpec::id, table -> Optional.of(table.firstId()));
 
   private final SortedMap<String, Subject> byName = new TreeMap<>();
   private final Map<Long, Subject> byId = new HashMap<>();
@@ -58,10 +62,7 @@ public final class Subjects {
 
   /** The same subjects for the rows of these tables, whose ids loads may have changed. */
   public Subjects in(Collection<TableSpec> present) {
-    return isEmpty()
-        ? this
-        : new Subjects(
-            all(), present.stream().collect(Collectors.toMap(TableSpec::id, TableSpec::firstId)));
+    return isEmpty() ? this : new Subjects(all(), FIRST_IDS.of(present));
   }
 
   /** Whether the directory of these subjects lacks the table, so that its subjects are unknown. */

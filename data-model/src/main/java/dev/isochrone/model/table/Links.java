@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * What a table of SQL is to other tables. Servers that can't read its definition need this for
@@ -62,6 +63,11 @@ public record Links(Kind kind, Optional<TableName> owner, SortedSet<TableName> p
   /** Whether the table holds no rows of users. */
   public boolean isInternal() {
     return kind != Kind.TABLE;
+  }
+
+  /** The owner and the parents. */
+  public List<TableName> targets() {
+    return Stream.concat(owner.stream(), parents.stream()).toList();
   }
 
   public boolean isOwnedBy(TableName table) {

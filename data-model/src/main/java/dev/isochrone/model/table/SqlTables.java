@@ -1,33 +1,87 @@
 package dev.isochrone.model.table;
 
+import dev.isochrone.model.Grouping;
+import dev.isochrone.model.SharedMap;
+import dev.isochrone.model.Summary;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Questions about all tables of a directory that SQL's definitions raise. Pure. */
+/**
+ * Questions about all tables of a directory. For the values of a {@link SharedMap}, an answer costs
+ * as much as the tables have changed since the last one. Pure.
+ */
 public record SqlTables(Collection<TableSpec> all) {
+  private static final Summary<TableSpec, SharedMap<Integer, TableSpec>> ALL =
+      select(table -> true);
+  private static final Summary<TableSpec, SharedMap<Integer, TableSpec>> IN_USE =
+      select(SqlTables::isInUse);
+  private static final Summary<TableSpec, SharedMap<Integer, TableSpec>> KEPT =
+      select(table -> table.dropped().isPresent());
+  private static final Summary<TableSpec, SharedMap<Integer, TableSpec>> IN_LOADS =
+      select(table -> table.load().open().isPresent());
+  private static final Summary<TableSpec, Long> DIGEST =
+      Summary.sum(table -> isInUse(table) ? digest(table) : 0);
+  private static final Grouping<TableName, TableSpec> BY_LINK =
+      new Grouping<>(
+          TableSpec::id,
+          table -> isInUse(table) ? table.attributes().links().targets() : List.of());
+  private static final Grouping<String, TableSpec> BY_HOMES =
+      new Grouping<>(
+          TableSpec::id,
+          table -> List.of(table.placement().rule().homes() + " " + table.placement().domains()));
+
+  /** A summary of the tables with a property, by their ids. */
+  public static Summary<TableSpec, SharedMap<Integer, TableSpec>> select(Predicate<TableSpec> has) {
+    return Summary.byId(TableSpec::id, table -> Optional.of(table).filter(has));
+  }
+
+  private static boolean isInUse(TableSpec table) {
+    return !table.isHidden() && table.dropped().isEmpty();
+  }
+
+  public SharedMap<Integer, TableSpec> byId() {
+    return ALL.of(all);
+  }
+
+  /** The dropped tables, by ascending ids. */
+  public List<TableSpec> kept() {
+    return KEPT.of(all).values();
+  }
+
+  /** The hidden and the closed tables, by ascending ids. */
+  public List<TableSpec> inLoads() {
+    return IN_LOADS.of(all).values();
+  }
+
+  /** The tables in use that name this one as their owner or parent. */
+  public List<TableSpec> linkedTo(TableName name) {
+    return BY_LINK.find(all, name);
+  }
+
+  /** One table for each combination of the homes of a rule and residency domains. */
+  public List<TableSpec> withDistinctHomes() {
+    return BY_HOMES.firsts(all);
+  }
 
   /** The tables without dropped ones and the hidden tables of loads. */
   public Stream<TableSpec> inUse() {
-    return all.stream().filter(table -> !table.isHidden() && table.dropped().isEmpty());
+    return all.stream().filter(SqlTables::isInUse);
   }
 
-  /** A new, mutable map of the tables in use. */
-  public SortedMap<Integer, TableSpec> inUseById() {
-    SortedMap<Integer, TableSpec> tables = new TreeMap<>();
-    inUse().forEach(table -> tables.put(table.id(), table));
-    return tables;
+  public SharedMap<Integer, TableSpec> inUseById() {
+    return IN_USE.of(all);
   }
 
   /** Identifies the tables in use and their definitions, in any order. */
   public long digest() {
-    return inUse().mapToLong(SqlTables::digest).sum();
+    return DIGEST.of(all);
   }
 
   private static long digest(TableSpec table) {
@@ -41,7 +95,8 @@ public record SqlTables(Collection<TableSpec> all) {
     Links links = table.attributes().links();
     return links.kind() == Links.Kind.INDEX
         || !links.parents().isEmpty()
-        || inUse().anyMatch(other -> other.attributes().links().follows(table.name()));
+        || linkedTo(table.name()).stream()
+            .anyMatch(other -> other.attributes().links().follows(table.name()));
   }
 
   /**

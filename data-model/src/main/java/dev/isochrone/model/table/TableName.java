@@ -1,6 +1,5 @@
 package dev.isochrone.model.table;
 
-import java.util.Comparator;
 
 /**
  * A table name in the form {@code namespace.table}.
@@ -12,8 +11,6 @@ public record TableName(String namespace, String table) implements Comparable<Ta
   public static final String DEFAULT_NAMESPACE = "default";
 
   private static final int PART_CHARACTERS_MAX = 63;
-  private static final Comparator<TableName> ORDER =
-      Comparator.comparing(TableName::namespace).thenComparing(TableName::table);
 
   public TableName {
     if (!isPart(namespace) || !isPart(table)) {
@@ -44,7 +41,8 @@ public record TableName(String namespace, String table) implements Comparable<Ta
 
   @Override
   public int compareTo(TableName tableName) {
-    return ORDER.compare(this, tableName);
+    int order = namespace.compareTo(tableName.namespace);
+    return order != 0 ? order : table.compareTo(tableName.table);
   }
 
   @Override

@@ -2,10 +2,12 @@ package dev.isochrone.region.core;
 
 import static dev.isochrone.server.FutureOutcomes.refused;
 
-import dev.isochrone.model.backup.TableHistory;
+import dev.isochrone.model.Summary;
+import dev.isochrone.model.backup.TableSet;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.DirectoryLimits;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
@@ -20,12 +22,20 @@ import java.util.function.Supplier;
  */
 final class SizeLimit {
   private final Codec<GlobalDirectoryState> codec;
+  private final Summary<TableSpec, Long> tableBytes;
 
   /** The growth by commands that are proposed and not applied yet. */
   private final AtomicLong pendingBytes = new AtomicLong();
 
   SizeLimit(Codec<GlobalDirectoryState> codec) {
     this.codec = codec;
+    GlobalDirectoryState empty = GlobalDirectoryState.EMPTY;
+    int emptyBytes = codec.encode(empty).length();
+    this.tableBytes =
+        Summary.sum(
+            table ->
+                codec.encode(empty.copy(next -> next.tables.put(table.name(), table))).length()
+                    - emptyBytes);
   }
 
   /** Proposes the command, unless it would let the state grow beyond the limit. */
@@ -46,7 +56,8 @@ final class SizeLimit {
 
   /** The history has its own bound, and must not keep a drop from making room. */
   private int sizeOf(GlobalDirectoryState state) {
-    return codec.encode(state.copy(next -> next.history = TableHistory.NONE)).length();
+    return codec.encode(state.with(TableSet.NONE)).length()
+        + tableBytes.of(state.tables().values()).intValue();
   }
 
   private static <T> CompletableFuture<Outcome<T>> tooLarge(int size, int growth, int limit) {

@@ -184,12 +184,9 @@ record DepartureChanges(GlobalDirectoryState state) {
     return new DepartureChanges(
         state.copy(
             next -> {
-              if (next.tables
-                  .values()
-                  .removeIf(
-                      table ->
-                          table.dropped().isPresent()
-                              && !hasHeir(state.directory(), table, region))) {
+              if (next.tables.removeIf(
+                  table ->
+                      table.dropped().isPresent() && !hasHeir(state.directory(), table, region))) {
                 next.forgetDroppedTables();
               }
             }));

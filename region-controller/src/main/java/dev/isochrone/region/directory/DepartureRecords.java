@@ -1,6 +1,7 @@
 package dev.isochrone.region.directory;
 
 import dev.isochrone.model.Region;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
 import java.util.Collection;
@@ -11,7 +12,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /** All regions that leave or have left. Their names are never used again. */
 public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
@@ -80,7 +80,7 @@ public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
 
   /** Forgets the heirs in all other tables. */
   public DepartureRecords retaining(Collection<TableSpec> tables) {
-    Set<Integer> ids = tables.stream().map(TableSpec::id).collect(Collectors.toSet());
+    Set<Integer> ids = new SqlTables(tables).byId().keySet();
     return map(each -> each.withHeirs(heirs -> heirs.keySet().retainAll(ids)));
   }
 

@@ -5,8 +5,10 @@ import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.backup.TableHistory;
+import dev.isochrone.model.backup.TableSet;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.subject.Subjects;
@@ -89,7 +91,7 @@ public record GlobalDirectoryState(
 
   public GlobalDirectoryState {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
-    tables = Collections.unmodifiableSortedMap(new TreeMap<>(tables));
+    tables = SharedMap.copyOf(tables);
     domains = Collections.unmodifiableSortedMap(new TreeMap<>(domains));
     controllers = Collections.unmodifiableSortedMap(new TreeMap<>(controllers));
     if (version < 0 || cluster.isPresent() != version > 0) {
@@ -179,6 +181,21 @@ public record GlobalDirectoryState(
 
   public SqlTables sqlTables() {
     return new SqlTables(tables.values());
+  }
+
+  /**
+   * The same version with other tables and their history. Servers send these apart from the rest.
+   */
+  public GlobalDirectoryState with(TableSet other) {
+    return copy(
+        next -> {
+          next.tables.reset(other.byName());
+          next.history = other.history();
+        });
+  }
+
+  public TableSet tableSet() {
+    return new TableSet(version, SharedMap.copyOf(tables), history);
   }
 
   /** The relocation that is under way. */

@@ -7,8 +7,6 @@ import dev.isochrone.model.backup.TableHistory;
 import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.LeasePolicy;
-import dev.isochrone.model.table.TableName;
-import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.ResidencyDomain;
@@ -21,7 +19,7 @@ public final class GlobalDraft {
   public long version;
   public Optional<Directory.Cluster> cluster;
   public final SortedMap<Region, RegionRecord> regions;
-  public final SortedMap<TableName, TableSpec> tables;
+  public final DraftTables tables;
   public final SortedMap<DomainName, ResidencyDomain> domains;
   public IdCounters numbers;
   public final SortedMap<NodeId, InstanceId> controllers;
@@ -39,7 +37,7 @@ public final class GlobalDraft {
     version = state.version();
     cluster = state.cluster();
     regions = new TreeMap<>(state.regions());
-    tables = new TreeMap<>(state.tables());
+    tables = new DraftTables(state.tables());
     domains = new TreeMap<>(state.domains());
     numbers = state.numbers();
     controllers = new TreeMap<>(state.controllers());
@@ -66,7 +64,7 @@ public final class GlobalDraft {
         version,
         cluster,
         regions,
-        tables,
+        tables.delegate(),
         domains,
         numbers,
         controllers,

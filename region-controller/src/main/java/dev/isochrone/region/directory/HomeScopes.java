@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Finds the homes of scopes in a global directory that has a cluster. Pure functions. */
 public record HomeScopes(GlobalDirectoryState state) {
@@ -129,7 +130,7 @@ public record HomeScopes(GlobalDirectoryState state) {
   /** The moved homes as nodes and clients get them. */
   HomeOverrides overrides() {
     SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> byTable = new TreeMap<>();
-    for (TableSpec table : state.tables().values()) {
+    for (TableSpec table : tablesWithMovedHomes()) {
       for (MovedScope moved : moved(table).values()) {
         SortedMap<Bytes, HomeOverrides.MovedHome> homes =
             byTable.computeIfAbsent(table.id(), id -> new TreeMap<>());
@@ -145,6 +146,18 @@ public record HomeScopes(GlobalDirectoryState state) {
     return byTable.isEmpty() && versions.equals(HomeVersions.NONE)
         ? HomeOverrides.NONE
         : new HomeOverrides(tokens().secret(), byTable, versions);
+  }
+
+  private List<TableSpec> tablesWithMovedHomes() {
+    Map<Integer, TableSpec> byId = state.sqlTables().byId();
+    return Stream.concat(
+            state.homes().byTable().keySet().stream().map(state.tables()::get),
+            state.departures().byRegion().values().stream()
+                .flatMap(departure -> departure.heirs().keySet().stream())
+                .map(byId::get))
+        .filter(Objects::nonNull)
+        .distinct()
+        .toList();
   }
 
   /** The values that the rule gives to the region of this scope, if they can be listed. */

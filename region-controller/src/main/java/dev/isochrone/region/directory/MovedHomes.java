@@ -123,6 +123,9 @@ public record MovedHomes(
 
   /** Gives the scopes of a table its new name. */
   public MovedHomes renaming(TableName from, TableName to) {
+    if (from.equals(to) || !byTable.containsKey(from)) {
+      return this;
+    }
     return of(
         versions,
         all().stream().map(moved -> moved.table().equals(from) ? moved.of(to) : moved).toList(),

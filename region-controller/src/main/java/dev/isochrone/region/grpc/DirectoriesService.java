@@ -27,6 +27,7 @@ import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.LastResult;
+import dev.isochrone.model.backup.TableSet;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -46,6 +47,7 @@ import dev.isochrone.region.tables.DropWindows;
 import dev.isochrone.region.tables.DroppedTables;
 import dev.isochrone.region.tables.TableCommand;
 import dev.isochrone.server.Services;
+import dev.isochrone.server.directory.FetchedDirectory;
 import dev.isochrone.server.directory.Relays;
 import dev.isochrone.server.directory.SentDirectories;
 import dev.isochrone.wire.EndpointWire;
@@ -77,7 +79,7 @@ public final class DirectoriesService {
   private final NodeRequests nodes;
   private final UpgradeRequests upgrades;
   private final RegionRemover remover;
-  private final Function<DirectoryView, FetchAnswer> encoded;
+  private final Function<DirectoryView, FetchedDirectory> copies;
   private final SentDirectories sent = new SentDirectories();
 
   /**
@@ -99,7 +101,7 @@ public final class DirectoriesService {
       Supplier<List<DirectoryVotes>> votes,
       Supplier<List<Stall>> stalls) {
     this.controlPlane = controlPlane;
-    this.encoded = new LastResult<>(view -> DirectoriesWire.toProto(view, controlPlane.region()));
+    this.copies = new LastResult<>(view -> DirectoriesWire.toCopy(view, controlPlane.region()));
     this.waits = waits;
     this.peers = peers;
     this.remover = remover;
@@ -216,15 +218,16 @@ public final class DirectoriesService {
       return refused(first.refusal());
     }
     return awaitNewer(request)
-        .thenApply(
-            unused ->
-                controlPlane
-                    .fetch(cluster, known)
-                    .map(
-                        view ->
-                            DirectoriesWire.answer(
-                                view, controlPlane.region(), request, () -> encoded.apply(view)))
-                    .map(answer -> sent.shorten(answer, request.getKnownDigest())));
+        .thenApply(unused -> controlPlane.fetch(cluster, known).map(view -> answer(view, request)));
+  }
+
+  private FetchAnswer answer(DirectoryView view, FetchRequest request) {
+    boolean isKnown =
+        request.getKnownGlobal() == view.globalVersion()
+            && request.getKnownRegion() == view.regionVersion();
+    return isKnown && (!request.getLacksState() || copies.apply(view).states().global().isEmpty())
+        ? DirectoriesWire.current(view, controlPlane.region())
+        : sent.answer(copies.apply(view), request);
   }
 
   private CompletableFuture<Void> awaitNewer(FetchRequest request) {
@@ -323,6 +326,12 @@ public final class DirectoriesService {
               GlobalDirectoryState state = controlPlane.global();
               MirrorAnswer.Builder answer = MirrorAnswer.newBuilder().setVersion(state.version());
               if (state.version() != request.getKnownVersion()) {
+                if (request.hasKnownTables()) {
+                  answer.setTables(
+                      sent.changes(
+                          state.tableSet(), request.getKnownTables(), request.getKnownVersion()));
+                  state = state.with(TableSet.NONE);
+                }
                 answer.setState(ProtoBytes.toProto(STATES.encode(state)));
               }
               return Outcome.done(answer.build());

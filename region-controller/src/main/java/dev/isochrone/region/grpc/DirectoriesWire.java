@@ -1,7 +1,6 @@
 package dev.isochrone.region.grpc;
 
 import dev.isochrone.api.internal.v1.FetchAnswer;
-import dev.isochrone.api.internal.v1.FetchRequest;
 import dev.isochrone.api.internal.v1.InitRequest;
 import dev.isochrone.api.internal.v1.LogPositions;
 import dev.isochrone.api.internal.v1.RegisterControllerRequest;
@@ -20,6 +19,7 @@ import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.backup.TableSet;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -46,7 +46,6 @@ import dev.isochrone.region.format.RegionStateCodec;
 import dev.isochrone.region.nodes.RegionNodes;
 import dev.isochrone.region.tables.TableCommand;
 import dev.isochrone.server.directory.FetchedDirectory;
-import dev.isochrone.server.directory.FetchedDirectoryWire;
 import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
@@ -58,7 +57,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 
 /** Converts the messages of {@code isochrone.internal.v1.Directories} to and from protobuf. */
 public final class DirectoriesWire {
@@ -181,38 +179,29 @@ public final class DirectoriesWire {
     return positions;
   }
 
-  /** The supplier returns the result of {@link #toProto}, which takes long. */
-  static FetchAnswer answer(
-      DirectoryView view, Region region, FetchRequest request, Supplier<FetchAnswer> whole) {
-    boolean isKnown =
-        request.getKnownGlobal() == view.globalVersion()
-            && request.getKnownRegion() == view.regionVersion();
-    return isKnown && (!request.getLacksState() || whole.get().getGlobalState().isEmpty())
-        ? current(view, region)
-        : whole.get();
-  }
-
-  static FetchAnswer toProto(DirectoryView view, Region region) {
+  /** What the nodes of a region get. */
+  static FetchedDirectory toCopy(DirectoryView view, Region region) {
+    boolean isApart = FormatFeature.TABLES_APART.isOn(view.global().formatLevel());
     FetchedDirectory.States states =
         new FetchedDirectory.States(
-            GLOBAL_STATES.encode(view.global()), REGION_STATES.encode(view.region()));
+            GLOBAL_STATES.encode(isApart ? view.global().with(TableSet.NONE) : view.global()),
+            REGION_STATES.encode(view.region()));
     boolean fits =
         FormatFeature.LARGE_DIRECTORY_COPIES.isOn(view.global().formatLevel())
             || states.global().length() + states.region().length() <= STATES_BYTES_MAX;
-    return FetchedDirectoryWire.toProto(
-        new FetchedDirectory(
-            view.directory(),
-            region,
-            view.globalVersion(),
-            view.regionVersion(),
-            fits ? states : FetchedDirectory.States.NONE,
-            view.global().access(),
-            view.global().subjects(),
-            view.global().history(),
-            view.region().keys()));
+    return new FetchedDirectory(
+        view.directory(),
+        region,
+        view.globalVersion(),
+        view.regionVersion(),
+        fits ? states : FetchedDirectory.States.NONE,
+        view.global().access(),
+        view.global().subjects(),
+        view.global().history(),
+        view.region().keys());
   }
 
-  private static FetchAnswer current(DirectoryView view, Region region) {
+  static FetchAnswer current(DirectoryView view, Region region) {
     return FetchAnswer.newBuilder()
         .setGlobalVersion(view.globalVersion())
         .setRegionVersion(view.regionVersion())

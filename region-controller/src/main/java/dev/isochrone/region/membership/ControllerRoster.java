@@ -186,7 +186,9 @@ public final class ControllerRoster {
    */
   public GlobalDirectoryState fetchNewest() {
     List<CompletableFuture<Outcome<Optional<GlobalDirectoryState>>>> answers =
-        others().stream().map(at -> client(List.of(at)).mirror(/* knownVersion= */ 0)).toList();
+        others().stream()
+            .map(at -> client(List.of(at)).mirror(GlobalDirectoryState.EMPTY))
+            .toList();
     return answers.stream()
         .flatMap(answer -> answer.join().toOptional().flatMap(copy -> copy).stream())
         .filter(

@@ -2,7 +2,6 @@ package dev.isochrone.region.membership;
 
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.region.config.RegionControllerConfig;
 import dev.isochrone.region.core.DirectoryWaits;
 import dev.isochrone.region.core.VotingGlobalDirectory;
@@ -18,9 +17,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * Passes changes of the global directory on at once, because moved rows pause until the nodes of
- * their new home know of the move. Heartbeats and polls remain for what this misses. Thread-safe;
- * never blocks.
+ * Passes changes of the global directory on at once, because DDL and moved rows wait until nodes
+ * know of them. Heartbeats and polls remain for what this misses. Thread-safe; never blocks.
  */
 public final class DirectoryPropagation {
   /** Far below the timeout of a call. */
@@ -38,7 +36,7 @@ public final class DirectoryPropagation {
   /** The voters at which a request waits. */
   private final Set<MemberEndpoint> asked = new HashSet<>();
 
-  private HomeVersions announced = HomeVersions.NONE;
+  private long announcedVersion;
 
   /**
    * Creates an instance that does nothing before {@link #start}.
@@ -72,15 +70,17 @@ public final class DirectoryPropagation {
   /** Followers learn of a commit only with the next message of the leader, so it sends one. */
   private void onApplied() {
     GlobalDirectoryState state = directory.state();
-    HomeVersions versions = state.homes().versions();
-    if (!versions.equals(announced) && directory.group().isLeader()) {
+    waits.check();
+    if (state.version() != announcedVersion
+        && state.cluster().isPresent()
+        && directory.group().isLeader()
+        && directory.group().group().members().size() > 1) {
       // Without effect, because the cluster exists.
       var unused =
           directory.propose(
               new GlobalDirectoryCommand.Init(state.cluster().orElseThrow(), List.of()));
     }
-    announced = versions;
-    waits.check();
+    announcedVersion = state.version();
   }
 
   /** Without a voter in this region, all of them: the leader knows first. */
@@ -89,7 +89,7 @@ public final class DirectoryPropagation {
   }
 
   private void ask(MemberEndpoint voter) {
-    long known = directory.state().version();
+    GlobalDirectoryState known = directory.state();
     TimeLimit tooSoon = TimeLimit.in(WAIT.dividedBy(2), ticker);
     var unused =
         roster
@@ -98,7 +98,8 @@ public final class DirectoryPropagation {
             .thenAccept(
                 answer -> {
                   answer.toOptional().flatMap(copy -> copy).ifPresent(directory::updateIfNewer);
-                  boolean isUseful = directory.state().version() > known || tooSoon.isExpired();
+                  boolean isUseful =
+                      directory.state().version() > known.version() || tooSoon.isExpired();
                   execute(
                       () -> {
                         waits.check();

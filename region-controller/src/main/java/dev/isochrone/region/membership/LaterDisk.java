@@ -39,7 +39,7 @@ public record LaterDisk(
   /** The refusal if there is a later disk; empty if not, or if no other controller answers. */
   public CompletableFuture<Optional<Refusal>> find() {
     return others
-        .map(voters -> voters.mirror(/* knownVersion= */ 0).thenApply(this::findIn))
+        .map(voters -> voters.mirror(GlobalDirectoryState.EMPTY).thenApply(this::findIn))
         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
   }
 

@@ -5,10 +5,12 @@ import dev.isochrone.api.internal.v1.FetchAnswer;
 import dev.isochrone.api.internal.v1.FetchRequest;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.backup.TableSet;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.wire.EndpointWire;
+import dev.isochrone.wire.FieldPath;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,9 +54,11 @@ public final class ControllerDirectorySource implements DirectorySource {
   public CompletableFuture<Outcome<Optional<FetchedDirectory>>> fetch(
       Optional<FetchedDirectory> current) {
     ReceivedDirectory known = received;
+    TableSet tables = current.map(FetchedDirectory::tableSet).orElse(TableSet.NONE);
     FetchRequest.Builder request =
         FetchRequest.newBuilder()
             .setKnownDigest(known.digest())
+            .setKnownTables(TableSetWire.checksum(tables))
             .setWaitMillis(Math.toIntExact(WAIT.toMillis()));
     cluster.ifPresent(id -> request.setClusterId(id.hex()));
     current.ifPresent(
@@ -70,11 +74,12 @@ public final class ControllerDirectorySource implements DirectorySource {
                         || calls.getAndIncrement() % CALLS_PER_STATE == 0));
     return controllers
         .callAny(DirectoriesGrpc.getFetchMethod(), request.build())
-        .thenApply(outcome -> outcome.flatMap(answer -> read(known, answer)));
+        .thenApply(outcome -> outcome.flatMap(answer -> read(known, tables, answer)));
   }
 
-  private Outcome<Optional<FetchedDirectory>> read(ReceivedDirectory known, FetchAnswer answer) {
-    Optional<FetchAnswer> whole = known.complete(answer);
+  private Outcome<Optional<FetchedDirectory>> read(
+      ReceivedDirectory known, TableSet tables, FetchAnswer answer) {
+    Optional<FetchAnswer> whole = known.complete(answer.toBuilder().clearTables().build());
     if (whole.isEmpty()) {
       received = ReceivedDirectory.NONE;
       return Outcome.refused(
@@ -85,6 +90,12 @@ public final class ControllerDirectorySource implements DirectorySource {
     } else if (whole.get().hasDirectory()) {
       received = ReceivedDirectory.of(whole.get());
     }
-    return FetchedDirectoryWire.fromProto(whole.get());
+    return answer.hasTables()
+        ? FieldPath.toOutcome(
+            () ->
+                Optional.of(
+                    FetchedDirectoryWire.read(
+                        whole.get(), TableSetWire.apply(tables, answer.getTables()))))
+        : FetchedDirectoryWire.fromProto(whole.get());
   }
 }

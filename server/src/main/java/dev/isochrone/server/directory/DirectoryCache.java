@@ -1,5 +1,7 @@
 package dev.isochrone.server.directory;
 
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -46,6 +48,8 @@ public final class DirectoryCache implements AutoCloseable {
 
   /** Present from a directory that has lost keys until the next one that is saved. */
   private volatile Optional<Refusal> lostKeys = Optional.empty();
+
+  private volatile int formatLevel = FormatLevel.UNKNOWN;
 
   /** The last logged error, so that a repeated one is logged once. */
   private String lastLoggedError = "";
@@ -113,6 +117,11 @@ public final class DirectoryCache implements AutoCloseable {
     return firstAnswer.copy();
   }
 
+  /** Lets the file take the form of this level, once the disk refuses earlier releases. */
+  public void raiseFormatLevel(int level) {
+    formatLevel = level;
+  }
+
   /** Runs a task on the cache's thread after each newer directory. */
   public void onChange(Runnable task) {
     onChange.add(task);
@@ -178,7 +187,11 @@ public final class DirectoryCache implements AutoCloseable {
       return;
     }
     try {
-      file.save(copy);
+      if (FormatFeature.TABLES_APART.isOn(formatLevel)) {
+        file.append(copy);
+      } else {
+        file.save(copy);
+      }
     } catch (IOException e) {
       LOG.warn("could not save the newer cluster directory; keeping the current one", e);
       newest =

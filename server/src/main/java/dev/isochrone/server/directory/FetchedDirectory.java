@@ -1,8 +1,10 @@
 package dev.isochrone.server.directory;
 
 import dev.isochrone.model.Region;
+import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.backup.TableHistory;
+import dev.isochrone.model.backup.TableSet;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.placement.Directory;
@@ -41,6 +43,10 @@ public record FetchedDirectory(
       throw new IllegalArgumentException(
           "directory versions must be positive: " + globalVersion + " and " + regionVersion);
     }
+  }
+
+  TableSet tableSet() {
+    return new TableSet(globalVersion, SharedMap.copyOf(directory.tables()), history);
   }
 
   /** The same versions with another policy. */

@@ -2,7 +2,9 @@ package dev.isochrone.server.directory;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.isochrone.api.internal.v1.FetchAnswer;
+import dev.isochrone.model.backup.TableSet;
 import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.ChecksummedFormat;
 import dev.isochrone.model.bytes.FormatException;
@@ -11,11 +13,31 @@ import dev.isochrone.server.disk.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
-/** Stores a fetched directory in a file; see docs/formats.md, section 19.7. Not thread-safe. */
-record FetchedDirectoryFile(Path file) {
+/**
+ * Stores a fetched directory in a file, and appends its changes; see docs/formats.md, section 19.7.
+ * Not thread-safe.
+ */
+final class FetchedDirectoryFile {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("cluster directory", 1);
+
+  // The changes may take this many times the size of the directory, or this many bytes.
+  private static final int GROWTH_MAX = 4;
+  private static final long ROOM_BYTES_MIN = 1 << 20;
+
+  private final Path file;
+
+  /** What the file has. Empty after a start or a failure, when it may end in a torn change. */
+  private Optional<FetchedDirectory> saved = Optional.empty();
+
+  private long roomBytes;
+
+  FetchedDirectoryFile(Path file) {
+    this.file = file;
+  }
 
   /**
    * Loads the last saved directory; empty if there is no file.
@@ -27,10 +49,16 @@ record FetchedDirectoryFile(Path file) {
       return Optional.empty();
     }
     try {
-      ByteReader in = FORMAT.decode(Bytes.wrap(Files.readAllBytes(file)));
-      Bytes message = in.bytes();
-      in.checkEnd(FORMAT.name());
-      return FetchedDirectoryWire.fromProto(FetchAnswer.parseFrom(message.shared())).orThrow();
+      FetchAnswer last = FetchAnswer.getDefaultInstance();
+      TableSet tables = TableSet.NONE;
+      for (Bytes message : split(Bytes.wrap(Files.readAllBytes(file)))) {
+        last = FetchAnswer.parseFrom(message.shared());
+        tables =
+            last.hasTables()
+                ? TableSetWire.apply(tables, last.getTables())
+                : FetchedDirectoryWire.readTables(last);
+      }
+      return Optional.of(FetchedDirectoryWire.read(last, tables));
     } catch (FormatException | InvalidProtocolBufferException | RefusedException e) {
       throw new IOException(
           file
@@ -42,9 +70,71 @@ record FetchedDirectoryFile(Path file) {
     }
   }
 
+  /** The messages of the file. A crash can tear only the last change, which the node never used. */
+  private static List<Bytes> split(Bytes content) throws FormatException {
+    ByteReader in = new ByteReader(content);
+    List<Bytes> messages = new ArrayList<>(List.of(readRecord(content, in)));
+    try {
+      while (in.remaining() > 0) {
+        messages.add(readRecord(content, in));
+        in.skip(Integer.BYTES);
+      }
+    } catch (FormatException e) {
+      int end = content.length() - Integer.BYTES;
+      int length = new ByteReader(content.slice(end, content.length())).u32();
+      if (length > Integer.BYTES
+          && length < end
+          && ChecksummedFormat.isIntact(content.slice(end - length, end))) {
+        throw e;
+      }
+    }
+    return messages;
+  }
+
+  private static Bytes readRecord(Bytes content, ByteReader in) throws FormatException {
+    int from = content.length() - in.remaining();
+    in.skip(1);
+    in.skip(in.count(1) + Integer.BYTES);
+    return FORMAT.decode(content.slice(from, content.length() - in.remaining())).bytes();
+  }
+
   /** Replaces the file durably. */
   void save(FetchedDirectory directory) throws IOException {
-    Bytes message = Bytes.wrap(FetchedDirectoryWire.toProto(directory).toByteArray());
-    DurableFile.replace(file, FORMAT.encode(out -> out.bytes(message)).shared());
+    saved = Optional.empty();
+    Bytes whole = encode(FetchedDirectoryWire.toProto(directory));
+    DurableFile.replace(file, whole.shared());
+    roomBytes = Math.max(ROOM_BYTES_MIN, (long) GROWTH_MAX * whole.length());
+    saved = Optional.of(directory);
+  }
+
+  /** Like {@link #save}, but usually writes only the tables that have changed, and the rest. */
+  void append(FetchedDirectory directory) throws IOException {
+    if (saved.isEmpty() || roomBytes <= 0 || !hasSameSecrets(saved.get(), directory)) {
+      save(directory);
+      return;
+    }
+    TableSet earlier = saved.get().tableSet();
+    saved = Optional.empty();
+    Bytes change =
+        encode(
+            FetchedDirectoryWire.toProtoWithoutTables(directory).toBuilder()
+                .setTables(
+                    TableSetWire.since(
+                        earlier.version(), earlier.byName().values(), directory.tableSet()))
+                .build());
+    DurableFile.append(file, new ByteWriter().raw(change).u32(change.length()).toArray());
+    roomBytes -= change.length();
+    saved = Optional.of(directory);
+  }
+
+  /** A key that the directory has given up must leave the disk. */
+  private static boolean hasSameSecrets(FetchedDirectory one, FetchedDirectory other) {
+    return one.subjects().equals(other.subjects())
+        && one.keys().equals(other.keys())
+        && one.access().version() == other.access().version();
+  }
+
+  private static Bytes encode(FetchAnswer message) {
+    return FORMAT.encode(out -> out.bytes(Bytes.wrap(message.toByteArray())));
   }
 }

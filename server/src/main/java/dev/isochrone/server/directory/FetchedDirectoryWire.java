@@ -6,9 +6,10 @@ import dev.isochrone.api.internal.v1.LogMove;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.access.AccessCodec;
 import dev.isochrone.model.access.AccessPolicy;
-import dev.isochrone.model.backup.TableHistory;
+import dev.isochrone.model.backup.TableSet;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -39,15 +40,21 @@ public final class FetchedDirectoryWire {
    * receive too, does not include them.
    */
   public static FetchAnswer toProto(FetchedDirectory copy) {
+    return toProtoWithoutTables(copy).toBuilder()
+        .setDirectory(DirectoryWire.toProto(copy.directory()))
+        .setTableHistory(ProtoBytes.toProto(CatalogWire.encode(copy.history())))
+        .build();
+  }
+
+  static FetchAnswer toProtoWithoutTables(FetchedDirectory copy) {
     FetchAnswer.Builder proto =
         FetchAnswer.newBuilder()
-            .setDirectory(DirectoryWire.toProto(copy.directory()))
+            .setDirectory(DirectoryWire.toProtoWithoutTables(copy.directory()))
             .setRegion(copy.region().name())
             .setGlobalVersion(copy.globalVersion())
             .setRegionVersion(copy.regionVersion())
             .setRegionState(ProtoBytes.toProto(copy.states().region()))
-            .setGlobalState(ProtoBytes.toProto(copy.states().global()))
-            .setTableHistory(ProtoBytes.toProto(CatalogWire.encode(copy.history())));
+            .setGlobalState(ProtoBytes.toProto(copy.states().global()));
     if (copy.access().version() > 0) {
       proto.setAccessPolicy(ProtoBytes.toProto(AccessCodec.encode(copy.access())));
     }
@@ -61,12 +68,12 @@ public final class FetchedDirectoryWire {
     copy.directory()
         .region(copy.region())
         .ifPresent(
-            region -> region.moves().forEach((log, move) -> proto.addMove(toProto(log, move))));
+            region -> region.moves().forEach((log, move) -> proto.addMove(toLogMove(log, move))));
     copy.keys().ifPresent(keys -> proto.setRegionKeys(ProtoBytes.toProto(keys.encode())));
     return proto.build();
   }
 
-  private static LogMove toProto(int log, Move move) {
+  private static LogMove toLogMove(int log, Move move) {
     LogMove.Builder proto =
         LogMove.newBuilder()
             .setLog(log)
@@ -81,10 +88,22 @@ public final class FetchedDirectoryWire {
   /** Empty if the answer says that the caller's directory is current. */
   public static Outcome<Optional<FetchedDirectory>> fromProto(FetchAnswer answer) {
     return FieldPath.toOutcome(
-        () -> answer.hasDirectory() ? Optional.of(read(answer)) : Optional.empty());
+        () ->
+            answer.hasDirectory()
+                ? Optional.of(read(answer, readTables(answer)))
+                : Optional.empty());
   }
 
-  private static FetchedDirectory read(FetchAnswer answer) throws RefusedException {
+  /** The tables of an answer that has the whole directory. */
+  public static TableSet readTables(FetchAnswer answer) throws RefusedException {
+    return new TableSet(
+        answer.getGlobalVersion(),
+        SharedMap.copyOf(
+            DirectoryWire.readTables(answer.getDirectory(), FieldPath.of("directory"))),
+        FieldPath.of("table_history").decode(answer.getTableHistory(), CatalogWire::decodeHistory));
+  }
+
+  static FetchedDirectory read(FetchAnswer answer, TableSet tables) throws RefusedException {
     Region region = FieldPath.of("region").construct(() -> new Region(answer.getRegion()));
     SortedMap<NodeId, Endpoint> raft = new TreeMap<>();
     for (dev.isochrone.api.v1.Endpoint endpoint : answer.getRaftList()) {
@@ -95,11 +114,11 @@ public final class FetchedDirectoryWire {
     for (LogMove move : answer.getMoveList()) {
       moves.put(move.getLog(), move(move, FieldPath.of("move").element(moves.size())));
     }
-    Directory directory = DirectoryWire.fromProto(answer.getDirectory()).orThrow();
+    Directory directory =
+        DirectoryWire.read(answer.getDirectory(), tables.byName(), FieldPath.of("directory"));
     AccessPolicy access = access(answer.getAccessPolicy());
     Subjects subjects = subjects(answer.getSubjects());
-    TableHistory history =
-        FieldPath.of("table_history").decode(answer.getTableHistory(), CatalogWire::decodeHistory);
+
     Optional<RegionKeys> keys =
         answer.getRegionKeys().isEmpty()
             ? Optional.empty()
@@ -117,7 +136,7 @@ public final class FetchedDirectoryWire {
                         ProtoBytes.fromProto(answer.getRegionState())),
                     access,
                     subjects,
-                    history,
+                    tables.history(),
                     keys));
   }
 

@@ -2,17 +2,25 @@ package dev.isochrone.server.directory;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import dev.isochrone.api.internal.v1.Difference;
 import dev.isochrone.api.internal.v1.FetchAnswer;
+import dev.isochrone.api.internal.v1.FetchRequest;
+import dev.isochrone.api.internal.v1.TableDelta;
 import dev.isochrone.model.LastResult;
+import dev.isochrone.model.backup.TableSet;
+import dev.isochrone.model.table.TableSpec;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /**
  * Keeps the directories that a controller has sent recently, and turns a new one into a difference
- * from one of them: docs/adr/0099. Thread-safe.
+ * from one of them: docs/adr/0099 and 0147. Thread-safe.
  */
 public final class SentDirectories {
   /** The limit of each cache. It holds two of the largest directories. */
@@ -20,6 +28,9 @@ public final class SentDirectories {
 
   /** Every node fetches the directory once a minute. */
   private static final Duration KEPT = Duration.ofMinutes(2);
+
+  /** A server that has missed more changes of tables gets all tables. */
+  private static final int TABLE_SETS_MAX = 256;
 
   /** The digests of two answers. */
   private record Step(ByteString from, ByteString to) {}
@@ -32,15 +43,45 @@ public final class SentDirectories {
   /** Most nodes of a region take the same step. */
   private final Cache<Step, Difference> differences = cache(Difference::getSerializedSize);
 
+  private final Function<FetchedDirectory, FetchAnswer> withTables =
+      new LastResult<>(FetchedDirectoryWire::toProto);
+  private final Function<FetchedDirectory, FetchAnswer> withoutTables =
+      new LastResult<>(FetchedDirectoryWire::toProtoWithoutTables);
+
+  /** By their checksums. Unlike Caffeine, this cache always admits the newest entry. */
+  private final Map<Long, Collection<TableSpec>> tableSets =
+      CacheBuilder.newBuilder()
+          .concurrencyLevel(1)
+          .maximumSize(TABLE_SETS_MAX)
+          .expireAfterAccess(KEPT)
+          .<Long, Collection<TableSpec>>build()
+          .asMap();
+
+  /** The shortest form of a directory that the caller understands. */
+  public FetchAnswer answer(FetchedDirectory copy, FetchRequest request) {
+    if (!request.hasKnownTables()) {
+      return shorten(withTables.apply(copy), request.getKnownDigest());
+    }
+    return shorten(withoutTables.apply(copy), request.getKnownDigest()).toBuilder()
+        .setTables(changes(copy.tableSet(), request.getKnownTables(), request.getKnownGlobal()))
+        .build();
+  }
+
+  /** What a caller lacks whose tables have this checksum and version. */
+  public TableDelta changes(TableSet tables, long knownChecksum, long knownVersion) {
+    tableSets.put(TableSetWire.checksum(tables), tables.byName().values());
+    Collection<TableSpec> known = tableSets.get(knownChecksum);
+    return known == null
+        ? TableSetWire.since(0, List.of(), tables)
+        : TableSetWire.since(knownVersion, known, tables);
+  }
+
   /**
    * Returns the answer as a difference, if the caller's last one is known and that is shorter.
    *
    * @param known the digest of the caller's last answer
    */
-  public FetchAnswer shorten(FetchAnswer answer, ByteString known) {
-    if (!answer.hasDirectory()) {
-      return answer;
-    }
+  FetchAnswer shorten(FetchAnswer answer, ByteString known) {
     ByteString earlier = answers.getIfPresent(known);
     ReceivedDirectory whole = encoded.apply(answer);
     ByteString later = whole.bytes();

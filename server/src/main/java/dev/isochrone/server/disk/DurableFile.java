@@ -30,11 +30,7 @@ public final class DurableFile {
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      ByteBuffer buffer = ByteBuffer.wrap(content);
-      while (buffer.hasRemaining()) {
-        out.write(buffer);
-      }
-      out.force(true);
+      write(out, content);
     }
     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     Path directory = file.toAbsolutePath().getParent();
@@ -47,6 +43,21 @@ public final class DurableFile {
     StringWriter text = new StringWriter();
     properties.store(text, comment);
     replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Adds to a file that exists, durably. A failure or a power loss may leave a part of it. */
+  public static void append(Path file, byte[] content) throws IOException {
+    try (FileChannel out = FileChannel.open(file, StandardOpenOption.APPEND)) {
+      write(out, content);
+    }
+  }
+
+  private static void write(FileChannel out, byte[] content) throws IOException {
+    ByteBuffer buffer = ByteBuffer.wrap(content);
+    while (buffer.hasRemaining()) {
+      out.write(buffer);
+    }
+    out.force(true);
   }
 
   static Properties readProperties(Path file) throws IOException {

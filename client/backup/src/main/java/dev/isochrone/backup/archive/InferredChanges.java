@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The changes between two catalogs that the directory has not recorded, because it was below format
@@ -49,8 +50,8 @@ final class InferredChanges {
     this.next = next;
     this.until = recorded.isEmpty() ? next.at().max(unchangedUpTo) : recorded.get(0).at();
     this.from = unchangedUpTo.next().min(until);
-    this.before = previous.directory().sqlTables().inUseById();
-    this.after = next.directory().sqlTables().inUseById();
+    this.before = new TreeMap<>(previous.directory().sqlTables().inUseById());
+    this.after = new TreeMap<>(next.directory().sqlTables().inUseById());
     next.directory().tables().values().forEach(this::addIfDropped);
     for (TableHistory.Change change : Lists.reverse(recorded)) {
       change.undo(after);

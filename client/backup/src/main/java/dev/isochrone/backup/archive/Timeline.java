@@ -14,6 +14,7 @@ import dev.isochrone.wire.backup.Catalog;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -29,7 +30,7 @@ public final class Timeline {
 
   public Timeline(SavedHistory history, Catalog newest) {
     doubts = Multimaps.index(history.doubts(), SavedHistory.Doubt::tableId);
-    Map<Integer, TableSpec> tables = newest.directory().sqlTables().inUseById();
+    Map<Integer, TableSpec> tables = new TreeMap<>(newest.directory().sqlTables().inUseById());
     Map<Integer, HlcTimestamp> ends = new HashMap<>();
     BiConsumer<TableSpec, HlcTimestamp> begin =
         (table, at) ->

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,7 +64,7 @@ final class Targets {
     Map<String, TableSpec> bySource =
         Maps.uniqueIndex(saved.stored().all(), table -> Marks.sourceOf(wanted.source, table));
     Set<TableName> named = wanted.tables.stream().map(TableSpec::name).collect(Collectors.toSet());
-    Map<Integer, TableSpec> others = cluster.sqlTables().inUseById();
+    Map<Integer, TableSpec> others = new TreeMap<>(cluster.sqlTables().inUseById());
     for (RestoreMark mark : marks) {
       TableSpec table = bySource.get(mark.source());
       Optional<TableSpec> created = cluster.table(TableName.parse(mark.table())).filter(mark::isOf);

@@ -17,6 +17,8 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /** Calls a method of {@code isochrone.internal.v1.Freezes}. Thread-safe; never blocks. */
 public record GrpcFreezeSurvey(
@@ -42,7 +44,16 @@ public record GrpcFreezeSurvey(
             .setHomeVersion(homeVersion)
             .addAllOrigin(regions.stream().map(region -> region.origin().number()).toList())
             .build();
-    var answers =
+    List<Frozen> answers = new CopyOnWriteArrayList<>();
+    CompletableFuture<List<Frozen>> result = new CompletableFuture<>();
+    Consumer<FindFrozenAnswer> onAnswer =
+        answer -> {
+          answers.add(read(answer));
+          if (FreezeSurvey.behind(regions, answers).isEmpty()) {
+            result.complete(List.copyOf(answers)); // A node that hangs delays no fence.
+          }
+        };
+    CompletableFuture<?>[] calls =
         regions.stream()
             .flatMap(region -> region.nodes().values().stream())
             .map(
@@ -50,14 +61,12 @@ public record GrpcFreezeSurvey(
                     new ControllerClient(
                         channels, List.of(Address.of(node.internal())), ANSWER_MAX))
             .map(node -> node.callAny(method, request))
-            .toList();
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-        .thenApply(
-            done ->
-                answers.stream()
-                    .flatMap(answer -> answer.join().toOptional().stream())
-                    .map(GrpcFreezeSurvey::read)
-                    .toList());
+            .map(call -> call.thenAccept(answer -> answer.toOptional().ifPresent(onAnswer)))
+            .toArray(CompletableFuture<?>[]::new);
+    var unused =
+        CompletableFuture.allOf(calls)
+            .whenComplete((done, failure) -> result.complete(List.copyOf(answers)));
+    return result;
   }
 
   private static Frozen read(FindFrozenAnswer answer) {

@@ -9,11 +9,11 @@ import dev.isochrone.api.internal.v1.MirrorRequest;
 import dev.isochrone.api.internal.v1.RegisterControllerRequest;
 import dev.isochrone.api.internal.v1.VotersGrpc;
 import dev.isochrone.model.ClusterId;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.region.directory.DirectoryVersion;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
@@ -23,7 +23,9 @@ import dev.isochrone.region.votes.ControllerReport;
 import dev.isochrone.region.votes.RestoreOrder;
 import dev.isochrone.region.votes.RestoreReport;
 import dev.isochrone.server.directory.ControllerClient;
+import dev.isochrone.server.directory.TableSetWire;
 import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.ProtoBytes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,21 +47,23 @@ public record ControllerPeerClient(ControllerClient controllers) {
   }
 
   /** Fetches the global directory from one controller; empty if its version is the known one. */
-  public CompletableFuture<Outcome<Optional<GlobalDirectoryState>>> mirror(long knownVersion) {
-    return mirror(knownVersion, Duration.ZERO);
+  public CompletableFuture<Outcome<Optional<GlobalDirectoryState>>> mirror(
+      GlobalDirectoryState known) {
+    return mirror(known, Duration.ZERO);
   }
 
   /** The same after the controller has waited this long for a newer version. */
   public CompletableFuture<Outcome<Optional<GlobalDirectoryState>>> mirror(
-      long knownVersion, Duration wait) {
+      GlobalDirectoryState known, Duration wait) {
     MirrorRequest request =
         MirrorRequest.newBuilder()
-            .setKnownVersion(knownVersion)
+            .setKnownVersion(known.version())
+            .setKnownTables(TableSetWire.checksum(known.tableSet()))
             .setWaitMillis(Math.toIntExact(wait.toMillis()))
             .build();
     return controllers
         .callAny(DirectoriesGrpc.getMirrorMethod(), request)
-        .thenApply(outcome -> outcome.flatMap(ControllerPeerClient::decode));
+        .thenApply(outcome -> outcome.flatMap(answer -> decode(known, answer)));
   }
 
   /**
@@ -113,13 +117,19 @@ public record ControllerPeerClient(ControllerClient controllers) {
                 outcome.flatMap(answer -> FieldPath.toOutcome(() -> VotersWire.read(answer))));
   }
 
-  private static Outcome<Optional<GlobalDirectoryState>> decode(MirrorAnswer answer) {
+  private static Outcome<Optional<GlobalDirectoryState>> decode(
+      GlobalDirectoryState known, MirrorAnswer answer) {
     if (answer.getState().isEmpty()) {
       return Outcome.done(Optional.empty());
     }
     try {
-      return Outcome.done(Optional.of(STATES.decode(Bytes.wrap(answer.getState().toByteArray()))));
-    } catch (FormatException e) {
+      GlobalDirectoryState state = STATES.decode(ProtoBytes.fromProto(answer.getState()));
+      return Outcome.done(
+          Optional.of(
+              answer.hasTables()
+                  ? state.with(TableSetWire.apply(known.tableSet(), answer.getTables()))
+                  : state));
+    } catch (FormatException | RefusedException e) {
       return Outcome.refused(Refusal.of(RefusalCode.NEWER_FORMAT, String.valueOf(e.getMessage())));
     }
   }

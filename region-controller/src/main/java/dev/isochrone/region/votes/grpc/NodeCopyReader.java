@@ -7,16 +7,21 @@ import dev.isochrone.api.internal.v1.FetchRequest;
 import dev.isochrone.api.internal.v1.ReadableFormatsRequest;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.NodeCopy;
 import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.format.RegionStateCodec;
 import dev.isochrone.server.access.InternalCaller;
 import dev.isochrone.server.directory.ControllerClient;
+import dev.isochrone.server.directory.FetchedDirectoryWire;
+import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.Channels;
 import java.util.List;
@@ -68,11 +73,15 @@ public record NodeCopyReader(Channels channels) {
 
   private static Outcome<NodeCopy> decode(FetchAnswer answer) {
     try {
+      GlobalDirectoryState global =
+          GLOBAL_STATES.decode(ProtoBytes.fromProto(answer.getGlobalState()));
       return Outcome.done(
           new NodeCopy(
-              GLOBAL_STATES.decode(Bytes.wrap(answer.getGlobalState().toByteArray())),
+              FormatFeature.TABLES_APART.isOn(global.formatLevel())
+                  ? global.with(FetchedDirectoryWire.readTables(answer))
+                  : global,
               REGION_STATES.decode(Bytes.wrap(answer.getRegionState().toByteArray()))));
-    } catch (FormatException e) {
+    } catch (FormatException | RefusedException e) {
       return Outcome.refused(Refusal.of(RefusalCode.NEWER_FORMAT, String.valueOf(e.getMessage())));
     }
   }

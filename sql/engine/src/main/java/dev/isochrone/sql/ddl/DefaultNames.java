@@ -16,7 +16,7 @@ final class DefaultNames {
   }
 
   static String ofConstraint(Schema schema, Table table, List<String> columns, String label) {
-    return choose(table, columns, label, name -> isConstraint(schema, table.schema(), name));
+    return choose(table, columns, label, name -> schema.hasConstraint(table.schema(), name));
   }
 
   /** For a constraint that is also an index. */
@@ -27,12 +27,7 @@ final class DefaultNames {
         label,
         name ->
             schema.relation(table.schema(), name).isPresent()
-                || isConstraint(schema, table.schema(), name));
-  }
-
-  private static boolean isConstraint(Schema schema, String namespace, String name) {
-    return schema.tables().stream()
-        .anyMatch(table -> table.schema().equals(namespace) && table.constraint(name).isPresent());
+                || schema.hasConstraint(table.schema(), name));
   }
 
   private static String choose(

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -132,11 +133,11 @@ final class Removal {
     TableSpec dropped = edit.schema().objectWithOid(oid).orElseThrow().spec();
     edit.draft().drop(dropped);
     // A materialized view stays linked to its former sources as long as they exist.
-    for (Table table : edit.schema().tables()) {
-      if (!doomed.contains(table.oid())
-          && table.spec().attributes().links().parents().contains(dropped.name())) {
-        edit.put(table.object(), table.definition());
-      }
+    for (TableSpec linked : new SqlTables(edit.schema().stored().all()).linkedTo(dropped.name())) {
+      edit.schema()
+          .table(linked.name())
+          .filter(table -> !doomed.contains(table.oid()))
+          .ifPresent(table -> edit.put(table.object(), table.definition()));
     }
   }
 

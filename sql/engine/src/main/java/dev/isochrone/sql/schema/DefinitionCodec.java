@@ -29,6 +29,8 @@ final class DefinitionCodec {
   /** See {@link #passOf}. */
   static final int PASSES = 3;
 
+  static final int ENUM_PASS = 1;
+
   private static final int FORMAT = 1;
   private static final int FORMAT_WITH_IDS = 2;
   private static final int FORMAT_WITH_DROPPED_COLUMNS = 3;
@@ -67,7 +69,7 @@ final class DefinitionCodec {
   /** A definition depends only on those of earlier passes: schemas, then enums, then all others. */
   static int passOf(Bytes bytes) {
     int kind = bytes.length() < 2 ? TABLE : bytes.at(1);
-    return kind == SCHEMA ? 0 : kind == ENUM ? 1 : 2;
+    return kind == SCHEMA ? 0 : kind == ENUM ? ENUM_PASS : 2;
   }
 
   /** The id by which definitions refer to a table; 0 if it has no definition, or a copied one. */

@@ -1,9 +1,6 @@
 package dev.isochrone.sql.schema;
 
-import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.ListMultimap;
-import com.google.common.collect.Multimaps;
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
 import dev.isochrone.model.table.Links;
@@ -16,11 +13,11 @@ import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -37,7 +34,7 @@ public final class Dependencies {
   private static final List<String> PUBLIC = List.of(Schema.PUBLIC);
 
   private final Schema schema;
-  private final Supplier<ListMultimap<Integer, Dependency>> byTarget;
+  private final Definitions definitions;
 
   /**
    * A name in a text.
@@ -47,22 +44,60 @@ public final class Dependencies {
    */
   record Name(Kind kind, int number, String key, Optional<SqlObject> holder) {}
 
-  Dependencies(Schema schema) {
+  Dependencies(Schema schema, Definitions definitions) {
     this.schema = schema;
-    this.byTarget =
-        Suppliers.memoize(
-            () ->
-                Multimaps.index(
-                    schema.objects().stream()
-                        .flatMap(object -> of(object).stream())
-                        .sorted(Comparator.comparing(Dependency::kind))
-                        .iterator(),
-                    edge -> edge.target().oid()));
+    this.definitions = definitions;
   }
 
   /** What depends on the object with this OID, in the order of the kinds. */
   public List<Dependency> on(int oid) {
-    return byTarget.get().get(oid);
+    Map<Long, SqlObject> candidates = new TreeMap<>();
+    definitions.withOid(oid).stream()
+        .flatMap(this::possibleUsers)
+        .forEach(user -> candidates.put(Definitions.rankOf(user.spec()), user));
+    return candidates.values().stream()
+        .flatMap(user -> of(user).stream())
+        .filter(edge -> edge.target().oid() == oid)
+        .sorted(Comparator.comparing(Dependency::kind))
+        .toList();
+  }
+
+  /** Includes owners, because the query of a materialized view is in its hidden table. */
+  private Stream<SqlObject> possibleUsers(SqlObject target) {
+    TableName stored = target.spec().name();
+    if (target.definition().body() instanceof ObjectDefinition.Namespace) {
+      return definitions.inNamespace(stored.namespace()).stream();
+    }
+    return Stream.of(
+            definitions.using(target.id()),
+            definitions.mentioning(target.name()),
+            definitions.mentioning(stored.toString()))
+        .flatMap(List::stream)
+        .flatMap(
+            user ->
+                Stream.concat(
+                    Stream.of(user), user.definition().owner().flatMap(schema::object).stream()));
+  }
+
+  /** The unqualified names in an object's texts, and the stored names of what its query reads. */
+  static List<String> mentions(SqlObject object) {
+    ObjectDefinition.Body body =
+        object.definition().body() instanceof ObjectDefinition.Materialized view
+            ? view.query()
+            : object.definition().body();
+    List<String> texts = new ArrayList<>();
+    List<String> names = new ArrayList<>();
+    if (body instanceof TableDefinition table) {
+      table.columns().forEach(column -> column.defaultText().ifPresent(texts::add));
+      table.parts().forEach(part -> texts.addAll(part.texts()));
+    } else if (body instanceof ObjectDefinition.Query query) {
+      texts.add(query.text());
+      query.uses().keySet().forEach(used -> names.add(used.toString()));
+    }
+    texts.stream()
+        .flatMap(Dependencies::objectsIn)
+        .forEach(mention -> names.add(mention.name().name()));
+    return names;
   }
 
   /** What an object depends on, without objects that are gone. */
@@ -196,10 +231,11 @@ public final class Dependencies {
   }
 
   private List<Name> namesIn(String text, Kind kind, int number, List<String> path) {
-    return Mention.in(text).stream()
-        .filter(mention -> mention.kind() != Mention.Kind.COLUMN)
-        .map(mention -> name(kind, number, mention, path))
-        .toList();
+    return objectsIn(text).map(mention -> name(kind, number, mention, path)).toList();
+  }
+
+  private static Stream<Mention> objectsIn(String text) {
+    return Mention.in(text).stream().filter(mention -> mention.kind() != Mention.Kind.COLUMN);
   }
 
   private Name name(Kind kind, int number, Mention mention, List<String> path) {

@@ -3,6 +3,8 @@ package dev.isochrone.sql.schema;
 import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Grouping;
+import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.LoadState;
@@ -17,28 +19,30 @@ import dev.isochrone.sql.store.TableChange;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Collects changes of definitions, which {@link #apply} then stores at once. */
 public final class Draft {
   /** Any change of any table makes an attempt fail. */
   private static final int ATTEMPTS_MAX = 50;
 
+  private static final Grouping<TableName, TableSpec> BY_NAME =
+      new Grouping<>(TableSpec::id, spec -> List.of(spec.name()));
+
   private final Schema basis;
-  private final Map<Integer, TableSpec> specs = new TreeMap<>();
+  private final SharedMap<Integer, TableSpec> original;
+  private SharedMap<Integer, TableSpec> specs;
   private final Set<Integer> touched = new TreeSet<>();
   private final Set<Integer> created = new HashSet<>();
   private int lastId;
-  private @Nullable Schema schema;
+  private Schema schema;
+  private boolean isSchemaOutdated;
 
   /** Has every type that a column may have, including those that this draft drops. */
   private Schema types;
@@ -47,8 +51,9 @@ public final class Draft {
     this.basis = basis;
     this.schema = basis;
     this.types = basis;
-    basis.stored().all().forEach(spec -> specs.put(spec.id(), spec));
-    this.lastId = specs.keySet().stream().reduce(0, Math::max);
+    this.original = basis.stored().byId();
+    this.specs = original;
+    this.lastId = specs.isEmpty() ? 0 : specs.lastKey();
   }
 
   /** Edits the newest tables and stores the result. It edits again if they change meanwhile. */
@@ -78,8 +83,9 @@ public final class Draft {
 
   /** The schema with the changes so far. The OIDs of new objects are not final. */
   public Schema schema() {
-    if (schema == null) {
-      schema = basis.with(new StoredTables(basis.stored().version(), List.copyOf(specs.values())));
+    if (isSchemaOutdated) {
+      isSchemaOutdated = false;
+      schema = schema.with(new StoredTables(basis.stored().version(), specs.values()));
     }
     return schema;
   }
@@ -96,13 +102,12 @@ public final class Draft {
 
   /** Whether a table has this name, or had it before this draft. */
   public boolean isUsed(TableName name) {
-    return Stream.concat(specs.values().stream(), basis.stored().all().stream())
-        .anyMatch(spec -> spec.name().equals(name));
+    return Stream.of(original, specs).anyMatch(all -> !BY_NAME.find(all.values(), name).isEmpty());
   }
 
   /** The existing tables that this draft changes or drops, as they were before. */
   public List<TableSpec> affected() {
-    return basis.stored().all().stream().filter(spec -> touched.contains(spec.id())).toList();
+    return touched.stream().map(original::get).filter(Objects::nonNull).toList();
   }
 
   /** Creates a table, or changes the one that has its id. */
@@ -134,7 +139,7 @@ public final class Draft {
   }
 
   private void add(TableSpec spec) {
-    specs.put(spec.id(), spec);
+    specs = specs.with(spec.id(), spec);
     touch(spec);
   }
 
@@ -143,7 +148,7 @@ public final class Draft {
   }
 
   public void drop(TableSpec spec) {
-    specs.remove(spec.id());
+    specs = specs.without(spec.id());
     touch(spec);
   }
 
@@ -154,7 +159,7 @@ public final class Draft {
 
   private void touch(TableSpec spec) {
     touched.add(spec.id());
-    schema = null;
+    isSchemaOutdated = true;
   }
 
   private TableChange toChange(boolean storesIds) {

@@ -1,35 +1,29 @@
 package dev.isochrone.sql.schema;
 
-import static java.util.Objects.requireNonNull;
-
-import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.ListMultimap;
+import com.google.common.base.Suppliers;
+import dev.isochrone.model.Delta;
 import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.table.TableName;
-import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.type.Type;
-import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * All SQL objects at one moment. Immutable; callers cache it while the stored tables are the same.
+ * It builds relations on demand from its {@link Definitions}.
  */
 public final class Schema {
   public static final String PUBLIC = "public";
-
-  private static final int PUBLIC_OID = 2200;
 
   /**
    * A schema in the sense of {@code CREATE SCHEMA}.
@@ -44,20 +38,15 @@ public final class Schema {
 
   private final StoredTables stored;
   private final Formula.Binder binder;
-  private final Map<String, Namespace> namespaces = new TreeMap<>();
-  private final Map<Integer, SqlObject> objects = new LinkedHashMap<>();
-  private final Map<TableName, SqlObject> objectsByName = new HashMap<>();
-  private final Map<Long, SqlObject> objectsById = new HashMap<>();
+  private final Definitions definitions;
 
-  /** The hidden tables of materialized views, by the ids of their owners. */
-  private final Map<Long, SqlObject> viewStates = new HashMap<>();
+  // By the OIDs of objects. A table's defaults and checks are bound to one schema, so none is
+  // shared.
+  private final Map<Integer, List<Relation>> relations = new ConcurrentHashMap<>();
+  private final Map<Integer, List<Reference>> parents = new ConcurrentHashMap<>();
+  private final Map<Integer, List<Reference>> children = new ConcurrentHashMap<>();
 
-  private final SortedMap<Integer, Relation> relations = new TreeMap<>();
-  private final Map<List<String>, Relation> relationsByName = new HashMap<>();
-  private final List<Enumeration> enumerations = new ArrayList<>();
-  private final ListMultimap<Integer, Reference> parents = ArrayListMultimap.create();
-  private final ListMultimap<Integer, Reference> children = ArrayListMultimap.create();
-  private final Dependencies dependencies;
+  private final Supplier<List<Relation>> allRelations = Suppliers.memoize(this::listRelations);
 
   /** A schema for work on definitions alone. Its indexes can't compute their expressions. */
   public static Schema of(StoredTables stored) {
@@ -70,96 +59,35 @@ public final class Schema {
 
   /** Never fails: it leaves out a table whose definition is damaged or from a newer release. */
   public static Schema of(StoredTables stored, Formula.Binder binder) {
-    return new Schema(stored, binder);
+    return new Schema(stored, binder, Definitions.NONE.with(new Delta<>(List.of(), stored.all())));
   }
 
-  /** The schema of other tables, with the same binder. */
+  /**
+   * The schema of other tables, with the same binder. It reuses the objects of unchanged tables.
+   */
   public Schema with(StoredTables other) {
-    return of(other, binder);
+    return new Schema(other, binder, definitions.with(Delta.between(stored.all(), other.all())));
   }
 
-  private Schema(StoredTables stored, Formula.Binder binder) {
+  private Schema(StoredTables stored, Formula.Binder binder, Definitions definitions) {
     this.stored = stored;
     this.binder = binder;
-    List<TableSpec> specs =
-        stored.all().stream()
-            .sorted(Comparator.comparing(TableSpec::firstId).thenComparing(TableSpec::id))
-            .toList();
-    Map<String, String> names = new HashMap<>();
-    addNamespace(names, PUBLIC_OID, PUBLIC, TableName.DEFAULT_NAMESPACE, Optional.empty());
-    // Schemas name the other objects, and columns need their enum types.
-    for (int pass = 0; pass < DefinitionCodec.PASSES; pass++) {
-      for (TableSpec spec : specs) {
-        if (DefinitionCodec.passOf(spec.attributes().definition()) == pass) {
-          decode(spec).ifPresent(definition -> addObject(names, spec, definition));
-        }
-      }
-    }
-    objects.values().forEach(this::addRelation);
-    tables().forEach(this::addReferences);
-    this.dependencies = new Dependencies(this);
+    this.definitions = definitions;
   }
 
-  private Optional<ObjectDefinition> decode(TableSpec spec) {
-    Bytes bytes = spec.attributes().definition();
-    if (bytes.isEmpty()) {
-      return Optional.of(DeclaredTables.describe(spec));
-    }
-    try {
-      ObjectDefinition read = DefinitionCodec.decode(bytes, this::enumWithId);
-      return Optional.of(
-          read.body() instanceof TableDefinition table
-              ? read.with(DeclaredTables.complete(table, spec))
-              : read);
-    } catch (FormatException | IllegalArgumentException unreadable) {
-      return Optional.empty();
-    }
+  private List<Relation> listRelations() {
+    return definitions.all().stream()
+        .flatMap(this::relationsOf)
+        .sorted(Comparator.comparingInt(Relation::oid))
+        .toList();
   }
 
-  /** The labels are stored as text, so they remain readable without their type. */
-  private Type enumWithId(long id) {
-    return object(id).flatMap(object -> type(object.oid())).orElse(Types.TEXT);
+  /** The relation that an object defines, if any, and then its indexes. */
+  private Stream<Relation> relationsOf(SqlObject object) {
+    return relations.computeIfAbsent(object.oid(), oid -> buildRelations(object)).stream();
   }
 
-  private void addNamespace(
-      Map<String, String> names,
-      int oid,
-      String wanted,
-      String storedName,
-      Optional<SqlObject> object) {
-    if (!names.containsKey(storedName)) {
-      String name = StoredNames.unused(wanted, this::hasSchema);
-      names.put(storedName, name);
-      namespaces.put(name, new Namespace(oid, name, storedName, object));
-    }
-  }
-
-  private void addObject(Map<String, String> names, TableSpec spec, ObjectDefinition definition) {
-    String namespace = spec.name().namespace();
-    // A restored table that has subjects shares the first id of its original.
-    boolean isShared = objects.containsKey(SqlObject.oidOf(spec.firstId()));
-    int oid = SqlObject.oidOf(isShared ? spec.id() : spec.firstId());
-    if (definition.body() instanceof ObjectDefinition.Namespace) {
-      SqlObject object = new SqlObject(spec, oid, definition.name(), definition);
-      addNamespace(names, oid, definition.name(), namespace, Optional.of(object));
-    }
-    addNamespace(names, oid, namespace, namespace, Optional.empty());
-    SqlObject object = new SqlObject(spec, oid, requireNonNull(names.get(namespace)), definition);
-    objects.put(oid, object);
-    objectsByName.put(spec.name(), object);
-    if (definition.id() != 0 && !object.isCopy()) {
-      objectsById.put(definition.id(), object);
-      if (definition.body() instanceof ObjectDefinition.Materialized view) {
-        viewStates.put(view.owner(), object);
-      }
-    }
-    if (definition.body() instanceof ObjectDefinition.Labels labels) {
-      Type type = Types.enumeration(oid, oid + 1, object.name(), labels.labels());
-      enumerations.add(new Enumeration(object, type));
-    }
-  }
-
-  private void addRelation(SqlObject object) {
+  private List<Relation> buildRelations(SqlObject object) {
     ObjectDefinition.Body body = object.definition().body();
     if (body instanceof TableDefinition) {
       Table table =
@@ -168,18 +96,20 @@ public final class Schema {
               id -> object(id).filter(entries -> !object.isCopy()).map(SqlObject::spec),
               materialization(object),
               (owner, text) -> binder.bind(this, owner, text));
-      add(table);
-      table.allIndexes().forEach(this::add);
+      return Stream.<Relation>concat(Stream.of(table), table.allIndexes().stream()).toList();
     } else if (body instanceof SequenceDefinition sequence) {
-      add(new Sequence(object, sequence));
-    } else if (body instanceof ObjectDefinition.Query query) {
-      add(view(object, query));
+      return List.of(new Sequence(object, sequence));
     }
+    return body instanceof ObjectDefinition.Query query ? List.of(view(object, query)) : List.of();
   }
 
   private Optional<Materialization> materialization(SqlObject table) {
-    return Optional.ofNullable(viewStates.get(table.definition().id()))
-        .filter(any -> !table.isCopy())
+    return ownedBy(table)
+        .filter(
+            state ->
+                state.definition().body() instanceof ObjectDefinition.Materialized
+                    && !state.isCopy())
+        .reduce((older, newer) -> newer)
         .map(
             state ->
                 new Materialization(
@@ -197,26 +127,38 @@ public final class Schema {
     return new View(object, query, Collections.unmodifiableMap(widths));
   }
 
-  private void add(Relation relation) {
-    relations.put(relation.oid(), relation);
-    // Names can collide if a table was created outside SQL. The older relation keeps the name, but
-    // an index yields.
-    relationsByName.merge(
-        List.of(relation.schema(), relation.name()),
-        relation,
-        (older, newer) -> older instanceof Index ? newer : older);
+  private Stream<SqlObject> ownedBy(SqlObject table) {
+    return definitions.using(table.id()).stream()
+        .filter(object -> object.definition().owner().equals(Optional.of(table.id())))
+        .filter(any -> !table.isCopy()); // A restored copy has the id of its original.
   }
 
-  private void addReferences(Table child) {
-    for (Part.ForeignKey key : child.parts(Part.ForeignKey.class)) {
-      Optional<Table> parent =
-          table(key.parent()).filter(table -> table.uniqueIndex(key.parentColumns()).isPresent());
-      if (parent.isPresent() && !child.object().isCopy()) {
-        Reference reference = new Reference(child, key, parent.get());
-        parents.put(child.oid(), reference);
-        children.put(parent.get().oid(), reference);
+  private List<Reference> findParents(int childOid) {
+    List<Reference> references = new ArrayList<>();
+    if (relation(childOid).orElse(null) instanceof Table child && !child.object().isCopy()) {
+      for (Part.ForeignKey key : child.parts(Part.ForeignKey.class)) {
+        table(key.parent())
+            .filter(parent -> parent.uniqueIndex(key.parentColumns()).isPresent())
+            .ifPresent(parent -> references.add(new Reference(child, key, parent)));
       }
     }
+    return List.copyOf(references);
+  }
+
+  private List<Reference> findChildren(int parentOid) {
+    return definitions.withOid(parentOid).stream()
+        .flatMap(parent -> definitions.using(parent.id()).stream())
+        .flatMap(user -> asTable(user).stream())
+        .flatMap(child -> referencesFrom(child).stream())
+        .filter(reference -> reference.parent().oid() == parentOid)
+        .toList();
+  }
+
+  private Stream<SqlObject> named(String schema, String name) {
+    return namespace(schema)
+        .map(found -> definitions.named(found.stored(), name))
+        .orElse(List.of())
+        .stream();
   }
 
   public StoredTables stored() {
@@ -224,57 +166,69 @@ public final class Schema {
   }
 
   public Dependencies dependencies() {
-    return dependencies;
+    return new Dependencies(this, definitions);
   }
 
   public boolean hasSchema(String name) {
-    return namespaces.containsKey(name);
+    return namespace(name).isPresent();
   }
 
   public Optional<Namespace> namespace(String name) {
-    return Optional.ofNullable(namespaces.get(name));
+    return definitions.namespaces().named(name);
   }
 
   public List<Namespace> namespaces() {
-    return List.copyOf(namespaces.values());
+    return definitions.namespaces().all();
   }
 
   /** All stored tables that could be read, including hidden ones. */
   public List<SqlObject> objects() {
-    return List.copyOf(objects.values());
+    return definitions.all();
   }
 
   public Optional<SqlObject> object(TableName storedName) {
-    return Optional.ofNullable(objectsByName.get(storedName));
+    return definitions.storedAs(storedName);
   }
 
   /** See {@link ObjectDefinition#id}. */
   public Optional<SqlObject> object(long id) {
-    return Optional.ofNullable(objectsById.get(id));
+    return definitions.withId(id);
   }
 
   /** The object that defines a relation or an enum type. For an index, that is its table. */
   public Optional<SqlObject> objectWithOid(int oid) {
     return oid < SqlObject.FIRST_OID
         ? Optional.empty()
-        : Optional.ofNullable(objects.get(SqlObject.oidOfOwner(oid)));
+        : definitions.withOid(SqlObject.oidOfOwner(oid));
   }
 
   public Optional<Relation> relation(String schema, String name) {
-    return Optional.ofNullable(relationsByName.get(List.of(schema, name)));
+    // Names can collide if a table was created outside SQL. The older relation keeps the name, but
+    // an index yields.
+    return named(schema, name)
+        .flatMap(this::relationsOf)
+        .filter(relation -> relation.name().equals(name))
+        .reduce((older, newer) -> older instanceof Index ? newer : older);
   }
 
   public Optional<Relation> relation(int oid) {
-    return Optional.ofNullable(relations.get(oid));
+    return objectWithOid(oid)
+        .flatMap(
+            object -> relationsOf(object).filter(relation -> relation.oid() == oid).findFirst());
+  }
+
+  public boolean hasConstraint(String schema, String name) {
+    return named(schema, name)
+        .anyMatch(object -> asTable(object).flatMap(table -> table.constraint(name)).isPresent());
   }
 
   /** All relations by ascending OID, including indexes that are not valid. */
   public List<Relation> relations() {
-    return List.copyOf(relations.values());
+    return allRelations.get();
   }
 
   public <T extends Relation> List<T> relations(Class<T> kind) {
-    return relations.values().stream().filter(kind::isInstance).map(kind::cast).toList();
+    return relations().stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
   public List<Table> tables() {
@@ -295,30 +249,29 @@ public final class Schema {
   }
 
   public List<Enumeration> enumerations() {
-    return Collections.unmodifiableList(enumerations);
+    return definitions.ofKind(ObjectDefinition.Labels.class).stream()
+        .map(object -> new Enumeration(object, definitions.typeOf(object).orElseThrow()))
+        .toList();
   }
 
   /** An enum type. */
   public Optional<Type> type(String schema, String name) {
-    return enumerations.stream()
-        .filter(each -> each.object().schema().equals(schema) && each.type().name().equals(name))
-        .map(Enumeration::type)
-        .findFirst();
+    return named(schema, name).flatMap(object -> definitions.typeOf(object).stream()).findFirst();
   }
 
   /** An enum type or its array. */
   public Optional<Type> type(int oid) {
-    return enumerations.stream()
-        .map(Enumeration::type)
+    return objectWithOid(oid)
+        .flatMap(definitions::typeOf)
         .filter(type -> type.oid() == oid || type.oid() + 1 == oid)
-        .map(type -> type.oid() == oid ? type : type.array())
-        .findFirst();
+        .map(type -> type.oid() == oid ? type : type.array());
   }
 
   /** The continuous views that have been populated. */
   public List<Table> continuousViews() {
-    return viewStates.keySet().stream()
-        .flatMap(id -> table(id).stream())
+    return definitions.ofKind(ObjectDefinition.Materialized.class).stream()
+        .flatMap(state -> state.definition().owner().flatMap(this::table).stream())
+        .distinct()
         .filter(
             table ->
                 table
@@ -330,20 +283,20 @@ public final class Schema {
 
   /** The foreign keys of a table, without those whose parent is gone. */
   public List<Reference> referencesFrom(Table child) {
-    return Collections.unmodifiableList(parents.get(child.oid()));
+    return parents.computeIfAbsent(child.oid(), this::findParents);
   }
 
   /** The foreign keys that refer to a table. */
   public List<Reference> referencesTo(Table parent) {
-    return Collections.unmodifiableList(children.get(parent.oid()));
+    return children.computeIfAbsent(parent.oid(), this::findChildren);
   }
 
   /** The sequences that belong to columns of a table. */
   public List<Sequence> sequencesOf(Table table) {
-    return relations(Sequence.class).stream()
-        .filter(
-            each -> each.definition().owner().filter(by -> by.table() == table.id()).isPresent())
-        .filter(any -> !table.object().isCopy()) // A restored copy has the id of its original.
+    return ownedBy(table.object())
+        .flatMap(this::relationsOf)
+        .filter(Sequence.class::isInstance)
+        .map(Sequence.class::cast)
         .toList();
   }
 
@@ -353,7 +306,7 @@ public final class Schema {
       boolean isLost =
           part instanceof Part.ForeignKey
               ? referencesFrom(table).stream().noneMatch(each -> each.key().equals(part))
-              : relations.get(table.oid(part)) instanceof Index index && index.isLost();
+              : relation(table.oid(part)).orElse(null) instanceof Index index && index.isLost();
       if (isLost) {
         return Optional.of(part);
       }

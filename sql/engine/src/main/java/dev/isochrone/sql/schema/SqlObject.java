@@ -38,6 +38,10 @@ public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition
     return definition.id();
   }
 
+  SqlObject in(String otherSchema) {
+    return new SqlObject(spec, oid, otherSchema, definition);
+  }
+
   public boolean isCopy() {
     return !definition.storedName().equals(spec.name());
   }

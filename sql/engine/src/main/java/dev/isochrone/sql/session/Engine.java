@@ -122,7 +122,7 @@ public final class Engine {
     synchronized (this) { // After a change, all sessions arrive here together.
       known = schema;
       if (known == null || known.stored() != tables) {
-        known = Schema.of(tables, IndexFormulas::bind);
+        known = known == null ? Schema.of(tables, IndexFormulas::bind) : known.with(tables);
         schema = known;
       }
       return known;

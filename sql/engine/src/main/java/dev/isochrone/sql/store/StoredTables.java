@@ -1,11 +1,32 @@
 package dev.isochrone.sql.store;
 
+import dev.isochrone.model.SharedMap;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
+import java.util.Collection;
 import java.util.List;
 
 /**
  * All tables at one moment, without dropped ones and the hidden tables of loads.
  *
  * @param version grows with each change
+ * @param all the values of a {@link SharedMap}, or else each change costs a pass over them
  */
-public record StoredTables(long version, List<TableSpec> all) {}
+public record StoredTables(long version, List<TableSpec> all) {
+  public SharedMap<Integer, TableSpec> byId() {
+    return new SqlTables(all).byId();
+  }
+
+  /** Other tables, which share the unchanged ones with these. */
+  public StoredTables with(
+      long otherVersion, Collection<TableSpec> puts, Collection<Integer> droppedIds) {
+    SharedMap<Integer, TableSpec> tables = byId();
+    for (int id : droppedIds) {
+      tables = tables.without(id);
+    }
+    for (TableSpec table : puts) {
+      tables = tables.with(table.id(), table);
+    }
+    return new StoredTables(otherVersion, tables.values());
+  }
+}

@@ -15,6 +15,6 @@ public record TableChange(
     StoredTables basis, List<TableSpec> created, List<TableSpec> changed, List<TableSpec> dropped) {
   /** A changed table as it was before; empty if the change undrops it. */
   public Optional<TableSpec> before(TableSpec table) {
-    return basis.all().stream().filter(old -> old.id() == table.id()).findAny();
+    return Optional.ofNullable(basis.byId().get(table.id()));
   }
 }

@@ -152,6 +152,7 @@ public final class ClusterMembership implements AutoCloseable {
             () -> NodeKeys.oldestNeeded(data),
             onFetched);
     cache.newest().ifPresent(onFetched);
+    cache.raiseFormatLevel(formatLevel);
     this.report =
         new NodeRegistrar.Report(
             region, node, data.instanceId(), data.cluster(), readLogs(data, cache, region), isNew);
@@ -302,6 +303,7 @@ public final class ClusterMembership implements AutoCloseable {
       if (isConfirmed && level > formatLevel) {
         data.raiseFormatLevel(level);
         formatLevel = level;
+        cache.raiseFormatLevel(level);
       }
     } catch (IOException e) {
       LOG.warn("could not write to {}", data.root(), e); // The next check tries again.

@@ -2,6 +2,8 @@ package dev.isochrone.zone.replicas;
 
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.SharedMap;
+import dev.isochrone.model.Summary;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
@@ -27,12 +29,15 @@ import java.util.function.Supplier;
 public record Preambles(
     RegionEntry region, Supplier<RegionEntry> newest, Optional<IntSupplier> formatLevel) {
 
+  private static final Summary<TableSpec, SharedMap<Integer, ActiveRule>> RULES =
+      Summary.byId(TableSpec::id, table -> Optional.of(rule(table)));
+
   public LogPreamble of(int partition, Directory directory) {
     RegionEntry current = regionOf(partition);
     return new LogPreamble(
         SplitPlan.identity(region.origin(), current.layout(), partition),
         peers(directory).stream().map(Peer::origin).toList(),
-        directory.tables().values().stream().map(Preambles::rule).toList(),
+        RULES.of(directory.tables().values()).values(),
         formatLevel.isPresent() ? directory.lastTableId() : 0,
         directory.departures(),
         directory.overrides().versions(),

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql;
 
+import dev.isochrone.model.Delta;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.access.Caller;
@@ -44,12 +45,15 @@ public final class NodeStores {
   /** Plans stay valid while other parts of the directory change. */
   private synchronized StoredTables update() {
     Directory directory = context.directory();
-    List<TableSpec> all = directory.sqlTables().inUse().toList();
+    List<TableSpec> all = directory.sqlTables().inUseById().values();
     StoredTables last = known.tables();
+    Delta<TableSpec> delta = Delta.between(last.all(), all);
     known =
         new Known(
             directory.version(),
-            all.equals(last.all()) ? last : new StoredTables(directory.version(), all));
+            delta.removed().equals(delta.added())
+                ? last
+                : new StoredTables(directory.version(), all));
     return known.tables();
   }
 }

@@ -66,7 +66,7 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
     if (!future.isDone()) {
       CountDownLatch done = new CountDownLatch(1);
       var unused = future.whenComplete((result, failure) -> done.countDown());
-      while (!awaitOnePoll(done)) {
+      while (!awaitOnePoll(done, POLL_MILLIS)) {
         usedNanos.set(ticker.nanos());
         checkCancelled.run();
       }
@@ -97,14 +97,14 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
   /** Repeats a request while its refusal is retryable, until shortly before the deadline. */
   public <T> Outcome<T> repeat(
       TimeLimit deadline, Predicate<Refusal> isRetryable, Attempt<T> attempt) {
-    while (true) {
+    for (long pauseMillis = 1; ; pauseMillis = Math.min(2 * pauseMillis, POLL_MILLIS)) {
       Outcome<T> outcome = await(attempt.start(deadline));
       if (!(outcome instanceof Outcome.Refused<T> refused)
           || !isRetryable.test(refused.refusal())
           || deadline.remaining().toMillis() < 5 * POLL_MILLIS) {
         return outcome;
       }
-      boolean unused = awaitOnePoll(new CountDownLatch(1));
+      boolean unused = awaitOnePoll(new CountDownLatch(1), pauseMillis);
       checkCancelled.run();
     }
   }
@@ -120,9 +120,9 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
   }
 
   /** Waits for one poll; true if the latch is open. A future would throw at each timeout. */
-  private static boolean awaitOnePoll(CountDownLatch latch) {
+  private static boolean awaitOnePoll(CountDownLatch latch, long millis) {
     try {
-      return latch.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      return latch.await(millis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw SqlState.ADMIN_SHUTDOWN.error("the node is stopping");

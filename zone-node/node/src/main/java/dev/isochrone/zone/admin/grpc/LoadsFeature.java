@@ -9,9 +9,9 @@ import dev.isochrone.api.v1.LoadsGrpc;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.access.Action;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.SlotRange;
-import dev.isochrone.server.FutureOutcomes;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.wire.FieldPath;
@@ -24,7 +24,10 @@ import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import io.grpc.MethodDescriptor;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -42,6 +45,9 @@ public record LoadsFeature(NodeParts node, Supplier<List<PartitionReplica>> repl
 
   /** The controllers refuse more tables, so a longer request need not fill the audit log. */
   private static final int TABLES_MAX = 100;
+
+  /** With a tick, this stays below the second for which a controller waits. */
+  private static final Duration FREEZE_WAIT = Duration.ofMillis(300);
 
   @Override
   public void declare(Permissions permissions) {
@@ -68,29 +74,41 @@ public record LoadsFeature(NodeParts node, Supplier<List<PartitionReplica>> repl
         node.relay(clients, "this cluster has no controllers, so no load can replace its tables");
     CHANGES.forEach(relay::forward);
     relay.forward(LoadsGrpc.getRenewMethod());
-    servers.add(
-        FreezesGrpc.getFindFrozenMethod(),
-        request -> FutureOutcomes.done(findFrozen(request)),
-        answer -> answer);
+    servers.add(FreezesGrpc.getFindFrozenMethod(), this::findFrozen, answer -> answer);
   }
 
-  private FindFrozenAnswer findFrozen(FindFrozenRequest request) throws RefusedException {
+  /** Waits only as a leader, because followers hear of a commit with the next entry. */
+  private CompletableFuture<Outcome<FindFrozenAnswer>> findFrozen(FindFrozenRequest request)
+      throws RefusedException {
     FieldPath.of("cluster_id")
         .require(request.getClusterId().equals(node.cluster().hex()), "another cluster");
     List<Origin> origins =
         FieldPath.of("origin")
             .construct(() -> request.getOriginList().stream().map(Origin::new).toList());
+    Predicate<PartitionMetadata> isFrozen =
+        state ->
+            state.identity().isPresent()
+                && origins.stream()
+                    .allMatch(
+                        origin ->
+                            OriginFrontier.hasResolvedFreeze(
+                                state, origin, request.getHomeVersion()));
+    return CompletableFuture.allOf(
+            replicas.get().stream()
+                .filter(PartitionReplica::isLeader)
+                .map(replica -> replica.awaitState(isFrozen, FREEZE_WAIT))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(any -> Outcome.done(listSlots(isFrozen)));
+  }
+
+  private FindFrozenAnswer listSlots(Predicate<PartitionMetadata> isFrozen) {
     FindFrozenAnswer.Builder answer =
         FindFrozenAnswer.newBuilder().setOrigin(node.region().origin().number());
     HlcTimestamp time = HlcTimestamp.MIN;
     for (PartitionReplica replica : replicas.get()) {
       PartitionMetadata state = replica.metadata();
-      if (state.identity().isPresent()
-          && origins.stream()
-              .allMatch(
-                  origin ->
-                      OriginFrontier.hasResolvedFreeze(state, origin, request.getHomeVersion()))) {
-        for (SlotRange slots : state.identity().get().slots()) {
+      if (isFrozen.test(state)) {
+        for (SlotRange slots : state.identity().orElseThrow().slots()) {
           answer.addSlotsBuilder().setFirst(slots.first()).setLast(slots.last());
         }
         time = time.max(state.time().last());

@@ -15,10 +15,7 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * The commands that a partition's log must contain before its first write: identity, peers and
@@ -26,6 +23,7 @@ import java.util.stream.Collectors;
  * later, renews the rules of relocated tables, ends those of dropped ones, and freezes new home
  * versions. Duplicates are ignored when they are applied.
  *
+ * @param rules immutable; not copied, so that the partitions share them
  * @param lastTableId tables up to this id that have no rule here were dropped; 0: unknown
  * @param homeVersions the log must freeze the current one
  * @param failedOverAt the version of the open failover of the partition's region; 0 if it has none
@@ -47,26 +45,24 @@ public record LogPreamble(
   public LogPreamble {
     failed = List.copyOf(failed);
     peers = List.copyOf(peers);
-    rules = List.copyOf(rules);
+
     departures = List.copyOf(departures);
   }
 
   /** The commands that the log does not contain yet. */
   public List<Command> missingCommands(PartitionMetadata metadata) {
-    return missingCommands(metadata, this::missingRules);
+    return missingCommands(metadata, new MissingRules());
   }
 
-  /** The same with a function that may remember the result of {@link #missingRules}. */
-  public List<Command> missingCommands(
-      PartitionMetadata metadata,
-      Function<SortedMap<Integer, ActiveRule>, List<Command>> missingRules) {
+  /** The same for a log that is compared again and again. */
+  public List<Command> missingCommands(PartitionMetadata metadata, MissingRules missingRules) {
     List<Command> commands = new ArrayList<>();
     if (split.isAdopting(metadata)) {
       return commands;
     } else if (metadata.identity().isEmpty()) {
       commands.add(new PreambleCommand.Init(split.beforeSplit(identity), peers));
     }
-    commands.addAll(missingRules.apply(metadata.parts().rules()));
+    commands.addAll(missingRules.find(this, metadata.parts().rules()));
     if (metadata.identity().isPresent()) {
       peers.stream()
           .filter(peer -> !metadata.parts().peers().containsKey(peer))
@@ -84,26 +80,6 @@ public record LogPreamble(
           new OwnershipCommand.FreezeHomes(
               homeVersions.current(), !homeVersions.failovers().isEmpty(), failedOverAt, failed));
     }
-    return commands;
-  }
-
-  /** The commands for the rules that a log with these lacks. It looks at every table. */
-  public List<Command> missingRules(SortedMap<Integer, ActiveRule> ofLog) {
-    List<Command> commands = new ArrayList<>();
-    for (ActiveRule rule : rules) {
-      ActiveRule logged = ofLog.get(rule.tableId());
-      if (logged == null || rule.canReplace(logged)) {
-        commands.add(new PreambleCommand.Rule(rule));
-      }
-    }
-    Set<Integer> existing = rules.stream().map(ActiveRule::tableId).collect(Collectors.toSet());
-    ofLog.values().stream()
-        .filter(
-            rule ->
-                !rule.isDropped()
-                    && rule.tableId() <= lastTableId
-                    && !existing.contains(rule.tableId()))
-        .forEach(rule -> commands.add(new PreambleCommand.Rule(rule.dropped())));
     return commands;
   }
 

@@ -1,6 +1,6 @@
 package dev.isochrone.zone.partition.preamble;
 
-import com.google.common.collect.ImmutableSortedMap;
+import dev.isochrone.model.SharedMap;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.outbox.OutboxHandler;
 import dev.isochrone.zone.store.record.ActiveRule;
@@ -8,8 +8,6 @@ import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Owns a partition's identity and the routing rules of its tables. Only the apply thread may use
@@ -18,10 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class PreambleHandler {
 
   private final OutboxHandler outbox;
-  private final SortedMap<Integer, ActiveRule> rules = new TreeMap<>();
-
-  /** An immutable copy, which all metadata share until a rule changes; null if that is outdated. */
-  private @Nullable SortedMap<Integer, ActiveRule> shared;
+  private SharedMap<Integer, ActiveRule> rules = SharedMap.empty();
 
   private Optional<PartitionIdentity> identity = Optional.empty();
 
@@ -32,9 +27,7 @@ public final class PreambleHandler {
   /** Continues from stored metadata, or from the result of a split or merge. */
   public void load(Optional<PartitionIdentity> identity, PartitionMetadata.Parts parts) {
     this.identity = identity;
-    rules.clear();
-    rules.putAll(parts.rules());
-    shared = null;
+    rules = SharedMap.copyOf(parts.rules());
   }
 
   public Optional<PartitionIdentity> identity() {
@@ -42,10 +35,7 @@ public final class PreambleHandler {
   }
 
   public SortedMap<Integer, ActiveRule> rules() {
-    if (shared == null) {
-      shared = ImmutableSortedMap.copyOfSorted(rules);
-    }
-    return shared;
+    return rules;
   }
 
   ApplyResult init(PreambleCommand.Init init) {
@@ -70,7 +60,6 @@ public final class PreambleHandler {
 
   /** Replaces a table's rule without a check. */
   public void setRule(ActiveRule rule) {
-    rules.put(rule.tableId(), rule);
-    shared = null;
+    rules = rules.with(rule.tableId(), rule);
   }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Readers that wait until prepared transactions are decided. Thread-safe. */
+/** Waits for log entries, mostly those that decide prepared transactions. Thread-safe. */
 final class LockWaits {
   /** Bounds the number of waits while a transaction is in doubt. Callers can ask again. */
   private static final Duration WAIT_MAX = Duration.ofSeconds(1);

@@ -15,7 +15,6 @@ import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.hlc.TickResult;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.model.LastResult;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
@@ -41,6 +40,7 @@ import dev.isochrone.zone.partition.loss.StartCheck;
 import dev.isochrone.zone.partition.loss.TimeGaps;
 import dev.isochrone.zone.partition.outbox.OutboxCommand;
 import dev.isochrone.zone.partition.preamble.LogPreamble;
+import dev.isochrone.zone.partition.preamble.MissingRules;
 import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
@@ -50,7 +50,6 @@ import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.partition.transaction.TransactionHandler;
 import dev.isochrone.zone.store.PartitionStore;
-import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.transfer.StateReceiver;
@@ -59,10 +58,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * This node's replica of one partition: its log, state and store, and the operations that the
@@ -136,8 +135,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   private final ReplayProgress replay;
   private final Context context;
   private volatile LogPreamble preamble;
-  private final Function<LogPreamble, Function<SortedMap<Integer, ActiveRule>, List<Command>>>
-      missingRules = new LastResult<>(planned -> new LastResult<>(planned::missingRules));
+  private final MissingRules missingRules = new MissingRules();
   private volatile boolean hasBegun;
   private final DiskRoom disk;
   private volatile TimeLimit preparePause;
@@ -463,6 +461,16 @@ public final class PartitionReplica implements Replica, AutoCloseable {
         .await(() -> open.areDecided(prepares, metadata().time().last()));
   }
 
+  /**
+   * Completes with whether the applied state meets a condition: once it does, or after this time.
+   */
+  public CompletableFuture<Boolean> awaitState(Predicate<PartitionMetadata> isMet, Duration max) {
+    return stateMachine
+        .lockWaits()
+        .await(() -> isMet.test(metadata()), max)
+        .thenApply(Optional::isEmpty);
+  }
+
   /** Logs a prepare or an intent, unless a split or merge waits for the earlier ones. */
   public CompletableFuture<ApplyResult> prepare(
       TransactionCommand.Part prepare, TimeLimit deadline) {
@@ -596,7 +604,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     start.flatMap(StartCheck::next).ifPresent(commit::submitAndForget);
     LogPreamble current = preamble;
     boolean mayGive = start.flatMap(StartCheck::checkGive).isEmpty() && !isOlderThanLayout();
-    current.missingCommands(metadata(), missingRules.apply(current)).stream()
+    current.missingCommands(metadata(), missingRules).stream()
         .filter(command -> mayGive || !(command instanceof SlotCommand.Split))
         .forEach(commit::submitAndForget);
     if (stateMachine.isFarBehindLog() || checkStart().isPresent()) {

@@ -1,13 +1,16 @@
 package dev.isochrone.zone.partition.retention;
 
+import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.Replica;
 import dev.isochrone.zone.store.record.ActiveRule;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -129,7 +132,8 @@ final class Sweep {
   }
 
   private Optional<Slice.Place> nextTable(int from) {
-    return replica.metadata().parts().rules().tailMap(from).values().stream()
+    return Streams.stream(SharedMap.copyOf(replica.metadata().parts().rules()).from(from))
+        .map(Map.Entry::getValue)
         .filter(includes)
         .findFirst()
         .map(Slice.Place::beginOf);

@@ -1,9 +1,11 @@
 package dev.isochrone.zone.partition.rows;
 
+import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.zone.store.record.RowCountKey;
 import dev.isochrone.zone.store.record.StoredRow;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -11,14 +13,23 @@ import org.jspecify.annotations.Nullable;
 /** Counts live rows by table and by the origin of their newest version. */
 public final class RowCounts implements RowObserver {
 
-  private final SortedMap<RowCountKey, Long> counts;
+  private SharedMap<RowCountKey, Long> counts;
+
+  /** What the counts lack. An entry may have many rows of one table. */
+  private final Map<RowCountKey, Long> changes = new TreeMap<>();
 
   public RowCounts(SortedMap<RowCountKey, Long> stored) {
-    this.counts = new TreeMap<>(stored);
+    this.counts = SharedMap.copyOf(stored);
   }
 
-  /** The counts that are not zero; a view. */
+  /** The counts that are not zero. */
   public SortedMap<RowCountKey, Long> counts() {
+    changes.forEach(
+        (key, change) -> {
+          long count = counts.getOrDefault(key, 0L) + change;
+          counts = count == 0 ? counts.without(key) : counts.with(key, count);
+        });
+    changes.clear();
     return counts;
   }
 
@@ -36,15 +47,13 @@ public final class RowCounts implements RowObserver {
 
   @Override
   public void onTableCleared(int tableId) {
-    RowCountKey.ofTable(counts, tableId).clear();
+    RowCountKey.ofTable(counts(), tableId).keySet().forEach(key -> counts = counts.without(key));
   }
 
   private void add(StoredKey key, @Nullable StoredRow row, long change) {
     if (row != null && isLive(row)) {
-      counts.merge(
-          new RowCountKey(key.tableId(), row.version().stamp().origin()),
-          change,
-          (count, delta) -> count + delta == 0 ? null : Long.valueOf(count + delta));
+      changes.merge(
+          new RowCountKey(key.tableId(), row.version().stamp().origin()), change, Long::sum);
     }
   }
 

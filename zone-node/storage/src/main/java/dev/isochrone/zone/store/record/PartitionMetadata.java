@@ -1,10 +1,10 @@
 package dev.isochrone.zone.store.record;
 
-import com.google.common.collect.ImmutableSortedMap;
 import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.replication.OutboxWatermark;
@@ -132,8 +132,8 @@ public record PartitionMetadata(
     public Parts {
       cursors = Collections.unmodifiableSortedMap(new TreeMap<>(cursors));
       peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
-      rules = ImmutableSortedMap.copyOfSorted(rules); // Free if they have not changed.
-      rowCounts = Collections.unmodifiableSortedMap(new TreeMap<>(rowCounts));
+      rules = SharedMap.copyOf(rules);
+      rowCounts = SharedMap.copyOf(rowCounts);
     }
 
     public Parts with(SplitProgress next) {

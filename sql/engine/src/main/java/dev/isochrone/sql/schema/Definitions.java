@@ -1,0 +1,250 @@
+package dev.isochrone.sql.schema;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import dev.isochrone.model.Delta;
+import dev.isochrone.model.Grouping;
+import dev.isochrone.model.SharedMap;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The decoded definitions of stored tables, with indexes. Its successor decodes only the tables
+ * that have changed, and those that get an OID or a type from them. Immutable.
+ *
+ * <p>All lists have schemas first, then enum types, then the other objects, each by their age.
+ */
+record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
+  static final Definitions NONE = new Definitions(SharedMap.empty(), new Namespaces(List.of()));
+
+  private static final Grouping<Integer, Decoded> BY_OID = by(object -> List.of(object.oid()));
+  private static final Grouping<Integer, Decoded> BY_FIRST_OID =
+      by(object -> List.of(firstOid(object.spec())));
+  private static final Grouping<Long, Decoded> BY_ID =
+      by(object -> (object.id() == 0 || object.isCopy()) ? List.of() : List.of(object.id()));
+  private static final Grouping<TableName, Decoded> BY_STORED_NAME =
+      by(object -> List.of(object.spec().name()));
+  private static final Grouping<String, Decoded> BY_NAMESPACE =
+      by(object -> List.of(object.spec().name().namespace()));
+  private static final Grouping<String, Decoded> BY_KIND =
+      by(object -> List.of(object.definition().body().getClass().getName()));
+  private static final Grouping<String, Decoded> BY_NAME = by(Definitions::names);
+  private static final Grouping<String, Decoded> BY_MENTION = by(Dependencies::mentions);
+  private static final Grouping<Long, Decoded> BY_USED_ID =
+      new Grouping<>(Decoded::rank, Decoded::usedIds);
+
+  /**
+   * An object with what its decoding has found.
+   *
+   * @param type present for an enum type
+   * @param usedIds the ids in its definition, also those of objects that are gone
+   */
+  record Decoded(SqlObject object, Optional<Type> type, Set<Long> usedIds) {
+    long rank() {
+      return rankOf(object.spec());
+    }
+  }
+
+  private static <K extends Comparable<K>> Grouping<K, Decoded> by(
+      Function<SqlObject, List<K>> keys) {
+    return new Grouping<>(Decoded::rank, decoded -> keys.apply(decoded.object()));
+  }
+
+  static long rankOf(TableSpec spec) {
+    return ((passOf(spec) - 1L) << 62) + ((long) spec.firstId() << 31) + spec.id();
+  }
+
+  private static int passOf(TableSpec spec) {
+    return DefinitionCodec.passOf(spec.attributes().definition());
+  }
+
+  private static int firstOid(TableSpec spec) {
+    return SqlObject.oidOf(spec.firstId());
+  }
+
+  private static List<String> names(SqlObject object) {
+    return Stream.concat(Stream.of(object.name()), parts(object.definition()).map(Part::name))
+        .map(name -> object.spec().name().namespace() + "." + name)
+        .toList();
+  }
+
+  private static Stream<Part> parts(ObjectDefinition definition) {
+    return definition.body() instanceof TableDefinition table
+        ? table.parts().stream()
+        : Stream.empty();
+  }
+
+  Definitions with(Delta<TableSpec> delta) {
+    SharedMap<Long, Decoded> next = byRank;
+    Map<Long, TableSpec> due = findAffected(delta);
+    for (long rank : due.keySet()) {
+      next = next.without(rank);
+    }
+    delta.removed().forEach(spec -> due.remove(rankOf(spec)));
+    delta.added().forEach(spec -> due.put(rankOf(spec), spec));
+
+    Set<Integer> oids = new HashSet<>();
+    for (int pass = 0; pass < DefinitionCodec.PASSES; pass++) {
+      Definitions earlier = new Definitions(next, namespaces); // Columns need their enum types.
+      for (TableSpec spec : due.values()) {
+        Optional<Decoded> decoded =
+            passOf(spec) == pass ? earlier.decode(spec, oids) : Optional.empty();
+        next = decoded.isPresent() ? next.with(rankOf(spec), decoded.get()) : next;
+      }
+    }
+    return new Definitions(next, namespaces).withNewNamespaces();
+  }
+
+  /** The present tables whose objects may not stay as they are, by ascending rank. */
+  private Map<Long, TableSpec> findAffected(Delta<TableSpec> delta) {
+    Map<Long, TableSpec> affected = new TreeMap<>();
+    Queue<TableSpec> causes = new ArrayDeque<>(delta.both().toList());
+    while (!causes.isEmpty()) {
+      TableSpec cause = causes.remove();
+      List<SqlObject> users =
+          passOf(cause) == DefinitionCodec.ENUM_PASS
+              ? using(DefinitionCodec.idOf(cause))
+              : List.of();
+      for (SqlObject object : Iterables.concat(find(BY_FIRST_OID, firstOid(cause)), users)) {
+        if (affected.put(rankOf(object.spec()), object.spec()) == null) {
+          causes.add(object.spec());
+        }
+      }
+    }
+    return affected;
+  }
+
+  /** Empty if the definition is damaged or from a newer release. */
+  private Optional<Decoded> decode(TableSpec spec, Set<Integer> takenOids) {
+    Set<Long> usedIds = new HashSet<>();
+    ObjectDefinition definition;
+    try {
+      definition = read(spec, usedIds);
+    } catch (FormatException | IllegalArgumentException unreadable) {
+      return Optional.empty();
+    }
+    definition.owner().ifPresent(usedIds::add);
+    usedIds.addAll(definition.namedIds().values());
+    parts(definition)
+        .filter(Part.ForeignKey.class::isInstance)
+        .forEach(key -> usedIds.add(((Part.ForeignKey) key).parent()));
+
+    // A restored table that has subjects shares the first id of its original.
+    int oid = takenOids.add(firstOid(spec)) ? firstOid(spec) : SqlObject.oidOf(spec.id());
+    SqlObject object =
+        new SqlObject(spec, oid, namespaces.nameOf(spec.name().namespace()), definition);
+    Optional<Type> type =
+        definition.body() instanceof ObjectDefinition.Labels labels
+            ? Optional.of(Types.enumeration(oid, oid + 1, object.name(), labels.labels()))
+            : Optional.empty();
+    return Optional.of(new Decoded(object, type, Set.copyOf(usedIds)));
+  }
+
+  private ObjectDefinition read(TableSpec spec, Set<Long> enumIds) throws FormatException {
+    if (!spec.attributes().hasDefinition()) {
+      return DeclaredTables.describe(spec);
+    }
+    ObjectDefinition read =
+        DefinitionCodec.decode(
+            spec.attributes().definition(),
+            id -> {
+              enumIds.add(id);
+              // The labels are stored as text, so they remain readable without their type.
+              return withId(id).flatMap(this::typeOf).orElse(Types.TEXT);
+            });
+    return read.body() instanceof TableDefinition table
+        ? read.with(DeclaredTables.complete(table, spec))
+        : read;
+  }
+
+  /** Finds the namespaces of these objects, and renames the members of those with a new name. */
+  private Definitions withNewNamespaces() {
+    List<SqlObject> founders =
+        BY_NAMESPACE.firsts(byRank.values()).stream()
+            .sorted(Comparator.comparingLong(Decoded::rank))
+            .map(Decoded::object)
+            .toList();
+    Namespaces renamed = new Namespaces(founders);
+    SharedMap<Long, Decoded> next = byRank;
+    for (SqlObject founder : founders) {
+      String stored = founder.spec().name().namespace();
+      String name = renamed.nameOf(stored);
+      if (!name.equals(founder.schema())) {
+        for (Decoded member : BY_NAMESPACE.find(byRank.values(), stored)) {
+          next =
+              next.with(
+                  member.rank(),
+                  new Decoded(member.object().in(name), member.type(), member.usedIds()));
+        }
+      }
+    }
+    return new Definitions(next, renamed);
+  }
+
+  List<SqlObject> all() {
+    return byRank.values().stream().map(Decoded::object).toList();
+  }
+
+  Optional<Type> typeOf(SqlObject object) {
+    return Optional.ofNullable(byRank.get(rankOf(object.spec()))).flatMap(Decoded::type);
+  }
+
+  Optional<SqlObject> withOid(int oid) {
+    return findLast(BY_OID, oid);
+  }
+
+  Optional<SqlObject> withId(long id) {
+    return findLast(BY_ID, id);
+  }
+
+  Optional<SqlObject> storedAs(TableName name) {
+    return findLast(BY_STORED_NAME, name);
+  }
+
+  List<SqlObject> inNamespace(String stored) {
+    return find(BY_NAMESPACE, stored);
+  }
+
+  List<SqlObject> ofKind(Class<? extends ObjectDefinition.Body> kind) {
+    return find(BY_KIND, kind.getName());
+  }
+
+  /** The objects that have this name, or an index or constraint with it. */
+  List<SqlObject> named(String storedNamespace, String name) {
+    return find(BY_NAME, storedNamespace + "." + name);
+  }
+
+  /** See {@link Dependencies#mentions}. */
+  List<SqlObject> mentioning(String name) {
+    return find(BY_MENTION, name);
+  }
+
+  /** The objects whose definitions refer to this id. */
+  List<SqlObject> using(long id) {
+    return find(BY_USED_ID, id);
+  }
+
+  private <K extends Comparable<K>> List<SqlObject> find(Grouping<K, Decoded> index, K key) {
+    return Lists.transform(index.find(byRank.values(), key), Decoded::object);
+  }
+
+  private <K extends Comparable<K>> Optional<SqlObject> findLast(
+      Grouping<K, Decoded> index, K key) {
+    List<SqlObject> found = find(index, key);
+    return found.isEmpty() ? Optional.empty() : Optional.of(found.get(found.size() - 1));
+  }
+}
