@@ -42,8 +42,10 @@ import dev.isochrone.region.relocation.RelocationDriver;
 import dev.isochrone.region.relocation.grpc.RelocationsService;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.region.store.ReplicatedDirectory.MemberEndpoint;
+import dev.isochrone.region.tables.CommitDriver;
 import dev.isochrone.region.tables.DropWindows;
 import dev.isochrone.region.tables.LoadDriver;
+import dev.isochrone.region.tables.grpc.CommitsService;
 import dev.isochrone.region.tables.grpc.DefinitionsService;
 import dev.isochrone.region.tables.grpc.GrpcFreezeSurvey;
 import dev.isochrone.region.tables.grpc.LoadsService;
@@ -89,6 +91,7 @@ public final class RegionController implements AutoCloseable {
   private final BalanceDriver balance;
   private final ScaleDriver scale;
   private final LoadDriver loads;
+  private final CommitDriver commits;
   private final RelocationDriver relocations;
   private final VoterReconciler voters;
   private final Monitoring monitoring;
@@ -148,6 +151,7 @@ public final class RegionController implements AutoCloseable {
     scale =
         new ScaleDriver(
             nodes, regionDirectory, loadCalls, config.scale(), config.balance(), ticker);
+    commits = new CommitDriver(controlPlane, GrpcFreezeSurvey.ofLoads(host.channels), ticker);
     loads = new LoadDriver(controlPlane, GrpcFreezeSurvey.ofLoads(host.channels), ticker);
     relocations =
         new RelocationDriver(
@@ -245,7 +249,9 @@ public final class RegionController implements AutoCloseable {
             failovers, () -> host.roster.voters().stream().map(MemberEndpoint::internal).toList())
         .serve(services);
     new LoadsService(loads).serve(services);
-    new DefinitionsService(controlPlane, loads, PhysicalClock.system()).serve(services);
+    var definitions = new DefinitionsService(controlPlane, loads, PhysicalClock.system());
+    definitions.serve(services);
+    new CommitsService(controlPlane, commits, definitions).serve(services);
     new RelocationsService(relocations).serve(services);
     new AccessServices(controlPlane, nodes).serve(services);
     new FollowDirectoryService(new FollowRequests(controlPlane, follow::candidates))
@@ -275,6 +281,7 @@ public final class RegionController implements AutoCloseable {
           follow.advance();
           balance.advance();
           scale.advance();
+          commits.advance(controlPlane.isGlobalLeader());
           loads.advance(controlPlane.isGlobalLeader());
           relocations.advance(controlPlane.isGlobalLeader());
           purgeDroppedTables();

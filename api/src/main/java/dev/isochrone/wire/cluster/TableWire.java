@@ -100,13 +100,32 @@ public final class TableWire {
                     .setHiddenId(open.hiddenId())
                     .setHomeVersion(open.homeVersion())
                     .setDepartures(open.departures())
-                    .setPrepared(open.isPrepared()));
+                    .setPrepared(open.isPrepared())
+                    .setRoleValue(open.role().number()));
+    load.open()
+        .flatMap(LoadState.Open::decidedAt)
+        .ifPresent(at -> proto.getOpenBuilder().setDecidedAtHlc(at.packed()));
+    load.open()
+        .flatMap(LoadState.Open::sealedAt)
+        .ifPresent(at -> proto.getOpenBuilder().setSealedAtHlc(at.packed()));
+    for (LoadState.Span patch : load.patches()) {
+      proto
+          .addPatchBuilder()
+          .setFromHlc(patch.from().packed())
+          .setSealedAtHlc(patch.sealedAt().packed())
+          .setToHlc(patch.to().packed());
+    }
     return proto.build();
   }
 
   private static LoadState load(dev.isochrone.api.v1.LoadState load, FieldPath path)
       throws RefusedException {
     var open = load.getOpen();
+    LoadState.Role role =
+        path.field("role")
+            .enumConstant(LoadState.Role.values(), LoadState.Role::number, open.getRoleValue());
+    HlcTimestamp sealedAt = path.field("sealed_at_hlc").hlc(open.getSealedAtHlc());
+    HlcTimestamp decidedAt = path.field("decided_at_hlc").hlc(open.getDecidedAtHlc());
     return new LoadState(
         load.getFirstId(),
         path.field("loaded_at_hlc").hlc(load.getLoadedAtHlc()),
@@ -120,7 +139,18 @@ public final class TableWire {
                         open.getHiddenId(),
                         open.getHomeVersion(),
                         open.getDepartures(),
-                        open.getPrepared())));
+                        open.getPrepared(),
+                        role,
+                        open.hasDecidedAtHlc() ? Optional.of(decidedAt) : Optional.empty(),
+                        open.hasSealedAtHlc() ? Optional.of(sealedAt) : Optional.empty())),
+        path.field("patch")
+            .list(
+                load.getPatchList(),
+                (patch, at) ->
+                    new LoadState.Span(
+                        at.hlc(patch.getFromHlc()),
+                        at.hlc(patch.getSealedAtHlc()),
+                        at.hlc(patch.getToHlc()))));
   }
 
   /** Converts a declared column. */

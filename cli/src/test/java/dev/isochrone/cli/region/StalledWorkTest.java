@@ -58,7 +58,7 @@ class StalledWorkTest {
       cluster.skipAtNodes(Duration.ofMinutes(1));
       Command json = run("status -o json");
       assertThat(json.out())
-          .contains("\"stalled\"", "has truncated or filled default.closed")
+          .contains("\"stalled\"", "has closed default.closed")
           .doesNotContain("keeps the writers");
       assertThat(json.code()).isEqualTo(ExitCode.LATER.number());
 

@@ -489,9 +489,46 @@ public record TableSpec(
     return other >= firstId() && other <= id;
   }
 
-  /** Whether a load fills this table to replace another one. */
+  /** Whether the table holds rows that a load or staged commit has not published yet. */
   public boolean isHidden() {
     return load.open().isPresent() && load.open().get().hiddenId() == id;
+  }
+
+  /** Whether a load or staged commit keeps other writers out of this visible table. */
+  public boolean isClosed() {
+    return load.open().isPresent() && !isHidden();
+  }
+
+  /** Whether other nodes may know already that the table's load or staged commit is published. */
+  public boolean isSealed() {
+    return load.open().isPresent() && load.open().get().isPrepared();
+  }
+
+  /** While a staged commit has sealed the table: a time before that of its publication. */
+  public Optional<HlcTimestamp> sealedAt() {
+    return load.open().flatMap(LoadState.Open::sealedAt);
+  }
+
+  /** What happens to a closed or hidden table; empty for others. */
+  public Optional<LoadState.Role> role() {
+    return load.open().map(LoadState.Open::role);
+  }
+
+  /** While the table may have a part of a patch: a time as of which it has all other writes. */
+  public Optional<HlcTimestamp> patchedSince() {
+    return load.open()
+        .filter(open -> open.role() == LoadState.Role.PATCH && !isHidden())
+        .flatMap(LoadState.Open::decidedAt);
+  }
+
+  /** Whether this load or staged commit may fill the hidden table now, or patch the closed one. */
+  public boolean takesBulkRows(String commit) {
+    return load.open().filter(open -> open.id().equals(commit)).isPresent()
+        && (isBeingFilled() || (patchedSince().isPresent() && !isSealed()));
+  }
+
+  private boolean isBeingFilled() {
+    return isHidden() && !isSealed() && load.open().orElseThrow().decidedAt().isEmpty();
   }
 
   /** The name to which grants apply: that of its owner, or of the table that it will replace. */
@@ -527,19 +564,23 @@ public record TableSpec(
 
   /** Refuses a write that a load would lose. */
   public Optional<Refusal> checkWritable() {
-    return isHidden() ? checkReadable() : checkChangeable();
+    return isBeingFilled() ? Optional.empty() : checkChangeable();
   }
 
   /** Refuses a strong read if other nodes may know already that a load has committed. */
   public Optional<Refusal> checkReadable() {
-    return load.open().isPresent() && load.open().get().isPrepared() ? closed() : Optional.empty();
+    return isSealed() ? closed() : Optional.empty();
   }
 
   private Optional<Refusal> closed() {
+    String cause =
+        role().orElseThrow() == LoadState.Role.LOAD
+            ? "a load is replacing the rows of "
+            : "a migration or large transaction has closed ";
     return Optional.of(
         Refusal.later(
             RefusalCode.LOCKED,
-            "a load is replacing the rows of " + visibleName() + "; try again when it has ended",
+            cause + visibleName() + "; try again when it has ended",
             Duration.ofMillis(200)));
   }
 

@@ -19,6 +19,7 @@ import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.Overlaps.Operation;
 import dev.isochrone.region.directory.RegionRecord;
 import dev.isochrone.region.directory.RelocationRecord;
+import dev.isochrone.region.tables.CommitChanges;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -61,6 +62,7 @@ record DepartureChanges(GlobalDirectoryState state) {
                       next.departures =
                           state.departures().with(departure, begin.heir().or(() -> earlierHeir));
                       next.homes = homesWithout(departure);
+                      CommitChanges.interruptAll(next);
                       LostDomains.removeFrom(next);
                       if (state.openRelocation().isPresent()) {
                         // Learners must not forget what they get now. They hear of this version

@@ -13,6 +13,7 @@ import dev.isochrone.region.departures.DepartureCommand.BeginDeparture;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.RaiseFormatLevel;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.tables.CommitChanges;
 import dev.isochrone.region.tables.TableCommand.DropTable;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +38,11 @@ public record RestoreLosses(List<Region> silent, Set<String> named, Set<TableNam
       if (table == null) {
         throw refused("the newest copy has no table " + name);
       }
-      state = state.apply(new DropTable(name, table.id())).outcome().orThrow();
+      state =
+          CommitChanges.without(state, table)
+              .apply(new DropTable(name, table.id()))
+              .outcome()
+              .orThrow();
     }
     Optional<Region> joining = copy.joiningRegion().map(region -> region.spec().region());
     if (joining.isPresent() && named.contains(joining.get().name())) {

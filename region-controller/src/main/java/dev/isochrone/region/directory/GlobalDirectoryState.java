@@ -60,10 +60,14 @@ public record GlobalDirectoryState(
     AccessPolicy access,
     Subjects subjects,
     Optional<RelocationRecord> relocation,
-    TableHistory history) {
+    TableHistory history,
+    OpenCommits commits) {
 
   /** More than there are changes within seconds. */
   public static final int SKIPPED_VERSIONS = 1_000;
+
+  /** A single commit can take thousands of table ids. */
+  private static final int SKIPPED_TABLES = 100_000;
 
   public static final int REGIONS_MAX = 64;
   public static final int DOMAINS_MAX = 256;
@@ -87,7 +91,8 @@ public record GlobalDirectoryState(
           AccessPolicy.NONE,
           Subjects.NONE,
           Optional.empty(),
-          TableHistory.NONE);
+          TableHistory.NONE,
+          OpenCommits.NONE);
 
   public GlobalDirectoryState {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
@@ -130,7 +135,16 @@ public record GlobalDirectoryState(
     } else if (command instanceof GlobalDirectoryCommand.Publish publish) {
       return publish(publish);
     }
-    return ((GlobalDirectoryCommand.Feature) command).applyTo(this);
+    return keepingDecisions(((GlobalDirectoryCommand.Feature) command).applyTo(this));
+  }
+
+  /** No command may make a decided commit fail, for example by taking the name of its table. */
+  private CommandResult<GlobalDirectoryState> keepingDecisions(
+      CommandResult<GlobalDirectoryState> result) {
+    GlobalDirectoryState next = result.state();
+    Optional<Refusal> refusal =
+        next.version == version ? Optional.empty() : next.commits.checkPublishable(next);
+    return refusal.isPresent() ? new CommandResult<>(this, refusal) : result;
   }
 
   private static Optional<Region> subject(GlobalDirectoryCommand command) {
@@ -260,7 +274,11 @@ public record GlobalDirectoryState(
     return copy(
         next -> {
           next.version += SKIPPED_VERSIONS;
-          next.numbers = numbers.skippingTables(SKIPPED_VERSIONS);
+          next.numbers =
+              numbers.skippingTables(
+                  FormatFeature.STAGED_COMMITS.isOn(formatLevel)
+                      ? SKIPPED_TABLES
+                      : SKIPPED_VERSIONS);
           if (FormatFeature.HOME_MOVES.isOn(formatLevel)) {
             next.homes = homes.skipping(SKIPPED_VERSIONS);
           }

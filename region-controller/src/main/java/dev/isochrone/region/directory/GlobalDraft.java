@@ -32,6 +32,7 @@ public final class GlobalDraft {
   public Subjects subjects;
   public Optional<RelocationRecord> relocation;
   public TableHistory history;
+  public OpenCommits commits;
 
   GlobalDraft(GlobalDirectoryState state) {
     version = state.version();
@@ -50,6 +51,7 @@ public final class GlobalDraft {
     subjects = state.subjects();
     relocation = state.relocation();
     history = state.history();
+    commits = state.commits();
   }
 
   /** Forgets the heirs, copies and moved homes of tables that are gone. */
@@ -76,6 +78,7 @@ public final class GlobalDraft {
         access,
         subjects,
         relocation,
-        history);
+        history,
+        commits);
   }
 }

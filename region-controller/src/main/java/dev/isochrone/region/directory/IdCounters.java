@@ -43,7 +43,7 @@ public record IdCounters(int origin, int table, List<CreatedTable> created) {
     return new IdCounters(Math.addExact(origin, count), table, created);
   }
 
-  IdCounters skippingTables(int count) {
+  public IdCounters skippingTables(int count) {
     return new IdCounters(origin, Math.addExact(table, count), created);
   }
 

@@ -10,6 +10,7 @@ import dev.isochrone.model.table.TableName;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -121,15 +122,16 @@ public record MovedHomes(
     return new MovedHomes(next, byTable, history);
   }
 
-  /** Gives the scopes of a table its new name. */
-  public MovedHomes renaming(TableName from, TableName to) {
-    if (from.equals(to) || !byTable.containsKey(from)) {
-      return this;
-    }
-    return of(
-        versions,
-        all().stream().map(moved -> moved.table().equals(from) ? moved.of(to) : moved).toList(),
-        history);
+  /** Gives the scopes of tables their new names, all at once. */
+  public MovedHomes renaming(Map<TableName, TableName> names) {
+    return names.keySet().stream().noneMatch(byTable::containsKey)
+        ? this
+        : of(
+            versions,
+            all().stream()
+                .map(moved -> moved.of(names.getOrDefault(moved.table(), moved.table())))
+                .toList(),
+            history);
   }
 
   /** Forgets the scopes of all other tables. */

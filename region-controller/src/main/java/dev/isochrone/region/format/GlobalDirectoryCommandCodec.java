@@ -20,8 +20,10 @@ import dev.isochrone.region.homes.HomeCommand;
 import dev.isochrone.region.homes.LeaseCommand;
 import dev.isochrone.region.relocation.RelocationCommand;
 import dev.isochrone.region.store.Codec;
+import dev.isochrone.region.tables.CommitCommand;
 import dev.isochrone.region.tables.DefinitionCommand;
 import dev.isochrone.region.tables.LoadCommand;
+import dev.isochrone.region.tables.ReserveTableIds;
 import dev.isochrone.region.tables.TableCommand;
 
 /** Encodes commands of the global directory; see docs/formats.md, section 19.3. */
@@ -117,7 +119,11 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
     } else if (command instanceof LoadCommand load) {
       LoadCodecs.command(out, load);
     } else if (command instanceof DefinitionCommand definitions) {
-      LoadCodecs.definitions(out, definitions);
+      LoadCodecs.definitions(out.u8(LoadCodecs.DEFINE), definitions);
+    } else if (command instanceof CommitCommand step) {
+      CommitCodecs.command(out.u8(CommitCodecs.COMMIT_STEP), step);
+    } else if (command instanceof ReserveTableIds reserve) {
+      out.u8(CommitCodecs.RESERVE_TABLE_IDS).string(reserve.requestId());
     } else if (command instanceof RelocationCommand relocation) {
       RelocationCodecs.command(out, relocation);
     } else if (command instanceof TableCommand.KeepDropped drop) {
@@ -174,6 +180,8 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       case TIMED ->
           new GlobalDirectoryCommand.Timed(
               in.hlc(), new GlobalDirectoryCommandCodec().decode(in.bytes()));
+      case CommitCodecs.COMMIT_STEP -> CommitCodecs.command(in);
+      case CommitCodecs.RESERVE_TABLE_IDS -> new ReserveTableIds(in.string());
       case LoadCodecs.LOAD -> LoadCodecs.command(in);
       case LoadCodecs.BEGIN_WITH_SUCCESSORS -> LoadCodecs.beginWithSuccessors(in);
       case LoadCodecs.DEFINE -> LoadCodecs.definitions(in);

@@ -21,6 +21,7 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.IdCounters;
 import dev.isochrone.region.directory.InstanceId;
 import dev.isochrone.region.directory.MovedHomes;
+import dev.isochrone.region.directory.OpenCommits;
 import dev.isochrone.region.directory.RegionRecord;
 import dev.isochrone.region.directory.RelocationRecord;
 import dev.isochrone.region.store.Codec;
@@ -72,6 +73,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** Format with or without a relocation, and one change of a table or more. */
   private static final int WITH_HISTORY = 13;
 
+  /** Format with any changes of tables, and one staged commit or more. */
+  private static final int WITH_COMMITS = 14;
+
   @Override
   public Bytes encode(GlobalDirectoryState state) {
     int format = format(state);
@@ -119,6 +123,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     } else {
       state.relocation().ifPresent(last -> RelocationCodecs.record(out, last));
     }
+    if (format >= WITH_COMMITS) {
+      CommitCodecs.commits(out, state.commits());
+    }
     if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
           out, laterRegions(state), (to, region) -> to.origin(region.origin()));
@@ -131,6 +138,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
+    if (!state.commits().byId().isEmpty()) {
+      return WITH_COMMITS;
+    }
     if (!state.history().changes().isEmpty()) {
       return WITH_HISTORY;
     }
@@ -170,7 +180,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_HISTORY ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_COMMITS ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -202,7 +212,8 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
             relocation(in, format),
             format >= WITH_HISTORY
                 ? new TableHistory(CodecSupport.list(in, GlobalStateCodec::change))
-                : TableHistory.NONE);
+                : TableHistory.NONE,
+            format >= WITH_COMMITS ? CommitCodecs.commits(in) : OpenCommits.NONE);
     return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
   }
 

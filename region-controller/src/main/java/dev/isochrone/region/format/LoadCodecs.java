@@ -1,11 +1,14 @@
 package dev.isochrone.region.format;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.region.tables.DefinitionCommand;
 import dev.isochrone.region.tables.LoadCommand;
+import java.util.List;
+import java.util.Optional;
 
 /** Encodes loads and the DDL of SQL; see docs/formats.md, sections 19.2 and 19.3. */
 final class LoadCodecs {
@@ -13,34 +16,73 @@ final class LoadCodecs {
   static final int BEGIN_WITH_SUCCESSORS = 66;
   static final int DEFINE = 67;
 
+  /** Flags for the optional parts of a load state. */
+  private static final int OPEN = 1;
+
+  private static final int STAGED = 2;
+  private static final int PATCHES = 4;
+
   private LoadCodecs() {}
 
   static void state(ByteWriter out, LoadState state) {
-    out.u32(state.firstId()).hlc(state.loadedAt());
-    CodecSupport.<LoadState.Open>optional(
-        out,
-        state.open(),
-        (to, open) -> {
-          TableCodecs.name(to.string(open.id()), open.table());
-          to.u32(open.hiddenId()).u32(open.homeVersion()).u32(open.departures());
-          to.u8(open.isPrepared() ? 1 : 0);
-        });
+    int flags =
+        state.open().map(open -> open.role() == LoadState.Role.LOAD ? OPEN : STAGED).orElse(0);
+    out.u32(state.firstId())
+        .hlc(state.loadedAt())
+        .u8(flags | (state.patches().isEmpty() ? 0 : PATCHES));
+    state.open().ifPresent(open -> open(out, open));
+    if (!state.patches().isEmpty()) {
+      CodecSupport.<LoadState.Span>list(
+          out,
+          state.patches(),
+          (to, span) -> to.hlc(span.from()).hlc(span.sealedAt()).hlc(span.to()));
+    }
   }
 
   static LoadState state(ByteReader in) throws FormatException {
+    int firstId = in.nonNegativeInt("table id");
+    HlcTimestamp loadedAt = in.hlc();
+    int flags = in.u8();
+    int kind = flags & ~PATCHES;
+    if (kind > STAGED) {
+      throw FormatException.malformed("unknown flags of a load state: " + flags);
+    }
     return new LoadState(
+        firstId,
+        loadedAt,
+        kind == 0 ? Optional.empty() : Optional.of(open(in, kind == STAGED)),
+        (flags & PATCHES) == 0
+            ? List.of()
+            : CodecSupport.list(
+                in, from -> new LoadState.Span(from.hlc(), from.hlc(), from.hlc())));
+  }
+
+  private static void open(ByteWriter out, LoadState.Open open) {
+    TableCodecs.name(out.string(open.id()), open.table());
+    out.u32(open.hiddenId()).u32(open.homeVersion()).u32(open.departures());
+    out.u8(open.isPrepared() ? 1 : 0);
+    if (open.role() != LoadState.Role.LOAD) {
+      CodecSupport.<HlcTimestamp>optional(
+          out.u8(open.role().number()), open.decidedAt(), (to, at) -> to.hlc(at));
+      CodecSupport.<HlcTimestamp>optional(out, open.sealedAt(), (to, at) -> to.hlc(at));
+    }
+  }
+
+  private static LoadState.Open open(ByteReader in, boolean isStaged) throws FormatException {
+    return new LoadState.Open(
+        in.string(),
+        TableCodecs.name(in),
         in.nonNegativeInt("table id"),
-        in.hlc(),
-        CodecSupport.optional(
-            in,
-            from ->
-                new LoadState.Open(
-                    from.string(),
-                    TableCodecs.name(from),
-                    from.nonNegativeInt("table id"),
-                    from.nonNegativeInt("home version"),
-                    from.nonNegativeInt("departures"),
-                    CodecSupport.flag(from))));
+        in.nonNegativeInt("home version"),
+        in.nonNegativeInt("departures"),
+        CodecSupport.flag(in),
+        isStaged ? role(in) : LoadState.Role.LOAD,
+        isStaged ? CodecSupport.optional(in, ByteReader::hlc) : Optional.empty(),
+        isStaged ? CodecSupport.optional(in, ByteReader::hlc) : Optional.empty());
+  }
+
+  static LoadState.Role role(ByteReader in) throws FormatException {
+    return CodecSupport.enumConstant(in, LoadState.Role.values(), LoadState.Role::number, "role");
   }
 
   static void command(ByteWriter out, LoadCommand command) {
@@ -63,7 +105,7 @@ final class LoadCodecs {
   }
 
   static void definitions(ByteWriter out, DefinitionCommand command) {
-    out.u8(DEFINE).string(command.requestId()).u64(command.basis());
+    out.string(command.requestId()).u64(command.basis());
     CodecSupport.list(out, command.created(), TableCodecs::table);
     CodecSupport.list(out, command.changed(), TableCodecs::table);
     CodecSupport.<Integer>list(out, command.dropped(), (to, id) -> to.u32(id));

@@ -22,6 +22,7 @@ import dev.isochrone.region.homes.HomeCommand.EndFailover;
 import dev.isochrone.region.homes.HomeCommand.FailBack;
 import dev.isochrone.region.homes.HomeCommand.FailOver;
 import dev.isochrone.region.homes.HomeCommand.MoveHome;
+import dev.isochrone.region.tables.CommitChanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -252,6 +253,7 @@ final class HomeChanges {
               draft.homes = homes.with(versions, moved, change);
               if (change.reason() == MoveReason.FAILOVER) {
                 draft.relocation = draft.relocation.map(RelocationRecord::interrupted);
+                CommitChanges.interruptAll(draft);
               }
             }));
   }

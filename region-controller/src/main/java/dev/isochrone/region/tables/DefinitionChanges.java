@@ -1,5 +1,7 @@
 package dev.isochrone.region.tables;
 
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -12,7 +14,6 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.GlobalDraft;
-import dev.isochrone.region.directory.IdCounters;
 import dev.isochrone.region.directory.Overlaps;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,9 +29,23 @@ import java.util.stream.Stream;
  * what an older directory routed, and a node with the newer one commits no transaction that used
  * the former definition.
  */
-record DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) {
+final class DefinitionChanges {
   static final Refusal OUTDATED =
       Refusal.of(RefusalCode.CONDITION_FAILED, "another statement has changed tables meanwhile");
+
+  private final GlobalDirectoryState state;
+  private final DefinitionCommand command;
+  private final Map<Integer, TableSpec> inUse;
+
+  /** Whether the command may sum up several statements. */
+  private final boolean isTransaction;
+
+  DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) {
+    this.state = state;
+    this.command = command;
+    this.inUse = state.sqlTables().inUseById();
+    this.isTransaction = FormatFeature.STAGED_COMMITS.isOn(state.formatLevel());
+  }
 
   CommandResult<GlobalDirectoryState> apply() {
     if (state.numbers().tableCreatedBy(command.requestId()).isPresent()) {
@@ -38,13 +53,26 @@ record DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) 
     }
     try {
       require(checkBasis(state, command.basis()));
-      GlobalDirectoryState next = create(undrop(change(drop())));
-      checkLinks(next);
-      return state.validated(finish(next));
+      return CommandResult.done(
+          define()
+              .change(
+                  next ->
+                      next.numbers =
+                          next.numbers.remembering(command.requestId(), next.numbers.table() - 1)));
     } catch (RefusedException e) {
       return new CommandResult<>(state, Optional.of(e.refusal()));
+    }
+  }
+
+  /** The same version with the command's tables, whatever its basis. */
+  GlobalDirectoryState define() throws RefusedException {
+    require(state.commits().checkDefinable());
+    try {
+      GlobalDirectoryState next = create(undrop(change(drop())));
+      checkLinks(next);
+      return state.validated(fence(next)).outcome().orThrow();
     } catch (IllegalArgumentException e) {
-      return state.refused(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
+      throw invalid(String.valueOf(e.getMessage()));
     }
   }
 
@@ -68,11 +96,29 @@ record DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) 
       byOldName.put(
           old.name(), old.redefined(wanted.name(), wanted.columns(), wanted.attributes()));
     }
+    Map<TableName, TableName> names = new TreeMap<>();
+    byOldName.forEach((name, table) -> names.put(name, table.name()));
+    names.entrySet().removeIf(name -> name.getKey().equals(name.getValue()));
     return before.copy(
         next -> {
-          byOldName.forEach((name, table) -> replace(next, name, table));
-          next.tables.replaceAll((name, table) -> relink(table, byOldName));
+          byOldName.keySet().forEach(next.tables::remove);
+          if (!names.isEmpty()) {
+            next.tables.replaceAll((name, table) -> relink(table, names));
+            next.homes = next.homes.renaming(names);
+          }
+          Map<TableName, TableName> vacated = withoutReused(names);
+          byOldName.values().forEach(table -> put(next, relink(table, vacated)));
         });
+  }
+
+  /** In the links of the command's own tables, a reused name means the table that has it next. */
+  private Map<TableName, TableName> withoutReused(Map<TableName, TableName> names) {
+    Map<TableName, TableName> vacated = new TreeMap<>(names);
+    if (isTransaction) {
+      command.created().forEach(table -> vacated.remove(table.name()));
+      command.changed().forEach(table -> vacated.remove(table.name()));
+    }
+    return vacated;
   }
 
   private List<TableSpec> changedInUse() {
@@ -103,12 +149,14 @@ record DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) 
     }
   }
 
-  private static void checkChange(GlobalDirectoryState before, TableSpec old, TableSpec wanted)
+  private void checkChange(GlobalDirectoryState before, TableSpec old, TableSpec wanted)
       throws RefusedException {
     List<Column> columns = old.columns();
     if (!before.tables().containsKey(old.name())) {
       throw invalid(old.name() + " can't be both changed and dropped");
-    } else if (!wanted.name().equals(old.name()) && before.tables().containsKey(wanted.name())) {
+    } else if (!isTransaction
+        && !wanted.name().equals(old.name())
+        && before.tables().containsKey(wanted.name())) {
       throw invalid("table " + wanted.name() + " exists");
     } else if (!wanted.columns().stream().limit(columns.size()).toList().equals(columns)) {
       throw invalid("only a load can change or remove the declared columns of " + old.name());
@@ -118,44 +166,31 @@ record DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) 
     require(wanted.checkCreatable());
   }
 
-  private static void replace(GlobalDraft next, TableName oldName, TableSpec table) {
-    next.tables.remove(oldName);
+  private static void put(GlobalDraft next, TableSpec table) {
     if (next.tables.put(table.name(), table) != null) {
-      throw new IllegalArgumentException("two tables would be called " + table.name());
+      throw new IllegalArgumentException("table " + table.name() + " exists");
     }
-    next.homes = next.homes.renaming(oldName, table.name());
   }
 
   /** Kept tables name their owner as it was at their drop. */
-  private static TableSpec relink(TableSpec table, Map<TableName, TableSpec> byOldName) {
+  private static TableSpec relink(TableSpec table, Map<TableName, TableName> names) {
     Links links = table.attributes().links();
-    Links next =
-        links.renaming(name -> byOldName.containsKey(name) ? byOldName.get(name).name() : name);
+    Links next = links.renaming(name -> names.getOrDefault(name, name));
     return next.equals(links) || table.dropped().isPresent()
         ? table
         : table.with(table.attributes().with(next));
   }
 
   private GlobalDirectoryState create(GlobalDirectoryState before) throws RefusedException {
-    GlobalDirectoryState next = before;
+    List<TableSpec> tables = new ArrayList<>();
     for (TableSpec table : command.created()) {
-      requireFree(next, table.name());
-      // Only the statement is remembered, or its tables would displace other requests.
-      GlobalDirectoryState created =
-          new TableChanges(next)
-              .create(command.requestId(), table.with(LoadState.NONE))
-              .outcome()
-              .orThrow();
-      next =
-          created.copy(
-              draft ->
-                  draft.numbers =
-                      new IdCounters(
-                          state.numbers().origin(),
-                          created.numbers().table(),
-                          state.numbers().created()));
+      int firstId = isTransaction ? table.load().firstId() : 0;
+      tables.add(
+          NewTables.first(
+              before.numbers().table() + tables.size(),
+              table.with(new LoadState(firstId, HlcTimestamp.MIN, Optional.empty()))));
     }
-    return next;
+    return new NewTables(before).add(tables);
   }
 
   /** Refuses links that lead nowhere, and new ones to rows that vanish without a transaction. */
@@ -188,38 +223,30 @@ record DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) 
         : Optional.empty();
   }
 
-  private GlobalDirectoryState finish(GlobalDirectoryState changed) {
+  private GlobalDirectoryState fence(GlobalDirectoryState changed) {
     boolean isFenced =
         changedInUse().stream()
             .anyMatch(table -> table.attributes().links().kind() != Links.Kind.NO_ROWS);
-    return changed.copy(
-        next -> {
-          next.version = state.version() + 1;
-          next.numbers = next.numbers.remembering(command.requestId(), next.numbers.table() - 1);
-          next.homes = isFenced ? next.homes.withNextVersion() : next.homes;
-        });
+    return isFenced ? changed.copy(next -> next.homes = next.homes.withNextVersion()) : changed;
   }
 
   private TableSpec findChangeable(int id) throws RefusedException {
-    TableSpec table =
-        state
-            .sqlTables()
-            .inUse()
-            .filter(each -> each.id() == id)
-            .findAny()
-            .orElseThrow(() -> invalid("no table has the id " + id));
+    TableSpec table = inUse.get(id);
+    if (table == null) {
+      throw invalid("no table has the id " + id);
+    }
     require(
         table.checkChangeable().or(() -> Overlaps.Operation.DROP.checkRelocation(state, table)));
     return table;
   }
 
-  private static void require(Optional<Refusal> refusal) throws RefusedException {
+  static void require(Optional<Refusal> refusal) throws RefusedException {
     if (refusal.isPresent()) {
       throw refusal.get().asException();
     }
   }
 
-  private static RefusedException invalid(String message) {
+  static RefusedException invalid(String message) {
     return Refusal.of(RefusalCode.INVALID_REQUEST, message).asException();
   }
 }

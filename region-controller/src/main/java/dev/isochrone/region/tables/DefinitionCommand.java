@@ -13,7 +13,7 @@ import java.util.Optional;
  * A DDL statement: creates, changes and drops tables at once. A repetition changes nothing.
  *
  * @param basis refused unless this is the {@linkplain SqlTables#digest digest} of the tables
- * @param created their ids and versions are ignored
+ * @param created their ids and versions are ignored, and before format level 4 their first ids
  * @param changed by their ids; only their names, columns and attributes count. A dropped table
  *     among them is undropped
  * @param at the time of the statement
@@ -30,10 +30,14 @@ public record DefinitionCommand(
     created = List.copyOf(created);
     changed = List.copyOf(changed);
     dropped = List.copyOf(dropped);
-    if (requestId.isEmpty() || requestId.length() > REQUEST_CHARACTERS_MAX) {
+    if (requestId.isEmpty() || requestId.length() > CommitCommand.ID_CHARACTERS_MAX) {
       throw new IllegalArgumentException(
-          "a request id must have 1 to " + REQUEST_CHARACTERS_MAX + " characters");
+          "a request id must have 1 to " + CommitCommand.ID_CHARACTERS_MAX + " characters");
     }
+  }
+
+  boolean isEmpty() {
+    return created.isEmpty() && changed.isEmpty() && dropped.isEmpty();
   }
 
   @Override

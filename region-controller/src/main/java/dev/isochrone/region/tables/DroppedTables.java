@@ -78,7 +78,11 @@ public record DroppedTables(GlobalDirectoryState state) {
         .isPresent()) {
       return CommandResult.done(state);
     } else if (found
-        .filter(table -> canBeKept(table) && !table.attributes().hasDefinition())
+        .filter(
+            table ->
+                canBeKept(table)
+                    && !table.attributes().hasDefinition()
+                    && !ClosedTables.isStaged(table))
         .isEmpty()) {
       return changes.drop(drop.table(), drop.id());
     }
@@ -233,7 +237,7 @@ public record DroppedTables(GlobalDirectoryState state) {
         : state.validated(
             from.change(
                 next -> {
-                  table.load().open().ifPresent(open -> LoadChanges.rollBack(next.tables, open));
+                  table.load().open().ifPresent(open -> ClosedTables.release(next.tables, open));
                   rename(next, table, renamed);
                   next.forgetDroppedTables();
                 }));
@@ -242,7 +246,7 @@ public record DroppedTables(GlobalDirectoryState state) {
   private static void rename(GlobalDraft next, TableSpec table, TableSpec renamed) {
     next.tables.remove(table.name());
     next.tables.put(renamed.name(), renamed);
-    next.homes = next.homes.renaming(table.name(), renamed.name());
+    next.homes = next.homes.renaming(Map.of(table.name(), renamed.name()));
   }
 
   /** The kept table that had this name and id. */

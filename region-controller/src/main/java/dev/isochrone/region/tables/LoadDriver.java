@@ -7,19 +7,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.ClusterId;
-import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.LoadState.Open;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.core.OperationDriver;
 import dev.isochrone.region.directory.GlobalDirectoryState;
-import dev.isochrone.region.tables.FreezeSurvey.Frozen;
 import dev.isochrone.region.tables.LoadCommand.OldTable;
 import dev.isochrone.region.tables.LoadCommand.Step;
 import dev.isochrone.server.Stalls;
@@ -28,10 +23,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -123,13 +116,10 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
    */
   private CompletableFuture<Outcome<HlcTimestamp>> checkFreezes(
       GlobalDirectoryState state, List<Open> all) {
-    List<TableSpec> tables =
-        all.stream()
-            .flatMap(open -> Stream.of(open.table(), open.hiddenName()))
-            .map(name -> LoadChanges.get(state.tables(), name))
-            .toList();
-    return checkFreezes(
-        state, tables, all.stream().mapToInt(Open::homeVersion).max().orElseThrow());
+    return new Fences(survey, state)
+        .checkDurable(
+            new ClosedTables(state).tablesOf(all),
+            all.stream().mapToInt(Open::homeVersion).max().orElseThrow());
   }
 
   /** The same for tables that a {@link DefinitionCommand} has changed. */
@@ -138,50 +128,12 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
     return controlPlane.withConfirmed(
         cluster,
         state ->
-            checkFreezes(
-                state,
-                state.tables().values().stream()
-                    .filter(table -> tableIds.contains(table.id()))
-                    .toList(),
-                homeVersion));
-  }
-
-  private CompletableFuture<Outcome<HlcTimestamp>> checkFreezes(
-      GlobalDirectoryState state, List<TableSpec> tables, int homeVersion) {
-    Directory directory = state.directory();
-    List<RegionEntry> regions =
-        directory.regions().values().stream()
-            .filter(
-                region ->
-                    tables.stream()
-                        .anyMatch(table -> mustAnswer(state, directory, table, region.region())))
-            .toList();
-
-    return survey
-        .ask(directory.cluster().id(), regions, homeVersion)
-        .thenApply(answers -> checkAllSlots(regions, answers));
-  }
-
-  /** A region that is failed over counts only for a table that had no heir. */
-  private static boolean mustAnswer(
-      GlobalDirectoryState state, Directory directory, TableSpec table, Region region) {
-    return directory.mayHold(table, region)
-        && (!state.homes().isFailedOver(region) || directory.homes(table).equals(Set.of(region)));
-  }
-
-  private static Outcome<HlcTimestamp> checkAllSlots(
-      List<RegionEntry> regions, List<Frozen> answers) {
-    List<Region> behind = FreezeSurvey.behind(regions, answers);
-
-    return behind.isEmpty()
-        ? Outcome.done(
-            answers.stream().map(Frozen::time).reduce(HlcTimestamp.MIN, HlcTimestamp::max))
-        : Outcome.refused(
-            Refusal.later(
-                RefusalCode.REGION_BUSY,
-                "the change waits until %s have the writes of all regions; if that lasts, 'isochrone status' says why"
-                    .formatted(behind),
-                Duration.ofMillis(200)));
+            new Fences(survey, state)
+                .checkObeyed(
+                    state.tables().values().stream()
+                        .filter(table -> tableIds.contains(table.id()))
+                        .toList(),
+                    homeVersion));
   }
 
   /** A new leader gives each load a whole minute. */
@@ -199,7 +151,7 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
   protected void attemptAll(GlobalDirectoryState state) {
     List<Open> all =
         state.tables().values().stream()
-            .filter(TableSpec::isHidden)
+            .filter(table -> table.isHidden() && !ClosedTables.isStaged(table))
             .flatMap(table -> table.load().open().stream())
             .toList();
     heardNanos.keySet().retainAll(all.stream().map(Open::hiddenId).toList());
@@ -242,7 +194,7 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
 
   private void rollBack(GlobalDirectoryState state, Open open, String cause) {
     LOG.warn("the load of {} is being rolled back, because {}", open.table(), cause);
-    OldTable old = new OldTable(LoadChanges.get(state.tables(), open.table()).id(), open.table());
+    OldTable old = new OldTable(ClosedTables.get(state.tables(), open.table()).id(), open.table());
     LoadCommand command = new LoadCommand(Step.ROLL_BACK, open.id(), List.of(old));
     attempt("the rollback of the load of " + open.table(), () -> done(command));
   }

@@ -96,6 +96,7 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
         table
             .load()
             .open()
+            .filter(open -> open.role() != LoadState.Role.NEW)
             .map(LoadState.Open::table)
             .or(() -> table.attributes().links().owner())
             .map(name -> state.tables().get(name));

@@ -2,11 +2,11 @@ package dev.isochrone.region.tables;
 
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Ancestry;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.FollowUsers;
-import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
@@ -17,8 +17,6 @@ import dev.isochrone.region.directory.DirectoryLimits;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.IdCounters;
 import dev.isochrone.region.directory.Overlaps;
-import dev.isochrone.region.directory.RelocationRecord;
-import dev.isochrone.wire.relocation.RelocationOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -66,66 +64,15 @@ record TableChanges(GlobalDirectoryState state) {
               RefusalCode.INVALID_REQUEST,
               "table " + definition.name() + " already exists with another definition");
     }
-    Optional<Refusal> overlap =
-        Overlaps.Operation.CREATE.check(state).or(() -> checkDomainsStay(definition));
-    if (overlap.isPresent()) {
-      return new CommandResult<>(state, overlap);
-    } else if (state.tables().size() == DirectoryLimits.of(state).tables()) {
-      return createInPlaceOfDropped(
-          request, definition, DirectoryLimits.of(state).tables() + " tables");
-    } else if (countNames() + countNames(definition) > DirectoryLimits.of(state).names()) {
-      return createInPlaceOfDropped(
-          request,
-          definition,
-          DirectoryLimits.of(state).names() + " columns and mapped values in all tables");
-    } else if (definition.load().firstId() >= state.numbers().table()) {
-      return state.refused(RefusalCode.INVALID_REQUEST, "subjects_of: no table has had this id");
+    int id = state.numbers().table();
+    try {
+      return CommandResult.done(
+          new NewTables(state)
+              .add(List.of(NewTables.first(id, definition)))
+              .change(next -> next.numbers = next.numbers.remembering(request, id)));
+    } catch (RefusedException e) {
+      return new CommandResult<>(state, Optional.of(e.refusal()));
     }
-    TableSpec tableSpec =
-        new TableSpec(
-            state.numbers().table(),
-            definition.name(),
-            definition.key(),
-            definition.partitionKeyColumns(),
-            definition.columns(),
-            definition.placement(),
-            TableSpec.Versions.FIRST,
-            definition.attributes(),
-            definition.load(),
-            Optional.empty());
-    CommandResult<GlobalDirectoryState> created =
-        withTable(tableSpec, state.numbers().withCreatedTable(request));
-    return created.refusal().isPresent()
-        ? created
-        : CommandResult.done(new NewTableHeirs(created.state(), tableSpec).assign());
-  }
-
-  private CommandResult<GlobalDirectoryState> createInPlaceOfDropped(
-      String request, TableSpec definition, String bound) {
-    return new DroppedTables(state)
-        .withoutOneGroup()
-        .map(room -> new TableChanges(room).create(request, definition))
-        .filter(result -> result.refusal().isEmpty())
-        .orElseGet(() -> tooMany(bound));
-  }
-
-  /** The next members of a domain would not get the new table's rows. */
-  private Optional<Refusal> checkDomainsStay(TableSpec table) {
-    return state
-        .relocation()
-        .filter(RelocationRecord::isCopying)
-        .map(RelocationRecord::order)
-        .filter(
-            order ->
-                order instanceof RelocationOrder.OfDomain change
-                    && table.placement().domains().contains(change.domain().name()))
-        .map(
-            order ->
-                Refusal.of(
-                    RefusalCode.REGION_BUSY,
-                    "a relocation is changing "
-                        + order
-                        + "; try again when 'isochrone relocation status' shows the end"));
   }
 
   private CommandResult<GlobalDirectoryState> alter(
@@ -147,7 +94,7 @@ record TableChanges(GlobalDirectoryState state) {
       return state.refused(
           RefusalCode.INVALID_REQUEST,
           table.name() + " has no declared columns, and existing rows may not match a new one");
-    } else if (countNames() == DirectoryLimits.of(state).names()) {
+    } else if (NewTables.countNames(state.tables().values()) == DirectoryLimits.of(state).names()) {
       return tooMany(
           DirectoryLimits.of(state).names() + " columns and mapped values in all tables");
     }
@@ -231,7 +178,11 @@ record TableChanges(GlobalDirectoryState state) {
 
   CommandResult<GlobalDirectoryState> drop(TableName name, int id) {
     Optional<TableSpec> table = find(name, id);
-    if (table.isPresent() && table.get().attributes().hasDefinition() && !table.get().isHidden()) {
+    if (table.filter(ClosedTables::isStaged).isPresent()) {
+      return CommitChanges.drop(state, table.get());
+    } else if (table.isPresent()
+        && table.get().attributes().hasDefinition()
+        && !table.get().isHidden()) {
       return table.get().dropped().isPresent()
           ? CommandResult.done(new DroppedTables(state).purge(table.get()))
           : new CommandResult<>(state, SqlTables.checkNoDefinition(table.get(), "DROP"));
@@ -241,7 +192,7 @@ record TableChanges(GlobalDirectoryState state) {
                   .withoutPastOf(table.stream().filter(each -> !each.isHidden()).toList()))
           .withTables(
               tables -> {
-                table.get().load().open().ifPresent(open -> LoadChanges.rollBack(tables, open));
+                table.get().load().open().ifPresent(open -> ClosedTables.release(tables, open));
                 tables.remove(name);
               },
               state.numbers());
@@ -273,21 +224,6 @@ record TableChanges(GlobalDirectoryState state) {
         && table.columns().equals(definition.columns())
         && table.placement().equals(definition.placement())
         && table.attributes().equals(definition.attributes());
-  }
-
-  private int countNames() {
-    return state.tables().values().stream().mapToInt(TableChanges::countNames).sum();
-  }
-
-  private static int countNames(TableSpec table) {
-    HomeRule rule = table.placement().rule();
-    int mapped =
-        rule instanceof HomeRule.ByValue byValue
-            ? byValue.regions().size()
-            : rule instanceof HomeRule.ByRange byRange
-                ? byRange.spans().size()
-                : rule.homes().size();
-    return table.key().size() + table.columns().size() + mapped;
   }
 
   private CommandResult<GlobalDirectoryState> withTables(

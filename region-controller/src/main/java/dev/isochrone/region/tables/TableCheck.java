@@ -56,6 +56,15 @@ final class TableCheck {
         .or(() -> table.columns().stream().flatMap(c -> check(state, c).stream()).findFirst());
   }
 
+  static Optional<Refusal> checkStagedCommitsOn(GlobalDirectoryState state) {
+    return FormatFeature.STAGED_COMMITS.isOn(state.formatLevel())
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.of(
+                RefusalCode.NOT_SUPPORTED,
+                "servers may still go back to 0.3.0, whose DDL is not transactional. Upgrade all servers, then run 'isochrone upgrade finalize'"));
+  }
+
   static Optional<Refusal> checkDefinitionsOn(GlobalDirectoryState state) {
     return FormatFeature.DEFINITIONS.isOn(state.formatLevel())
         ? Optional.empty()

@@ -51,6 +51,8 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.IdCounters;
 import dev.isochrone.region.directory.InstanceId;
 import dev.isochrone.region.directory.MovedHomes;
+import dev.isochrone.region.directory.OpenCommit;
+import dev.isochrone.region.directory.OpenCommits;
 import dev.isochrone.region.directory.PublishedRegion;
 import dev.isochrone.region.directory.RegionBinding;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
@@ -67,8 +69,11 @@ import dev.isochrone.region.format.RegionDirectoryCommandCodec;
 import dev.isochrone.region.format.RegionStateCodec;
 import dev.isochrone.region.nodes.LayoutCommand;
 import dev.isochrone.region.relocation.RelocationCommand;
+import dev.isochrone.region.tables.CommitCommand;
 import dev.isochrone.region.tables.DefinitionCommand;
 import dev.isochrone.region.tables.LoadCommand;
+import dev.isochrone.region.tables.Publication;
+import dev.isochrone.region.tables.ReserveTableIds;
 import dev.isochrone.region.tables.TableCommand;
 import dev.isochrone.wire.relocation.RelocationOrder;
 import java.io.IOException;
@@ -196,6 +201,38 @@ class DirectoryGoldenTest {
         new GlobalDirectoryCommand.Timed(load.loadedAt(), new TableCommand.DropTable(ORDERS, 7)));
     requireGlobal("create-domain", new TableCommand.CreateDomain(domain(EU, SA)));
     requireGlobal("drop-domain", new TableCommand.DropDomain(new DomainName("eu")));
+  }
+
+  @Test
+  void stagedCommits() throws Exception {
+    HlcTimestamp at = HlcTimestamp.of(1_000, 2);
+    var part =
+        new LoadState.Open("c", ORDERS, 9, LoadState.Role.PATCH)
+            .withDecision(at)
+            .withSeal(Optional.of(at.next()));
+    var load =
+        new LoadState(
+            5, at, Optional.of(part), List.of(new LoadState.Span(HlcTimestamp.MIN, at, at.next())));
+    var hidden = new CommitCommand.Hidden(orders().with(load), LoadState.Role.REPLACEMENT);
+    var change = new DefinitionCommand("c", 258, List.of(), List.of(), List.of(5), at);
+    requireGlobal(
+        "commit-stage",
+        new CommitCommand.Stage("c", 1, 2, List.of(5), List.of(6), List.of(hidden)));
+    requireGlobal("commit-decide", new CommitCommand.Decide(4, change));
+    requireGlobal("commit-seal", new CommitCommand.Seal("c", 2, at));
+    requireGlobal("commit-publish", new CommitCommand.Publish(4, change));
+    requireGlobal("commit-roll-back", new CommitCommand.RollBack("c"));
+    requireGlobal("reserve-table-ids", new ReserveTableIds("c"));
+    var commit = new OpenCommit(2, 4, /* isSealed= */ true, Optional.of(new Publication(change)));
+    require(
+        "global-state-commits",
+        new GlobalStateCodec(),
+        changed(Map.of())
+            .copy(
+                next -> {
+                  next.formatLevel = 4;
+                  next.commits = OpenCommits.NONE.with("c", commit);
+                }));
   }
 
   @Test
@@ -416,7 +453,8 @@ class DirectoryGoldenTest {
         AccessPolicy.NONE,
         Subjects.NONE,
         Optional.empty(),
-        TableHistory.NONE);
+        TableHistory.NONE,
+        OpenCommits.NONE);
   }
 
   static void requireGlobal(String name, GlobalDirectoryCommand command) throws Exception {

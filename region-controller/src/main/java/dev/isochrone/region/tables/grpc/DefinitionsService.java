@@ -26,14 +26,7 @@ import java.util.concurrent.CompletableFuture;
 /** The controllers' end of {@code isochrone.internal.v1.Definitions}. */
 public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, PhysicalClock clock) {
   public void serve(Services services) {
-    services.add(
-        DefinitionsGrpc.getChangeMethod(),
-        this::change,
-        state ->
-            ChangeTablesAnswer.newBuilder()
-                .setGlobalVersion(state.version())
-                .setHomeVersion(state.homes().versions().current())
-                .build());
+    services.add(DefinitionsGrpc.getChangeMethod(), this::change, DefinitionsService::versions);
     services.add(DefinitionsGrpc.getBeginLoadMethod(), this::beginLoad, LoadsService::toProto);
     services.add(
         DefinitionsGrpc.getCheckFenceMethod(),
@@ -47,24 +40,33 @@ public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, Ph
 
   private CompletableFuture<Outcome<GlobalDirectoryState>> change(ChangeTablesRequest request)
       throws RefusedException {
+    long now =
+        request.getHlc() == 0 ? HlcTimestamp.of(clock.millis(), 0).packed() : request.getHlc();
+    return controlPlane.change(
+        cluster(request.getClusterId()), read(request.toBuilder().setHlc(now).build()));
+  }
+
+  DefinitionCommand read(ChangeTablesRequest request) throws RefusedException {
     List<TableSpec> created = tables("created", request.getCreatedList());
     List<TableSpec> changed = tables("changed", request.getChangedList());
-    HlcTimestamp now =
-        request.getHlc() == 0
-            ? HlcTimestamp.of(clock.millis(), 0)
-            : FieldPath.of("hlc").hlc(request.getHlc());
-    return controlPlane.change(
-        cluster(request.getClusterId()),
-        FieldPath.of("request")
-            .construct(
-                () ->
-                    new DefinitionCommand(
-                        request.getRequest(),
-                        request.getBasis(),
-                        created,
-                        changed,
-                        request.getDroppedList(),
-                        now)));
+    HlcTimestamp at = FieldPath.of("hlc").hlc(request.getHlc());
+    return FieldPath.of("request")
+        .construct(
+            () ->
+                new DefinitionCommand(
+                    request.getRequest(),
+                    request.getBasis(),
+                    created,
+                    changed,
+                    request.getDroppedList(),
+                    at));
+  }
+
+  static ChangeTablesAnswer versions(GlobalDirectoryState state) {
+    return ChangeTablesAnswer.newBuilder()
+        .setGlobalVersion(state.version())
+        .setHomeVersion(state.homes().versions().current())
+        .build();
   }
 
   private CompletableFuture<Outcome<LoadDriver.Progress>> beginLoad(BeginLoadRequest request)
@@ -86,7 +88,7 @@ public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, Ph
         .toList();
   }
 
-  private static ClusterId cluster(String hex) throws RefusedException {
+  static ClusterId cluster(String hex) throws RefusedException {
     return FieldPath.of("cluster_id").construct(() -> new ClusterId(hex));
   }
 }

@@ -1,5 +1,7 @@
 package dev.isochrone.zone.sql;
 
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
@@ -24,7 +26,68 @@ public interface DirectoryChanges {
     void rollBack();
   }
 
-  /** Returns when the change is fenced, and this node knows it. */
+  /**
+   * The definition of a hidden table.
+   *
+   * @param table has the id of the table that it replaces or patches. A new one has a reserved
+   *     first id. A patch gets the key and the placement of its table
+   */
+  record Hidden(TableSpec table, LoadState.Role role) {}
+
+  /**
+   * The directory's side of a staged commit (docs/adr/0142). It is renewed like a load. Not
+   * thread-safe.
+   *
+   * <p>A call returns once this node knows its result. If another commit is in the way, it fails at
+   * once with {@code LOCKED}, and may be repeated. Only a decided commit never waits for others.
+   */
+  interface Commit {
+    String id();
+
+    /**
+     * Closes tables, found by their ids, and awaits a fence, also if there are none. Closes nothing
+     * if one of their regions is away.
+     *
+     * @return a time after all writes to the commit's tables
+     */
+    HlcTimestamp close(List<TableSpec> tables);
+
+    void reopen(List<TableSpec> tables);
+
+    /**
+     * Creates hidden tables, and closes the tables that they belong to. Fill them before the next
+     * call.
+     */
+    List<TableSpec> create(List<Hidden> tables);
+
+    /** Fails if the commit is known to be rolled back. */
+    void checkOpen();
+
+    /**
+     * Takes all remaining steps.
+     *
+     * @param applyPatches writes every row of every patch; runs again after a failover or an error
+     * @return false if the basis of the change is outdated; the caller may try a newer one
+     */
+    boolean commit(TableChange change, Runnable applyPatches);
+
+    /** Does nothing if the commit is decided or has ended. */
+    void rollBack();
+  }
+
+  /** An id that no table has or will get, as the first id of a new one. */
+  int reserveTableId(Waiter waiter);
+
+  /** Sends nothing yet. The id has at most 200 characters, and is never used again. */
+  Commit begin(String id, Waiter waiter);
+
+  /** Finishes a decided commit, unless the controllers have heard of it within 15 seconds. */
+  void takeOver(String id, Waiter waiter, Runnable applyPatches);
+
+  /**
+   * Returns when the change is fenced, and this node knows it. Fails at once with {@code LOCKED} if
+   * a load or staged commit is in the way.
+   */
   void change(TableChange change, Waiter waiter);
 
   /** Begins a load. Each successor has the id and the name of the table that it replaces. */

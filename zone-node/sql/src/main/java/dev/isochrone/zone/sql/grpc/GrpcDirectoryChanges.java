@@ -2,21 +2,17 @@ package dev.isochrone.zone.sql.grpc;
 
 import com.google.common.collect.Lists;
 import dev.isochrone.api.internal.v1.BeginLoadRequest;
-import dev.isochrone.api.internal.v1.ChangeTablesAnswer;
-import dev.isochrone.api.internal.v1.ChangeTablesRequest;
-import dev.isochrone.api.internal.v1.CheckFenceRequest;
 import dev.isochrone.api.internal.v1.DefinitionsGrpc;
 import dev.isochrone.api.internal.v1.RelayedRequest;
+import dev.isochrone.api.internal.v1.ReserveTableIdsAnswer;
+import dev.isochrone.api.internal.v1.ReserveTableIdsRequest;
 import dev.isochrone.api.v1.LoadAnswer;
 import dev.isochrone.api.v1.LoadRequest;
 import dev.isochrone.api.v1.LoadsGrpc;
-import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.request.TransactionLimits;
-import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -33,88 +29,73 @@ import dev.isochrone.zone.transaction.coordinator.Transaction;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Changes tables at the controllers, and waits until the nodes obey. Thread-safe. */
 final class GrpcDirectoryChanges implements DirectoryChanges {
-  private static final String WITHOUT_CONTROLLERS =
-      "this cluster has no controllers; its tables are defined in the cluster file of its nodes";
-
-  /** How long DDL waits for regions that are down or lag. */
-  private static final Duration REGIONS_WAIT = Duration.ofSeconds(30);
-
   /** A statement may sort or compute for a while without a request. */
   private static final Duration IDLE_UNREPORTED_MAX = Duration.ofMinutes(1);
 
   private final NodeParts node;
   private final DirectorySpread spread;
+  private final DefinitionCalls calls;
+  private final Queue<Integer> reservedIds = new ConcurrentLinkedQueue<>();
+  private final Set<GrpcCommit> commits = ConcurrentHashMap.newKeySet();
   private final Set<OpenLoad> loads = ConcurrentHashMap.newKeySet();
 
   GrpcDirectoryChanges(NodeParts node, DirectorySpread spread) {
     this.node = node;
     this.spread = spread;
+    this.calls = new DefinitionCalls(node, spread);
   }
 
   @Override
   public void change(TableChange change, Waiter waiter) {
-    ChangeTablesRequest request =
-        ChangeTablesRequest.newBuilder()
-            .setClusterId(node.cluster().hex())
-            .setRequest(newId())
-            .setHlc(node.clock().now().next().packed())
-            .setBasis(new SqlTables(change.basis().all()).digest())
-            .addAllCreated(Lists.transform(change.created(), TableWire::toProto))
-            .addAllChanged(Lists.transform(change.changed(), TableWire::toProto))
-            .addAllDropped(Lists.transform(change.dropped(), TableSpec::id))
-            .build();
-    Waiter toEnd = waiter.uncancellable();
-    ChangeTablesAnswer answer =
-        onBasis(
-            change.basis(), toEnd, () -> insist(DefinitionsGrpc.getChangeMethod(), request, toEnd));
-    Optional<Refusal> behind = toEnd.await(spread.awaitEverywhere(answer.getGlobalVersion()));
-    Optional<Refusal> unfenced =
-        behind.or(() -> awaitFence(change, answer.getHomeVersion(), waiter));
-    if (unfenced.isPresent()) {
-      throw SqlErrors.of(
-          Refusal.of(
-              RefusalCode.OUTCOME_UNKNOWN,
-              "the tables have changed, but not all servers are known to obey yet: "
-                  + unfenced.get().message()));
-    }
+    calls.change(change, waiter);
   }
 
-  private Optional<Refusal> awaitFence(TableChange change, int homeVersion, Waiter waiter) {
-    CheckFenceRequest request =
-        CheckFenceRequest.newBuilder()
+  @Override
+  public int reserveTableId(Waiter waiter) {
+    Integer spare = reservedIds.poll();
+    if (spare != null) {
+      return spare;
+    }
+    var request =
+        ReserveTableIdsRequest.newBuilder()
             .setClusterId(node.cluster().hex())
-            .setHomeVersion(homeVersion)
-            .addAllTableId(
-                change.changed().stream()
-                    .filter(table -> table.attributes().links().kind() != Links.Kind.NO_ROWS)
-                    .filter(table -> change.before(table).isPresent())
-                    .map(TableSpec::id)
-                    .toList())
+            .setRequest(calls.newId())
             .build();
-    return request.getTableIdCount() == 0
-        ? Optional.empty()
-        : waiter
-            .repeat(
-                regionsWait(),
-                GrpcDirectoryChanges::isWorthRepeating,
-                deadline -> call(DefinitionsGrpc.getCheckFenceMethod(), request))
-            .fold(done -> Optional.empty(), Optional::of);
+    ReserveTableIdsAnswer ids =
+        SqlErrors.valueOf(
+            waiter.repeat(
+                waiter.deadline(),
+                DefinitionCalls::isWorthRepeating,
+                deadline -> calls.call(DefinitionsGrpc.getReserveTableIdsMethod(), request)));
+    IntStream.range(1, ids.getCount()).forEach(i -> reservedIds.add(ids.getFirst() + i));
+    return ids.getFirst();
+  }
+
+  @Override
+  public Commit begin(String id, Waiter waiter) {
+    return new GrpcCommit(calls, commits, id, waiter);
+  }
+
+  @Override
+  public void takeOver(String id, Waiter waiter, Runnable applyPatches) {
+    new GrpcCommit(calls, commits, id, waiter).takeOver(applyPatches);
   }
 
   @Override
   public Load load(StoredTables basis, List<TableSpec> successors, Waiter waiter) {
-    LoadRequest.Builder steps = LoadRequest.newBuilder().setLoad(newId());
+    LoadRequest.Builder steps = LoadRequest.newBuilder().setLoad(calls.newId());
     successors.forEach(
         table -> steps.addTableBuilder().setName(table.name().toString()).setId(table.id()));
     BeginLoadRequest begin =
@@ -127,9 +108,14 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
     OpenLoad load = new OpenLoad(Relays.wrap(node.cluster(), steps.build()), successors, waiter);
     loads.add(load);
     try {
-      load.open(
-          onBasis(
-              basis, waiter, () -> insist(DefinitionsGrpc.getBeginLoadMethod(), begin, waiter)));
+      Outcome<LoadAnswer> begun =
+          waiter.repeat(
+              waiter.deadline(),
+              refusal -> refusal.code() == RefusalCode.LOCKED,
+              deadline ->
+                  CompletableFuture.completedFuture(
+                      calls.insist(DefinitionsGrpc.getBeginLoadMethod(), begin, waiter)));
+      load.open(SqlErrors.valueOf(calls.onBasis(basis, waiter, begun)));
       return load;
     } catch (RuntimeException e) {
       load.rollBack();
@@ -137,15 +123,22 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
     }
   }
 
-  /** Keeps the open loads alive, and rolls back those of idle connections. Never blocks. */
+  /** Keeps loads and commits alive, and rolls back those of idle connections. Never blocks. */
   void renewLoads() {
+    commits.forEach(GrpcCommit::renewOrExpire);
     loads.forEach(OpenLoad::renewOrExpire);
   }
 
   /** The tables that idle connections keep closed. Never blocks. */
   List<Stall> findIdleLoads() {
-    return loads.stream()
-        .flatMap(load -> load.tables.stream().map(table -> describe(table, load.waiter.idleFor())))
+    return Stream.concat(
+            loads.stream()
+                .flatMap(
+                    load ->
+                        load.tables.stream().map(table -> describe(table, load.waiter.idleFor()))),
+            commits.stream()
+                .flatMap(
+                    commit -> commit.closedNames().map(table -> describe(table, commit.idleFor()))))
         .filter(stall -> stall.lasted().compareTo(IDLE_UNREPORTED_MAX) > 0)
         .toList();
   }
@@ -153,61 +146,11 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
   private Stall describe(TableName table, Duration idle) {
     return new Stall(
         table.toString(),
-        "an idle SQL transaction at %s has truncated or filled %s, whose writers wait"
+        "an idle SQL transaction at %s has closed %s, whose writers wait"
             .formatted(node.self().id(), table),
         idle,
         "commit it, or close its connection; pg_stat_activity at that node lists it, and pg_terminate_backend ends it. After five idle minutes it is rolled back",
         /* isFailure= */ true);
-  }
-
-  /** After a refusal for an outdated basis, this node has newer tables for the next attempt. */
-  private <A> A onBasis(StoredTables basis, Waiter waiter, Supplier<Outcome<A>> command) {
-    Outcome<A> outcome = command.get();
-    if (outcome instanceof Outcome.Refused<A> refused
-        && refused.refusal().code() == RefusalCode.CONDITION_FAILED) {
-      long digest = new SqlTables(basis.all()).digest();
-      var unused =
-          waiter.await(
-              spread.awaitHere(() -> node.directory().get().sqlTables().digest() != digest));
-    }
-    return SqlErrors.valueOf(outcome);
-  }
-
-  /**
-   * Repeats a command until its outcome is certain. A refusal after a lost answer proves nothing,
-   * unless the directory gave it.
-   */
-  private <Q, A> Outcome<A> insist(MethodDescriptor<Q, A> method, Q request, Waiter waiter) {
-    AtomicReference<Optional<Refusal>> unknown = new AtomicReference<>(Optional.empty());
-    Outcome<A> outcome =
-        waiter.repeat(
-            waiter.deadline(),
-            refusal -> {
-              unknown.updateAndGet(
-                  earlier ->
-                      refusal.kind() == RefusalKind.UNKNOWN ? Optional.of(refusal) : earlier);
-              return isWorthRepeating(refusal);
-            },
-            deadline -> call(method, request));
-    return outcome instanceof Outcome.Refused<A> refused && isWorthRepeating(refused.refusal())
-        ? Outcome.refused(Objects.requireNonNull(unknown.get()).orElse(refused.refusal()))
-        : outcome;
-  }
-
-  private static boolean isWorthRepeating(Refusal refusal) {
-    return Waiter.isTransient(refusal) || refusal.kind() == RefusalKind.UNKNOWN;
-  }
-
-  private <Q, A> CompletableFuture<Outcome<A>> call(MethodDescriptor<Q, A> method, Q request) {
-    return node.controllers().callLeader(method, request, WITHOUT_CONTROLLERS);
-  }
-
-  private TimeLimit regionsWait() {
-    return TimeLimit.in(REGIONS_WAIT, node.ticker());
-  }
-
-  private String newId() {
-    return "sql-" + Long.toHexString(node.random().getAsLong());
   }
 
   /** The steps of a load after its begin: docs/loads.md. */
@@ -246,7 +189,7 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
         loads.remove(this);
       }
       var step = isExpired ? LoadsGrpc.getRollBackMethod() : LoadsGrpc.getRenewMethod();
-      var unused = call(Relays.methodFor(step), request);
+      var unused = calls.call(Relays.methodFor(step), request);
     }
 
     @Override
@@ -301,17 +244,18 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
     }
 
     private Outcome<LoadAnswer> step(MethodDescriptor<LoadRequest, LoadAnswer> method) {
-      return insist(Relays.methodFor(method), request, waiter.uncancellable());
+      return calls.insist(Relays.methodFor(method), request, waiter.uncancellable());
     }
 
     private void awaitRegions() {
       LoadAnswer unused =
           SqlErrors.valueOf(
               waiter.repeat(
-                  regionsWait(),
-                  GrpcDirectoryChanges::isWorthRepeating,
+                  calls.regionsWait(),
+                  DefinitionCalls::isWorthRepeating,
                   deadline ->
-                      call(Relays.methodFor(LoadsGrpc.getRenewMethod()), request)
+                      calls
+                          .call(Relays.methodFor(LoadsGrpc.getRenewMethod()), request)
                           .thenApply(answer -> answer.flatMap(OpenLoad::unlessWaiting))));
     }
 

@@ -29,7 +29,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** What SQL needs of a node: the engine, and the store of each connection. */
 final class StoreFeature implements NodeFeature {
-  private static final Duration LOAD_RENEWAL = Duration.ofSeconds(10);
+  private static final Duration LOAD_RENEWAL = Duration.ofSeconds(3);
+  private static final Duration ENGINE_TICK = Duration.ofSeconds(10);
   private static final Duration LOCK_RENEWAL = Duration.ofSeconds(1);
 
   private final ScanForwarder scanForwarder;
@@ -117,7 +118,8 @@ final class StoreFeature implements NodeFeature {
 
   @Override
   public void schedule(NodeTasks tasks) {
-    tasks.every(LOAD_RENEWAL, changes::renewLoads, engine::tick);
+    tasks.every(LOAD_RENEWAL, changes::renewLoads);
+    tasks.every(ENGINE_TICK, engine::tick);
     tasks.every(NodeTasks.TICK, views::tick, fragments::tick, locks.keeper()::tick);
     tasks.every(LOCK_RENEWAL, locks::renew);
     tasks.now(locks.keeper()::tick);

@@ -1,0 +1,94 @@
+package dev.isochrone.region.format;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.region.directory.OpenCommit;
+import dev.isochrone.region.directory.OpenCommits;
+import dev.isochrone.region.tables.CommitCommand;
+import dev.isochrone.region.tables.Publication;
+
+/** Encodes staged commits; see docs/formats.md, sections 19.3 and 19.4. */
+final class CommitCodecs {
+  static final int COMMIT_STEP = 91;
+  static final int RESERVE_TABLE_IDS = 92;
+
+  private static final int STAGE = 1;
+  private static final int DECIDE = 2;
+  private static final int SEAL = 3;
+  private static final int PUBLISH = 4;
+  private static final int ROLL_BACK = 5;
+
+  private CommitCodecs() {}
+
+  static void command(ByteWriter out, CommitCommand command) {
+    if (command instanceof CommitCommand.Stage stage) {
+      out.u8(STAGE).string(stage.id()).u32(stage.after()).u32(stage.step());
+      CodecSupport.<Integer>list(out, stage.closed(), (to, id) -> to.u32(id));
+      CodecSupport.<Integer>list(out, stage.reopened(), (to, id) -> to.u32(id));
+      CodecSupport.<CommitCommand.Hidden>list(
+          out,
+          stage.hidden(),
+          (to, hidden) -> {
+            TableCodecs.table(to, hidden.table());
+            to.u8(hidden.role().number());
+          });
+    } else if (command instanceof CommitCommand.Decide decide) {
+      LoadCodecs.definitions(out.u8(DECIDE).u32(decide.fence()), decide.change());
+    } else if (command instanceof CommitCommand.Seal seal) {
+      out.u8(SEAL).string(seal.id()).u32(seal.after()).hlc(seal.at());
+    } else if (command instanceof CommitCommand.Publish publish) {
+      LoadCodecs.definitions(out.u8(PUBLISH).u32(publish.fence()), publish.change());
+    } else {
+      out.u8(ROLL_BACK).string(command.id());
+    }
+  }
+
+  static CommitCommand command(ByteReader in) throws FormatException {
+    int kind = in.u8();
+    return switch (kind) {
+      case STAGE ->
+          new CommitCommand.Stage(
+              in.string(),
+              in.u32(),
+              in.u32(),
+              CodecSupport.list(in, ByteReader::u32),
+              CodecSupport.list(in, ByteReader::u32),
+              CodecSupport.list(
+                  in,
+                  from ->
+                      new CommitCommand.Hidden(TableCodecs.table(from), LoadCodecs.role(from))));
+      case DECIDE -> new CommitCommand.Decide(in.u32(), LoadCodecs.definitions(in));
+      case SEAL -> new CommitCommand.Seal(in.string(), in.u32(), in.hlc());
+      case PUBLISH -> new CommitCommand.Publish(in.u32(), LoadCodecs.definitions(in));
+      case ROLL_BACK -> new CommitCommand.RollBack(in.string());
+      default ->
+          throw new FormatException(FormatException.Problem.NEWER_FORMAT, "step of kind " + kind);
+    };
+  }
+
+  static void commits(ByteWriter out, OpenCommits commits) {
+    out.varint(commits.byId().size());
+    commits.byId().forEach((id, commit) -> commit(out.string(id), commit));
+  }
+
+  static OpenCommits commits(ByteReader in) throws FormatException {
+    return new OpenCommits(CodecSupport.map(in, ByteReader::string, CommitCodecs::commit));
+  }
+
+  private static void commit(ByteWriter out, OpenCommit commit) {
+    out.u32(commit.step()).u32(commit.fence()).u8(commit.isSealed() ? 1 : 0);
+    CodecSupport.optional(
+        out,
+        commit.decision().map(decided -> ((Publication) decided).change()),
+        LoadCodecs::definitions);
+  }
+
+  private static OpenCommit commit(ByteReader in) throws FormatException {
+    return new OpenCommit(
+        in.u32(),
+        in.u32(),
+        CodecSupport.flag(in),
+        CodecSupport.optional(in, from -> new Publication(LoadCodecs.definitions(from))));
+  }
+}

@@ -1,0 +1,228 @@
+package dev.isochrone.region.tables;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.LoadState.Open;
+import dev.isochrone.model.table.LoadState.Role;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.HomeScopes;
+import dev.isochrone.region.directory.Overlaps;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Closes, replaces and opens tables, for loads and staged commits alike. Pure functions. */
+record ClosedTables(GlobalDirectoryState state) {
+
+  /** Whether the table is closed or hidden by a staged commit. */
+  static boolean isStaged(TableSpec table) {
+    return table.role().filter(role -> role != Role.LOAD).isPresent();
+  }
+
+  static boolean belongsTo(String commit, TableSpec table) {
+    return isStaged(table) && table.load().open().orElseThrow().id().equals(commit);
+  }
+
+  /** The parts of a staged commit. A table and its hidden table are one part. */
+  static List<Open> parts(Map<TableName, TableSpec> tables, String commit) {
+    return tables.values().stream()
+        .filter(table -> belongsTo(commit, table))
+        .map(table -> table.load().open().orElseThrow())
+        .distinct()
+        .toList();
+  }
+
+  /** The names of the one or two tables of a part. */
+  static List<TableName> names(Open part) {
+    return switch (part.role()) {
+      case CLOSED -> List.of(part.table());
+      case NEW -> List.of(part.hiddenName());
+      case LOAD, REPLACEMENT, PATCH -> List.of(part.table(), part.hiddenName());
+    };
+  }
+
+  List<TableSpec> tablesOf(List<Open> parts) {
+    return parts.stream()
+        .flatMap(part -> names(part).stream())
+        .map(name -> get(state.tables(), name))
+        .toList();
+  }
+
+  Optional<Refusal> checkClosable(TableSpec table) {
+    if (!table.placement().locality().isHomed()) {
+      return Optional.of(
+          Refusal.of(
+              RefusalCode.NOT_SUPPORTED,
+              table.name()
+                  + " is multi-master, so no load can close it to writes; drop it and create it again"));
+    }
+    return table
+        .checkChangeable()
+        .or(() -> Overlaps.Operation.LOAD.check(state))
+        .or(() -> Overlaps.Operation.LOAD.checkRelocation(state, table))
+        .or(() -> checkFailovers(table));
+  }
+
+  Stream<Region> failedHolders(TableSpec table) {
+    return state.homes().versions().failovers().keySet().stream()
+        .filter(region -> state.directory().mayHold(table, region));
+  }
+
+  /**
+   * A load can do without a failed-over region once heirs serve all its rows. The old table must
+   * have history, because only then is it kept, and records the region's late writes.
+   */
+  private Optional<Refusal> checkFailovers(TableSpec table) {
+    return failedHolders(table)
+        .filter(
+            failed ->
+                !FormatFeature.NEW_TABLES_INHERIT.isOn(state.formatLevel())
+                    || !(table.attributes().hasHistory() || table.attributes().links().isInternal())
+                    || state.homes().versions().openCut(failed).isPresent()
+                    || !new HomeScopes(state).homedIn(table, failed).isEmpty())
+        .findFirst()
+        .flatMap(failed -> Overlaps.Operation.LOAD.check(Overlaps.Activity.FAILOVER, failed));
+  }
+
+  /** Whether a failover has found no heir for some of the table's rows. */
+  boolean isStranded(TableSpec table) {
+    return state.homes().versions().failovers().keySet().stream()
+        .anyMatch(failed -> !new HomeScopes(state).homedIn(table, failed).isEmpty());
+  }
+
+  boolean isLostPatch(TableSpec table) {
+    return table.isHidden() && table.role().orElseThrow() == Role.PATCH && isStranded(table);
+  }
+
+  /** Subjects find their rows by key, and their keys are in the regions of the table. */
+  Optional<Refusal> checkSuccessor(TableSpec old, TableSpec next) {
+    if (state.subjects().covers(old)
+        && !(next.key().equals(old.key()) && next.placement().equals(old.placement()))) {
+      return Optional.of(
+          Refusal.of(
+              RefusalCode.NOT_SUPPORTED,
+              old.name() + " has subjects, so it keeps its key and its placement"));
+    }
+    return checkRuleSuffices(old);
+  }
+
+  /**
+   * A load ends all moves. That must not take rows back over a border, or leave them without a
+   * home.
+   */
+  private Optional<Refusal> checkRuleSuffices(TableSpec table) {
+    return state.homes().of(table.name()).values().stream()
+        .filter(
+            moved -> table.isRelocated() && new HomeScopes(state).mayBeOutsideRule(table, moved))
+        .findFirst()
+        .map(
+            moved ->
+                Refusal.of(
+                    RefusalCode.NOT_SUPPORTED,
+                    "a load would give the rows of %s (%s) the home of its rule again, which is not in their domain; drop the table and create it again"
+                        .formatted(table.name(), moved.scope())));
+  }
+
+  /** The old table with the key, columns, placement and attributes of another one. */
+  static TableSpec successor(TableSpec old, TableSpec next) {
+    return new TableSpec(
+        old.id(),
+        old.name(),
+        next.key(),
+        next.partitionKeyColumns(),
+        next.columns(),
+        next.placement(),
+        old.versions(),
+        next.attributes(),
+        old.load(),
+        old.dropped());
+  }
+
+  /** The hidden table of a part. */
+  static TableSpec hide(TableSpec definition, Open part) {
+    int firstId = part.role() == Role.NEW ? definition.load().firstId() : definition.firstId();
+    return definition.as(
+        part.hiddenId(),
+        part.hiddenName(),
+        new LoadState(firstId, HlcTimestamp.MIN, Optional.of(part)));
+  }
+
+  /** The same version with these hidden tables, which have the next ids. It closes their tables. */
+  GlobalDirectoryState add(List<TableSpec> hidden) throws RefusedException {
+    return new NewTables(state)
+        .add(hidden)
+        .copy(
+            next -> {
+              for (TableSpec table : hidden) {
+                Open part = table.load().open().orElseThrow();
+                if (part.role() != Role.NEW) {
+                  mark(next.tables, part);
+                  next.departures =
+                      next.departures.withHeirsOf(get(next.tables, part.table()).id(), table.id());
+                }
+              }
+            });
+  }
+
+  /** The same version, in which hidden tables have the names of their old ones. These are kept. */
+  GlobalDirectoryState replace(List<Open> parts, HlcTimestamp at) {
+    List<TableSpec> old = parts.stream().map(part -> get(state.tables(), part.table())).toList();
+    DroppedTables drops = new DroppedTables(state);
+    return (drops.keepsAll() ? drops.keepAll(old, at) : state)
+        .copy(
+            next -> {
+              // The moved homes go with the old table, because their tokens depend on its id.
+              old.forEach(table -> next.tables.remove(table.name()));
+              next.forgetDroppedTables();
+              next.homes =
+                  next.homes.renaming(
+                      parts.stream().collect(Collectors.toMap(Open::hiddenName, Open::table)));
+              parts.forEach(part -> show(next.tables, part, part.table(), at));
+            });
+  }
+
+  /** Makes the hidden table of a part visible. */
+  static void show(Map<TableName, TableSpec> tables, Open part, TableName name, HlcTimestamp at) {
+    TableSpec hidden = Objects.requireNonNull(tables.remove(part.hiddenName()));
+    tables.put(
+        name,
+        hidden.as(hidden.id(), name, new LoadState(hidden.load().firstId(), at, Optional.empty())));
+  }
+
+  /** Gives the tables of a part its new state. */
+  static void mark(Map<TableName, TableSpec> tables, Open part) {
+    names(part).forEach(name -> setOpen(tables, name, Optional.of(part)));
+  }
+
+  /** Drops the hidden table of a part, and opens the closed one. */
+  static void release(Map<TableName, TableSpec> tables, Open part) {
+    for (TableName name : names(part)) {
+      if (get(tables, name).isHidden()) {
+        tables.remove(name);
+      } else {
+        setOpen(tables, name, Optional.empty());
+      }
+    }
+  }
+
+  private static void setOpen(
+      Map<TableName, TableSpec> tables, TableName name, Optional<Open> open) {
+    TableSpec table = get(tables, name);
+    tables.put(name, table.with(table.load().with(open)));
+  }
+
+  /** An old table and its hidden table exist as long as their load is open. */
+  static TableSpec get(Map<TableName, TableSpec> tables, TableName name) {
+    return Objects.requireNonNull(tables.get(name));
+  }
+}

@@ -1,0 +1,340 @@
+package dev.isochrone.region.tables;
+
+import static dev.isochrone.region.tables.DefinitionChanges.invalid;
+import static dev.isochrone.region.tables.DefinitionChanges.require;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.LoadState.Open;
+import dev.isochrone.model.table.LoadState.Role;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.region.directory.CommandResult;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.GlobalDraft;
+import dev.isochrone.region.directory.OpenCommit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the steps of a staged commit (docs/adr/0142). Pure functions.
+ *
+ * <pre>
+ *   phase      closed tables              hidden tables  next               after a failover
+ *   OPEN       no writes                  take writes    Stage Decide Seal  rolled back
+ *   SEALED     replaced: no strong reads  no writes      Publish            rolled back
+ *   PATCHING   take only their patches    no writes      Seal               patch again
+ *   PATCHED    changed: no strong reads   no writes      Publish            PATCHING
+ * </pre>
+ *
+ * <p>Each phase begins with a {@linkplain Fences fence}, whose end the caller awaits. So all
+ * holders have the rows of one phase before the next, and refuse its late writes. They also know of
+ * a decision before a patch reaches them, so a restore of the directory finds it in their copies.
+ */
+public record CommitChanges(GlobalDirectoryState state, String id) {
+  private static final Refusal ENDED =
+      Refusal.of(
+          RefusalCode.TRANSACTION_CONFLICT,
+          "the transaction was rolled back, because the controllers lost touch with its node, or a region was failed over or removed");
+
+  /** How far a commit is. */
+  public enum Phase {
+    /** It has not begun, or has ended long ago. */
+    UNKNOWN,
+    OPEN,
+    SEALED,
+    PATCHING,
+    PATCHED,
+    PUBLISHED,
+    ROLLED_BACK
+  }
+
+  public Phase phase() {
+    OpenCommit commit = state.commits().byId().get(id);
+    if (commit == null) {
+      return Stream.of(Phase.ROLLED_BACK, Phase.PUBLISHED)
+          .filter(end -> state.numbers().tableCreatedBy(request(end, id)).isPresent())
+          .findFirst()
+          .orElse(Phase.UNKNOWN);
+    } else if (commit.isDecided()) {
+      return commit.isSealed() ? Phase.PATCHED : Phase.PATCHING;
+    }
+    return commit.isSealed() ? Phase.SEALED : Phase.OPEN;
+  }
+
+  /** Whether a node must apply patches before the commit can end. */
+  boolean needsNode() {
+    return phase() == Phase.PATCHING && hasPatches();
+  }
+
+  private List<Open> parts() {
+    return ClosedTables.parts(state.tables(), id);
+  }
+
+  private boolean hasPatches() {
+    return parts().stream().anyMatch(part -> part.role() == Role.PATCH);
+  }
+
+  CommandResult<GlobalDirectoryState> apply(CommitCommand command) {
+    try {
+      return CommandResult.done(phase() == Phase.PUBLISHED ? state : next(command));
+    } catch (RefusedException e) {
+      return new CommandResult<>(state, Optional.of(e.refusal()));
+    } catch (IllegalArgumentException e) {
+      return state.refused(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private GlobalDirectoryState next(CommitCommand command) throws RefusedException {
+    OpenCommit commit = state.commits().byId().get(id);
+    if (command instanceof CommitCommand.RollBack) {
+      return (commit == null || commit.isDecided())
+          ? state
+          : state.change(next -> rollBack(next, id));
+    } else if (command instanceof CommitCommand.Stage stage) {
+      return stage(stage);
+    } else if (commit == null) {
+      throw ENDED.asException();
+    } else if (command instanceof CommitCommand.Decide decide) {
+      return commit.isDecided() ? state : decide(commit, decide);
+    } else if (command instanceof CommitCommand.Seal seal) {
+      return (commit.isSealed() || commit.step() != seal.after()) ? state : seal(commit, seal.at());
+    }
+    return publish(commit, (CommitCommand.Publish) command);
+  }
+
+  private GlobalDirectoryState stage(CommitCommand.Stage stage) throws RefusedException {
+    Optional<OpenCommit> commit = state.commits().find(id);
+    int last = commit.map(OpenCommit::step).orElse(0);
+    if (last == stage.step()) {
+      return state;
+    } else if (last != stage.after()
+        || phase() == Phase.ROLLED_BACK
+        || commit.filter(OpenCommit::isDecided).isPresent()) {
+      throw ENDED.asException();
+    }
+    Map<Integer, TableSpec> inUse = state.sqlTables().inUseById();
+    List<TableSpec> closed = new ArrayList<>();
+    for (int table : stage.closed()) {
+      closed.add(requireClosable(inUse.get(table)));
+    }
+    return new ClosedTables(state)
+        .add(hide(stage.hidden(), inUse))
+        .change(
+            next -> {
+              closed.forEach(table -> close(next, table.name()));
+              stage.reopened().stream()
+                  .distinct()
+                  .map(inUse::get)
+                  .filter(table -> table != null && ClosedTables.belongsTo(id, table))
+                  .forEach(table -> release(next, table));
+              int fence =
+                  (stage.reopened().isEmpty() && stage.hidden().isEmpty()) ? fence(next) : 0;
+              next.commits =
+                  next.commits.with(
+                      id,
+                      new OpenCommit(stage.step(), fence, /* isSealed= */ false, Optional.empty()));
+            });
+  }
+
+  private TableSpec requireClosable(@Nullable TableSpec table) throws RefusedException {
+    if (table == null) {
+      throw DefinitionChanges.OUTDATED.asException();
+    } else if (!ClosedTables.belongsTo(id, table)) {
+      require(new ClosedTables(state).checkClosable(table));
+    }
+    return table;
+  }
+
+  private void close(GlobalDraft next, TableName table) {
+    if (ClosedTables.get(next.tables, table).role().isEmpty()) {
+      ClosedTables.mark(next.tables, new Open(id, table, 0, Role.CLOSED));
+    }
+  }
+
+  private List<TableSpec> hide(List<CommitCommand.Hidden> all, Map<Integer, TableSpec> inUse)
+      throws RefusedException {
+    List<TableSpec> hidden = new ArrayList<>();
+    Set<Integer> seen = new HashSet<>();
+    for (CommitCommand.Hidden wanted : all) {
+      int hiddenId = state.numbers().table() + hidden.size();
+      boolean isNew = wanted.role() == Role.NEW;
+      TableSpec table =
+          isNew
+              ? NewTables.first(hiddenId, wanted.table())
+              : derive(requireClosable(inUse.get(wanted.table().id())), wanted);
+      if (!seen.add(isNew ? table.firstId() : table.id())
+          || table.role().orElse(Role.CLOSED) != Role.CLOSED) {
+        throw invalid(table.name() + " can't have two hidden tables");
+      }
+      hidden.add(ClosedTables.hide(table, new Open(id, table.name(), hiddenId, wanted.role())));
+    }
+    return hidden;
+  }
+
+  private TableSpec derive(TableSpec old, CommitCommand.Hidden wanted) throws RefusedException {
+    TableSpec next = wanted.table();
+    if (wanted.role() == Role.PATCH) {
+      next = old.redefined(old.name(), next.columns(), next.attributes());
+    }
+    require(new ClosedTables(state).checkSuccessor(old, next));
+    return ClosedTables.successor(old, next);
+  }
+
+  /** It also closes the tables that the commit changes or drops, so that they stay as they are. */
+  private GlobalDirectoryState decide(OpenCommit commit, CommitCommand.Decide decide)
+      throws RefusedException {
+    DefinitionCommand change = decide.change();
+    if (!isFenced(commit, decide.fence())) {
+      throw ENDED.asException();
+    }
+    Publication.Plan plan = Publication.plan(state, change);
+    GlobalDirectoryState unused = plan.publication().applyTo(plan.state(), change.at());
+    Set<Integer> ids = new HashSet<>(change.dropped());
+    change.changed().forEach(table -> ids.add(table.id()));
+    List<TableSpec> affected =
+        state.sqlTables().inUse().filter(table -> ids.contains(table.id())).toList();
+    if (affected.size() < ids.size()) { // A kept table can be purged at any time.
+      throw Refusal.of(
+              RefusalCode.NOT_SUPPORTED,
+              "an undrop can't commit together with writes; run it alone")
+          .asException();
+    }
+    return plan.state()
+        .change(
+            next -> {
+              affected.forEach(table -> close(next, table.name()));
+              mark(next, id, part -> part.withDecision(change.at()));
+              next.commits =
+                  next.commits.with(
+                      id,
+                      new OpenCommit(
+                          commit.step(),
+                          fence(next),
+                          /* isSealed= */ false,
+                          Optional.of(plan.publication())));
+            });
+  }
+
+  private GlobalDirectoryState seal(OpenCommit commit, HlcTimestamp at) throws RefusedException {
+    if (!commit.isDecided()) {
+      require(state.commits().checkDefinable()); // Readers would have to wait for that, too.
+    }
+    return state.change(
+        next -> {
+          mark(
+              next,
+              id,
+              part ->
+                  part.role() == Role.CLOSED
+                      ? part
+                      : part.withSeal(Optional.of(at.max(part.decidedAt().orElse(at)))));
+          next.commits =
+              next.commits.with(
+                  id,
+                  new OpenCommit(
+                      commit.step(), fence(next), /* isSealed= */ true, commit.decision()));
+        });
+  }
+
+  private GlobalDirectoryState publish(OpenCommit commit, CommitCommand.Publish publish)
+      throws RefusedException {
+    boolean isReady =
+        isFenced(commit, publish.fence())
+            && (commit.isSealed() || parts().stream().allMatch(part -> part.role() == Role.CLOSED));
+    if (commit.isDecided() && !isReady) {
+      return state;
+    } else if (!commit.isDecided() && (!isReady || hasPatches())) {
+      throw ENDED.asException();
+    }
+    Publication.Plan plan =
+        commit.decision().orElse(null) instanceof Publication decided
+            ? new Publication.Plan(state, decided)
+            : Publication.plan(state, publish.change());
+    return plan.publication()
+        .applyTo(plan.state(), publish.change().at())
+        .change(next -> end(next, id, Phase.PUBLISHED));
+  }
+
+  /**
+   * Answers the failover or removal of a region, which may take acknowledged rows along. Decided
+   * commits must apply their patches again, and the others are rolled back.
+   */
+  public static void interruptAll(GlobalDraft next) {
+    next.commits
+        .byId()
+        .forEach(
+            (id, commit) -> {
+              if (commit.isDecided()) {
+                mark(next, id, part -> part.withSeal(Optional.empty()));
+                int fence = next.homes.versions().current();
+                next.commits =
+                    next.commits.with(
+                        id,
+                        new OpenCommit(
+                            commit.step() + 1, fence, /* isSealed= */ false, commit.decision()));
+              } else {
+                rollBack(next, id);
+              }
+            });
+  }
+
+  /** An operator can drop only a patch that no heir has. Its commit would wait for ever. */
+  static CommandResult<GlobalDirectoryState> drop(GlobalDirectoryState state, TableSpec table) {
+    return new ClosedTables(state).isLostPatch(table)
+        ? CommandResult.done(state.change(next -> release(next, table)))
+        : new CommandResult<>(state, table.checkChangeable());
+  }
+
+  /** The same version, in which no commit has this table any more, because its rows are lost. */
+  public static GlobalDirectoryState without(GlobalDirectoryState state, TableSpec table) {
+    TableSpec present = state.tables().get(table.name());
+    return (present != null && ClosedTables.isStaged(present))
+        ? state.copy(next -> release(next, present))
+        : state;
+  }
+
+  private static void release(GlobalDraft next, TableSpec table) {
+    ClosedTables.release(next.tables, table.load().open().orElseThrow());
+    next.forgetDroppedTables();
+  }
+
+  private static void rollBack(GlobalDraft next, String id) {
+    ClosedTables.parts(next.tables, id).forEach(part -> ClosedTables.release(next.tables, part));
+    next.forgetDroppedTables();
+    end(next, id, Phase.ROLLED_BACK);
+  }
+
+  private static void end(GlobalDraft next, String id, Phase end) {
+    next.commits = next.commits.without(id);
+    next.numbers = next.numbers.remembering(request(end, id), 0);
+  }
+
+  private static String request(Phase end, String id) {
+    return (end == Phase.PUBLISHED ? "published " : "rolled back ") + id;
+  }
+
+  private static void mark(GlobalDraft next, String id, UnaryOperator<Open> change) {
+    ClosedTables.parts(next.tables, id)
+        .forEach(part -> ClosedTables.mark(next.tables, change.apply(part)));
+  }
+
+  private static boolean isFenced(OpenCommit commit, int fence) {
+    return fence > 0 && fence == commit.fence();
+  }
+
+  /** Begins a fence, and returns its home version. */
+  private static int fence(GlobalDraft next) {
+    next.homes = next.homes.withNextVersion();
+    return next.homes.versions().current();
+  }
+}

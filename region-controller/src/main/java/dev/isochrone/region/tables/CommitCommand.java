@@ -1,0 +1,140 @@
+package dev.isochrone.region.tables;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.region.directory.CommandResult;
+import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import java.util.List;
+import java.util.Optional;
+
+/** A step of a staged commit: see {@link CommitChanges}. It may come late or twice. */
+public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
+  int ID_CHARACTERS_MAX = 200;
+
+  /** The id of the commit, which is never used again. */
+  String id();
+
+  @Override
+  default CommandResult<GlobalDirectoryState> applyTo(GlobalDirectoryState state) {
+    return new CommitChanges(state, id()).apply(this);
+  }
+
+  @Override
+  default Optional<Refusal> checkSupported(GlobalDirectoryState state) {
+    return TableCheck.checkStagedCommitsOn(state)
+        .or(
+            () ->
+                newTables().stream()
+                    .flatMap(table -> TableCheck.checkNew(state, table).stream())
+                    .findFirst());
+  }
+
+  @Override
+  default boolean isSizeLimited() {
+    return !newTables().isEmpty();
+  }
+
+  /** The tables that the step adds to the directory. */
+  default List<TableSpec> newTables() {
+    return List.of();
+  }
+
+  /**
+   * The definition of a hidden table.
+   *
+   * @param table has the id of the table that it replaces or patches. A new one has a first id
+   */
+  record Hidden(TableSpec table, LoadState.Role role) {
+    public Hidden {
+      if (role == LoadState.Role.LOAD
+          || role == LoadState.Role.CLOSED
+          || (role == LoadState.Role.NEW && table.load().firstId() == 0)) {
+        throw new IllegalArgumentException(
+            table.name() + " is no replacement, patch, or new table with a first id");
+      }
+    }
+  }
+
+  /**
+   * Changes the commit's set of tables. It is fenced, unless it reopens or creates any.
+   *
+   * @param after the last step that has succeeded; 0 begins the commit
+   * @param step greater than all that the gateway has tried
+   */
+  record Stage(
+      String id,
+      int after,
+      int step,
+      List<Integer> closed,
+      List<Integer> reopened,
+      List<Hidden> hidden)
+      implements CommitCommand {
+    public Stage {
+      if (id.isEmpty() || id.length() > ID_CHARACTERS_MAX || after < 0 || step <= after) {
+        throw new IllegalArgumentException(
+            "a commit needs ascending steps, and an id of 1 to "
+                + ID_CHARACTERS_MAX
+                + " characters");
+      }
+    }
+
+    @Override
+    public List<TableSpec> newTables() {
+      return hidden.stream().map(Hidden::table).toList();
+    }
+  }
+
+  /**
+   * Decides a commit with patches.
+   *
+   * @param fence one that began after the uploads, and has ended
+   * @param change has the commit's id, and the time of that fence
+   */
+  record Decide(int fence, DefinitionCommand change) implements CommitCommand {
+    @Override
+    public String id() {
+      return change.requestId();
+    }
+
+    @Override
+    public List<TableSpec> newTables() {
+      return change.created();
+    }
+  }
+
+  /**
+   * Says that all rows are written.
+   *
+   * @param after the commit's step when the caller began to write them
+   * @param at by a node's clock
+   */
+  record Seal(String id, int after, HlcTimestamp at) implements CommitCommand {}
+
+  /**
+   * Ends a commit whose fence has ended.
+   *
+   * @param change has the commit's id, and the time of that fence. It is empty after a decision
+   */
+  record Publish(int fence, DefinitionCommand change) implements CommitCommand {
+    @Override
+    public String id() {
+      return change.requestId();
+    }
+
+    @Override
+    public List<TableSpec> newTables() {
+      return change.created();
+    }
+
+    @Override
+    public Optional<HlcTimestamp> changesTablesAt(HlcTimestamp now) {
+      return Optional.of(change.at());
+    }
+  }
+
+  /** Does nothing to a commit that is decided or has ended. */
+  record RollBack(String id) implements CommitCommand {}
+}

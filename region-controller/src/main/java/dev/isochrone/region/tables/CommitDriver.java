@@ -1,0 +1,240 @@
+package dev.isochrone.region.tables;
+
+import static dev.isochrone.server.FutureOutcomes.done;
+import static dev.isochrone.server.FutureOutcomes.refused;
+import static dev.isochrone.server.FutureOutcomes.then;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.backup.TableHistory;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.LoadState.Role;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.core.OperationDriver;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.OpenCommit;
+import dev.isochrone.server.Stalls;
+import dev.isochrone.wire.cluster.Stall;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches staged commits on the leader of the global directory. It checks their fences, rolls back
+ * silent ones, and lets other nodes finish those that are decided. Thread-safe; never blocks.
+ */
+public final class CommitDriver extends OperationDriver<CommitCommand> {
+  private static final Logger LOG = LoggerFactory.getLogger(CommitDriver.class);
+
+  static final Duration SILENCE_MAX = Duration.ofSeconds(15);
+
+  private static final int NAMED_TABLES_MAX = 3;
+
+  /** What this leader knows of a commit. A new leader starts afresh. */
+  private static final class Contact {
+    final long firstNanos;
+    final AtomicLong lastNanos;
+    volatile Optional<String> obstacle = Optional.empty();
+
+    Contact(long now) {
+      firstNanos = now;
+      lastNanos = new AtomicLong(now);
+    }
+  }
+
+  private final FreezeSurvey survey;
+  private final Ticker ticker;
+  private final Map<String, Contact> contacts = new ConcurrentHashMap<>();
+
+  public CommitDriver(ControlPlane controlPlane, FreezeSurvey survey, Ticker ticker) {
+    super(controlPlane);
+    this.survey = survey;
+    this.ticker = ticker;
+    controlPlane.stalls().addSource(this::findLasting);
+  }
+
+  /** Notes that a node works on the commit. */
+  public void renew(String id) {
+    contact(id).lastNanos.set(ticker.nanos());
+  }
+
+  /** Gives a silent, decided commit to one caller. Two would do no harm, only the same work. */
+  public boolean takeOver(GlobalDirectoryState state, String id) {
+    AtomicLong last = contact(id).lastNanos;
+    long heard = last.get();
+    return state.commits().find(id).filter(OpenCommit::isDecided).isPresent()
+        && isSilentSince(heard)
+        && last.compareAndSet(heard, ticker.nanos());
+  }
+
+  /**
+   * Returns the time of an open commit's fence, or refuses with its obstacle.
+   *
+   * @param others the ids of further tables whose regions must take part
+   */
+  public CompletableFuture<Outcome<HlcTimestamp>> checkFence(
+      GlobalDirectoryState state, String id, Set<Integer> others) {
+    OpenCommit commit = state.commits().find(id).orElseThrow();
+    List<TableSpec> tables =
+        state.tables().values().stream()
+            .filter(
+                table ->
+                    others.contains(table.id())
+                        || (ClosedTables.belongsTo(id, table)
+                            && (!commit.isDecided() || isFencedAfterDecision(state, table))))
+            .toList();
+    boolean mayLoseWrites =
+        !state.homes().versions().openCuts().isEmpty() || !state.departures().pending().isEmpty();
+    CompletableFuture<Outcome<HlcTimestamp>> time =
+        (commit.isDecided() && mayLoseWrites)
+            ? refused(
+                Refusal.of(
+                    RefusalCode.REGION_BUSY,
+                    "the change waits until heirs serve the rows of a failed or departing region"))
+            : new Fences(survey, state).checkDurable(tables, commit.fence());
+    return time.thenApply(
+        outcome -> {
+          contact(id).obstacle =
+              outcome.fold(any -> Optional.empty(), why -> Optional.of(why.message()));
+          return outcome.map(at -> commit.isSealed() ? timeOfPublication(state, id, at) : at);
+        });
+  }
+
+  /**
+   * A time after the seal and all changes of tables, except for those by a clock that was wrong.
+   */
+  private static HlcTimestamp timeOfPublication(
+      GlobalDirectoryState state, String id, HlcTimestamp fence) {
+    return Stream.concat(
+            ClosedTables.parts(state.tables(), id).stream()
+                .flatMap(part -> part.sealedAt().or(part::decidedAt).stream()),
+            state.history().changes().stream()
+                .map(TableHistory.Change::at)
+                .filter(at -> at.millis() - fence.millis() <= HybridClock.OFFSET_MAX.toMillis()))
+        .reduce(fence, HlcTimestamp::max)
+        .next();
+  }
+
+  /** A decided commit waits only for regions that get its patches, or could serve replaced rows. */
+  private static boolean isFencedAfterDecision(GlobalDirectoryState state, TableSpec table) {
+    Role role = table.role().orElseThrow();
+    return role == Role.PATCH
+        || (role == Role.REPLACEMENT && !new ClosedTables(state).isStranded(table));
+  }
+
+  @Override
+  public void advance(boolean isLeader) {
+    if (!isLeader) {
+      contacts.clear();
+    }
+    super.advance(isLeader);
+  }
+
+  @Override
+  protected void attemptAll(GlobalDirectoryState state) {
+    contacts.keySet().retainAll(state.commits().byId().keySet());
+    state
+        .commits()
+        .byId()
+        .forEach(
+            (id, commit) -> {
+              if (isSilentSince(contact(id).lastNanos.get())
+                  && !new CommitChanges(state, id).needsNode()) {
+                attempt("the end of commit " + id, () -> end(state, id, commit));
+              }
+            });
+  }
+
+  private CompletableFuture<Outcome<CommitCommand>> end(
+      GlobalDirectoryState state, String id, OpenCommit commit) {
+    if (!commit.isDecided()) {
+      LOG.warn("commit {} is being rolled back, because its node is silent", id);
+      return done(new CommitCommand.RollBack(id));
+    }
+    return then(
+        checkFence(state, id, Set.of()),
+        at ->
+            done(
+                commit.isSealed()
+                    ? new CommitCommand.Publish(
+                        commit.fence(),
+                        new DefinitionCommand(id, 0, List.of(), List.of(), List.of(), at))
+                    : new CommitCommand.Seal(id, commit.step(), at)));
+  }
+
+  private Contact contact(String id) {
+    return contacts.computeIfAbsent(id, any -> new Contact(ticker.nanos()));
+  }
+
+  private boolean isSilentSince(long nanos) {
+    return ticker.nanos() - nanos > SILENCE_MAX.toNanos();
+  }
+
+  private List<Stall> findLasting() {
+    GlobalDirectoryState state = controlPlane.global();
+    List<Stall> lasting = new ArrayList<>();
+    contacts.forEach(
+        (id, contact) -> {
+          Duration age = Duration.ofNanos(ticker.nanos() - contact.firstNanos);
+          Duration patience = contact.obstacle.isPresent() ? SILENCE_MAX : Stalls.PATIENCE;
+          if (age.compareTo(patience) >= 0) {
+            describe(state, id, contact.obstacle, age).ifPresent(lasting::add);
+          }
+        });
+    return lasting;
+  }
+
+  private static Optional<Stall> describe(
+      GlobalDirectoryState state, String id, Optional<String> obstacle, Duration age) {
+    List<TableSpec> tables =
+        new ClosedTables(state).tablesOf(ClosedTables.parts(state.tables(), id));
+    List<String> closed =
+        tables.stream()
+            .filter(TableSpec::isClosed)
+            .map(table -> table.visibleName().toString())
+            .distinct()
+            .limit(NAMED_TABLES_MAX)
+            .toList();
+    if (closed.isEmpty()) {
+      return Optional.empty();
+    }
+    boolean isDecided = state.commits().find(id).orElseThrow().isDecided();
+    String next =
+        isDecided
+            ? "it can't be rolled back any more. Wait for its end; start a region that is down, or fail it over"
+            : "wait for its end, or close its connection, which rolls it back";
+    return Optional.of(
+        new Stall(
+            closed.get(0),
+            "a migration or large transaction keeps the writers of %s waiting: %s"
+                .formatted(
+                    String.join(", ", closed),
+                    obstacle.orElse(
+                        isDecided
+                            ? "it has committed, and its rows are being written"
+                            : "it is still open")),
+            age,
+            tables.stream()
+                .filter(new ClosedTables(state)::isLostPatch)
+                .findFirst()
+                .map(
+                    patch ->
+                        "start the failed region. If it is lost, give up the changes to %s: isochrone table drop %s --purge"
+                            .formatted(patch.visibleName(), patch.name()))
+                .orElse(next),
+            /* isFailure= */ obstacle.isPresent()));
+  }
+}

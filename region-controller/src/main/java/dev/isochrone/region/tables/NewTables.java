@@ -1,0 +1,131 @@
+package dev.isochrone.region.tables;
+
+import static dev.isochrone.region.tables.DefinitionChanges.invalid;
+import static dev.isochrone.region.tables.DefinitionChanges.require;
+
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.region.directory.DirectoryLimits;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.Overlaps;
+import dev.isochrone.region.directory.RelocationRecord;
+import dev.isochrone.wire.relocation.RelocationOrder;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Adds tables to the directory, and purges kept ones if they need the room. Pure functions. */
+record NewTables(GlobalDirectoryState state) {
+
+  /** A table with this definition, in its first version. */
+  static TableSpec first(int id, TableSpec definition) {
+    return new TableSpec(
+        id,
+        definition.name(),
+        definition.key(),
+        definition.partitionKeyColumns(),
+        definition.columns(),
+        definition.placement(),
+        TableSpec.Versions.FIRST,
+        definition.attributes(),
+        definition.load(),
+        Optional.empty());
+  }
+
+  /** The same version with these tables, which have the next ids. */
+  GlobalDirectoryState add(List<TableSpec> tables) throws RefusedException {
+    if (tables.isEmpty()) {
+      return state;
+    }
+    require(Overlaps.Operation.CREATE.check(state));
+    Map<TableName, TableSpec> byName = new TreeMap<>();
+    for (TableSpec table : tables) {
+      require(checkDomainsStay(table));
+      if (state.tables().containsKey(table.name()) || byName.put(table.name(), table) != null) {
+        throw invalid("table " + table.name() + " exists");
+      } else if (table.load().firstId() >= state.numbers().table()) {
+        throw invalid("subjects_of: no table has had this id");
+      }
+    }
+    GlobalDirectoryState added =
+        withRoomFor(tables)
+            .copy(
+                next -> {
+                  next.tables.putAll(byName);
+                  next.numbers = next.numbers.skippingTables(tables.size());
+                  next.forgetDroppedTables();
+                });
+    added = state.validated(added).outcome().orThrow();
+    for (TableSpec table : tables) {
+      added = new NewTableHeirs(added, table).assign();
+    }
+    return added;
+  }
+
+  /** The next members of a domain would not get the new table's rows. */
+  private Optional<Refusal> checkDomainsStay(TableSpec table) {
+    return state
+        .relocation()
+        .filter(RelocationRecord::isCopying)
+        .map(RelocationRecord::order)
+        .filter(
+            order ->
+                order instanceof RelocationOrder.OfDomain change
+                    && table.placement().domains().contains(change.domain().name()))
+        .map(
+            order ->
+                Refusal.of(
+                    RefusalCode.REGION_BUSY,
+                    "a relocation is changing "
+                        + order
+                        + "; try again when 'isochrone relocation status' shows the end"));
+  }
+
+  private GlobalDirectoryState withRoomFor(List<TableSpec> tables) throws RefusedException {
+    int names = countNames(tables);
+    GlobalDirectoryState room = state;
+    while (true) {
+      Optional<Refusal> full = new NewTables(room).checkRoom(tables.size(), names);
+      if (full.isEmpty()) {
+        return room;
+      }
+      room = new DroppedTables(room).withoutOneGroup().orElseThrow(full.get()::asException);
+    }
+  }
+
+  /** Refuses more tables, or more columns and mapped values, than the directory may have. */
+  private Optional<Refusal> checkRoom(int tables, int names) {
+    DirectoryLimits limits = DirectoryLimits.of(state);
+    if (state.tables().size() + tables > limits.tables()) {
+      return tooMany(limits.tables() + " tables");
+    }
+    return countNames(state.tables().values()) + names > limits.names()
+        ? tooMany(limits.names() + " columns and mapped values in all tables")
+        : Optional.empty();
+  }
+
+  private static Optional<Refusal> tooMany(String bound) {
+    return Optional.of(Refusal.of(RefusalCode.TOO_LARGE, "a cluster has at most " + bound));
+  }
+
+  static int countNames(Collection<TableSpec> tables) {
+    return tables.stream().mapToInt(NewTables::countNames).sum();
+  }
+
+  private static int countNames(TableSpec table) {
+    HomeRule rule = table.placement().rule();
+    int mapped =
+        rule instanceof HomeRule.ByValue byValue
+            ? byValue.regions().size()
+            : rule instanceof HomeRule.ByRange byRange
+                ? byRange.spans().size()
+                : rule.homes().size();
+    return table.key().size() + table.columns().size() + mapped;
+  }
+}

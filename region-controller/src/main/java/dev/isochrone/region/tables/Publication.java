@@ -1,0 +1,125 @@
+package dev.isochrone.region.tables;
+
+import static dev.isochrone.region.tables.DefinitionChanges.invalid;
+import static dev.isochrone.region.tables.DefinitionChanges.require;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.LoadState.Open;
+import dev.isochrone.model.table.LoadState.Role;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.OpenCommit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The end of a staged commit. It opens the tables, shows the hidden ones, and then changes the
+ * definitions like any DDL. Pure functions.
+ *
+ * @param change has the commit's id. It creates nothing: new and replaced tables are among the
+ *     changed ones, with the ids of their hidden tables
+ */
+public record Publication(DefinitionCommand change) implements OpenCommit.Decision {
+
+  /** A publication, and the same version of the directory with just the hidden tables for it. */
+  record Plan(GlobalDirectoryState state, Publication publication) {}
+
+  /**
+   * Plans a gateway's change. Empty new tables become hidden ones too, so that their room is taken,
+   * and failovers and removals of regions give them heirs.
+   */
+  static Plan plan(GlobalDirectoryState state, DefinitionCommand wanted) throws RefusedException {
+    require(DefinitionChanges.checkBasis(state, wanted.basis()));
+    Map<Integer, Open> uploaded = new HashMap<>();
+    Map<Integer, Open> replaced = new HashMap<>();
+    for (Open part : ClosedTables.parts(state.tables(), wanted.requestId())) {
+      if (part.role() == Role.NEW) {
+        uploaded.put(ClosedTables.get(state.tables(), part.hiddenName()).firstId(), part);
+      } else if (part.role() == Role.REPLACEMENT) {
+        replaced.put(ClosedTables.get(state.tables(), part.table()).id(), part);
+      }
+    }
+    List<TableSpec> changed = new ArrayList<>();
+    for (TableSpec table : wanted.changed()) {
+      Open part = replaced.get(table.id());
+      changed.add(
+          table.as(part == null ? table.id() : part.hiddenId(), table.name(), LoadState.NONE));
+    }
+    List<TableSpec> empty = new ArrayList<>();
+    for (TableSpec table : wanted.created()) {
+      Open part = uploaded.remove(table.load().firstId());
+      if (part == null) {
+        part =
+            new Open(
+                wanted.requestId(), table.name(), state.numbers().table() + empty.size(), Role.NEW);
+        empty.add(ClosedTables.hide(NewTables.first(part.hiddenId(), table), part));
+      }
+      changed.add(table.as(part.hiddenId(), table.name(), LoadState.NONE));
+    }
+    if (!uploaded.isEmpty() || wanted.dropped().stream().anyMatch(replaced::containsKey)) {
+      throw invalid("the commit has rows for a table that it drops, or does not create");
+    }
+    return new Plan(
+        new ClosedTables(state).add(empty),
+        new Publication(
+            new DefinitionCommand(
+                wanted.requestId(), 0, List.of(), changed, wanted.dropped(), wanted.at())));
+  }
+
+  @Override
+  public boolean changesDefinitions() {
+    return !change.isEmpty();
+  }
+
+  @Override
+  public boolean canBePublishedIn(GlobalDirectoryState state) {
+    try {
+      GlobalDirectoryState unused = applyTo(state, change.at());
+      return true;
+    } catch (RefusedException e) {
+      return false;
+    }
+  }
+
+  /** The same version after the publication. No row of the commit is later than the given time. */
+  GlobalDirectoryState applyTo(GlobalDirectoryState state, HlcTimestamp at)
+      throws RefusedException {
+    List<Open> parts = ClosedTables.parts(state.tables(), change.requestId());
+    GlobalDirectoryState opened =
+        state.copy(
+            next -> {
+              parts.forEach(part -> open(next.tables, part, at));
+              next.commits = next.commits.without(change.requestId());
+            });
+    GlobalDirectoryState shown =
+        new ClosedTables(opened)
+            .replace(parts.stream().filter(part -> part.role() == Role.REPLACEMENT).toList(), at);
+    DefinitionCommand dated =
+        new DefinitionCommand(
+            change.requestId(), 0, List.of(), change.changed(), change.dropped(), at);
+    return change.isEmpty() ? shown : new DefinitionChanges(shown, dated).define();
+  }
+
+  private void open(Map<TableName, TableSpec> tables, Open part, HlcTimestamp at) {
+    if (part.role() == Role.NEW) {
+      ClosedTables.show(tables, part, part.hiddenName(), at);
+      return;
+    }
+    TableSpec old = ClosedTables.get(tables, part.table());
+    if (part.role() == Role.REPLACEMENT) {
+      // Its links may have the next names already, which the change would rename once more.
+      TableSpec hidden = ClosedTables.get(tables, part.hiddenName());
+      tables.put(hidden.name(), hidden.with(hidden.attributes().with(old.attributes().links())));
+      return;
+    } else if (part.role() == Role.PATCH) {
+      LoadState.Span span = new LoadState.Span(change.at(), part.sealedAt().orElse(at), at);
+      tables.put(old.name(), old.with(old.load().withPatch(span, old.attributes().history())));
+    }
+    ClosedTables.release(tables, part);
+  }
+}

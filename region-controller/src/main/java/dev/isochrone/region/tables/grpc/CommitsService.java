@@ -1,0 +1,137 @@
+package dev.isochrone.region.tables.grpc;
+
+import static dev.isochrone.server.FutureOutcomes.done;
+import static dev.isochrone.server.FutureOutcomes.refused;
+import static dev.isochrone.server.FutureOutcomes.then;
+
+import dev.isochrone.api.internal.v1.DefinitionsGrpc;
+import dev.isochrone.api.internal.v1.ReserveTableIdsAnswer;
+import dev.isochrone.api.internal.v1.ReserveTableIdsRequest;
+import dev.isochrone.api.internal.v1.StepCommitAnswer;
+import dev.isochrone.api.internal.v1.StepCommitRequest;
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.tables.CommitChanges;
+import dev.isochrone.region.tables.CommitCommand;
+import dev.isochrone.region.tables.CommitDriver;
+import dev.isochrone.region.tables.ReserveTableIds;
+import dev.isochrone.server.Services;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.cluster.TableWire;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** The calls of {@code isochrone.internal.v1.Definitions} for staged commits. */
+public record CommitsService(
+    ControlPlane controlPlane, CommitDriver driver, DefinitionsService definitions) {
+
+  public void serve(Services services) {
+    services.add(
+        DefinitionsGrpc.getStepCommitMethod(), this::step, StepCommitAnswer.Builder::build);
+    services.add(
+        DefinitionsGrpc.getReserveTableIdsMethod(),
+        this::reserve,
+        first ->
+            ReserveTableIdsAnswer.newBuilder()
+                .setFirst(first)
+                .setCount(ReserveTableIds.COUNT)
+                .build());
+  }
+
+  private CompletableFuture<Outcome<Integer>> reserve(ReserveTableIdsRequest request)
+      throws RefusedException {
+    ReserveTableIds command = new ReserveTableIds(request.getRequest());
+    return then(
+        controlPlane.change(DefinitionsService.cluster(request.getClusterId()), command),
+        state -> done(command.findFirst(state).orElseThrow()));
+  }
+
+  private CompletableFuture<Outcome<StepCommitAnswer.Builder>> step(StepCommitRequest request)
+      throws RefusedException {
+    ClusterId cluster = DefinitionsService.cluster(request.getClusterId());
+    Optional<CommitCommand> command = read(request);
+    return command.isPresent()
+        ? then(controlPlane.change(cluster, command.get()), state -> answer(state, request))
+        : controlPlane.withConfirmed(cluster, state -> answer(state, request));
+  }
+
+  private CompletableFuture<Outcome<StepCommitAnswer.Builder>> answer(
+      GlobalDirectoryState state, StepCommitRequest request) {
+    String id = request.getCommit();
+    if (request.getTakeOver() && !driver.takeOver(state, id)) {
+      return refused(Refusal.of(RefusalCode.LOCKED, "the commit needs no other node"));
+    }
+    driver.renew(id);
+    StepCommitAnswer.Builder answer =
+        StepCommitAnswer.newBuilder()
+            .setPhase(
+                StepCommitAnswer.Phase.valueOf("PHASE_" + new CommitChanges(state, id).phase()))
+            .setVersions(DefinitionsService.versions(state));
+    state.commits().find(id).ifPresent(open -> answer.setStep(open.step()).setFence(open.fence()));
+    if (answer.getFence() == 0 || !request.getChecksFence()) {
+      return done(answer);
+    }
+    return driver
+        .checkFence(state, id, Set.copyOf(request.getProbedList()))
+        .thenApply(
+            time ->
+                Outcome.done(
+                    time.fold(
+                        at -> answer.setFencedAtHlc(at.packed()),
+                        why -> answer.setWaitsFor(why.message()))));
+  }
+
+  private Optional<CommitCommand> read(StepCommitRequest request) throws RefusedException {
+    return switch (request.getActionCase()) {
+      case STAGE -> Optional.of(stage(request));
+      case DECIDE ->
+          Optional.of(
+              new CommitCommand.Decide(request.getFence(), definitions.read(request.getDecide())));
+      case SEAL ->
+          Optional.of(
+              new CommitCommand.Seal(
+                  request.getCommit(),
+                  request.getAfter(),
+                  FieldPath.of("seal").hlc(request.getSeal())));
+      case PUBLISH ->
+          Optional.of(
+              new CommitCommand.Publish(
+                  request.getFence(), definitions.read(request.getPublish())));
+      case ROLL_BACK -> Optional.of(new CommitCommand.RollBack(request.getCommit()));
+      case TAKE_OVER, ACTION_NOT_SET -> Optional.empty();
+    };
+  }
+
+  private static CommitCommand stage(StepCommitRequest request) throws RefusedException {
+    StepCommitRequest.Stage stage = request.getStage();
+    List<CommitCommand.Hidden> hidden =
+        FieldPath.of("hidden").list(stage.getHiddenList(), CommitsService::hidden);
+    return FieldPath.of("stage")
+        .construct(
+            () ->
+                new CommitCommand.Stage(
+                    request.getCommit(),
+                    request.getAfter(),
+                    stage.getStep(),
+                    stage.getClosedList(),
+                    stage.getReopenedList(),
+                    hidden));
+  }
+
+  private static CommitCommand.Hidden hidden(StepCommitRequest.Stage.Hidden hidden, FieldPath path)
+      throws RefusedException {
+    TableSpec table = TableWire.fromProto(hidden.getTable()).orThrow();
+    LoadState.Role role =
+        path.enumConstant(LoadState.Role.values(), LoadState.Role::number, hidden.getRoleValue());
+    return path.construct(() -> new CommitCommand.Hidden(table, role));
+  }
+}

@@ -1,0 +1,151 @@
+package dev.isochrone.zone.sql.grpc;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.api.internal.v1.ChangeTablesAnswer;
+import dev.isochrone.api.internal.v1.ChangeTablesRequest;
+import dev.isochrone.api.internal.v1.CheckFenceRequest;
+import dev.isochrone.api.internal.v1.DefinitionsGrpc;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.SqlTables;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.store.TableChange;
+import dev.isochrone.wire.cluster.TableWire;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.sql.SqlErrors;
+import dev.isochrone.zone.sql.Waiter;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Calls the controllers for DDL, and repeats calls whose answers get lost. Thread-safe. */
+record DefinitionCalls(NodeParts node, DirectorySpread spread) {
+  private static final String WITHOUT_CONTROLLERS =
+      "this cluster has no controllers; its tables are defined in the cluster file of its nodes";
+
+  /** How long DDL waits for regions that are down or lag. */
+  private static final Duration REGIONS_WAIT = Duration.ofSeconds(30);
+
+  void change(TableChange change, Waiter waiter) {
+    ChangeTablesRequest request = toProto(newId(), change, node.clock().now().next());
+    Waiter toEnd = waiter.uncancellable();
+    ChangeTablesAnswer answer =
+        SqlErrors.valueOf(
+            onBasis(
+                change.basis(), toEnd, insist(DefinitionsGrpc.getChangeMethod(), request, toEnd)));
+    awaitObeyed(change, answer, Set.of(), waiter);
+  }
+
+  ChangeTablesRequest toProto(String id, TableChange change, HlcTimestamp at) {
+    return ChangeTablesRequest.newBuilder()
+        .setClusterId(node.cluster().hex())
+        .setRequest(id)
+        .setHlc(at.packed())
+        .setBasis(new SqlTables(change.basis().all()).digest())
+        .addAllCreated(Lists.transform(change.created(), TableWire::toProto))
+        .addAllChanged(Lists.transform(change.changed(), TableWire::toProto))
+        .addAllDropped(Lists.transform(change.dropped(), TableSpec::id))
+        .build();
+  }
+
+  /** Waits until the nodes know a change, and for the fence of the tables that were not closed. */
+  void awaitObeyed(
+      TableChange change, ChangeTablesAnswer answer, Set<Integer> closed, Waiter waiter) {
+    Optional<Refusal> behind =
+        waiter.uncancellable().await(spread.awaitEverywhere(answer.getGlobalVersion()));
+    Optional<Refusal> unfenced =
+        behind.or(() -> awaitFence(change, closed, answer.getHomeVersion(), waiter));
+    if (unfenced.isPresent()) {
+      throw SqlErrors.of(
+          Refusal.of(
+              RefusalCode.OUTCOME_UNKNOWN,
+              "the tables have changed, but not all servers are known to obey yet: "
+                  + unfenced.get().message()));
+    }
+  }
+
+  private Optional<Refusal> awaitFence(
+      TableChange change, Set<Integer> closed, int homeVersion, Waiter waiter) {
+    CheckFenceRequest request =
+        CheckFenceRequest.newBuilder()
+            .setClusterId(node.cluster().hex())
+            .setHomeVersion(homeVersion)
+            .addAllTableId(
+                change.changed().stream()
+                    .filter(table -> table.attributes().links().kind() != Links.Kind.NO_ROWS)
+                    .filter(
+                        table -> !closed.contains(table.id()) && change.before(table).isPresent())
+                    .map(TableSpec::id)
+                    .toList())
+            .build();
+    return request.getTableIdCount() == 0
+        ? Optional.empty()
+        : waiter
+            .repeat(
+                regionsWait(),
+                DefinitionCalls::isWorthRepeating,
+                deadline -> call(DefinitionsGrpc.getCheckFenceMethod(), request))
+            .fold(done -> Optional.empty(), Optional::of);
+  }
+
+  /** After a refusal for an outdated basis, this node has newer tables for the next attempt. */
+  <A> Outcome<A> onBasis(StoredTables basis, Waiter waiter, Outcome<A> outcome) {
+    if (outcome instanceof Outcome.Refused<A> refused
+        && refused.refusal().code() == RefusalCode.CONDITION_FAILED) {
+      long digest = new SqlTables(basis.all()).digest();
+      var unused =
+          waiter.await(
+              spread.awaitHere(() -> node.directory().get().sqlTables().digest() != digest));
+    }
+    return outcome;
+  }
+
+  /**
+   * Repeats a command until its outcome is certain. A refusal after a lost answer proves nothing,
+   * unless the directory gave it.
+   */
+  <Q, A> Outcome<A> insist(MethodDescriptor<Q, A> method, Q request, Waiter waiter) {
+    AtomicReference<Optional<Refusal>> unknown = new AtomicReference<>(Optional.empty());
+    Outcome<A> outcome =
+        waiter.repeat(
+            waiter.deadline(),
+            refusal -> {
+              unknown.updateAndGet(
+                  earlier ->
+                      refusal.kind() == RefusalKind.UNKNOWN ? Optional.of(refusal) : earlier);
+              return isWorthRepeating(refusal);
+            },
+            deadline -> call(method, request));
+    return outcome instanceof Outcome.Refused<A> refused
+            && (Waiter.isTransient(refused.refusal()) || isWorthRepeating(refused.refusal()))
+        ? Outcome.refused(Objects.requireNonNull(unknown.get()).orElse(refused.refusal()))
+        : outcome;
+  }
+
+  static boolean isWorthRepeating(Refusal refusal) {
+    return (Waiter.isTransient(refusal) && refusal.code() != RefusalCode.LOCKED)
+        || refusal.kind() == RefusalKind.UNKNOWN;
+  }
+
+  <Q, A> CompletableFuture<Outcome<A>> call(MethodDescriptor<Q, A> method, Q request) {
+    return node.controllers().callLeader(method, request, WITHOUT_CONTROLLERS);
+  }
+
+  TimeLimit regionsWait() {
+    return TimeLimit.in(REGIONS_WAIT, node.ticker());
+  }
+
+  String newId() {
+    return "sql-" + Long.toHexString(node.random().getAsLong());
+  }
+}

@@ -1,0 +1,375 @@
+package dev.isochrone.zone.sql.grpc;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.api.internal.v1.ChangeTablesRequest;
+import dev.isochrone.api.internal.v1.DefinitionsGrpc;
+import dev.isochrone.api.internal.v1.StepCommitAnswer;
+import dev.isochrone.api.internal.v1.StepCommitAnswer.Phase;
+import dev.isochrone.api.internal.v1.StepCommitRequest;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.request.TransactionLimits;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.store.TableChange;
+import dev.isochrone.wire.cluster.TableWire;
+import dev.isochrone.zone.sql.DirectoryChanges;
+import dev.isochrone.zone.sql.DirectoryChanges.Hidden;
+import dev.isochrone.zone.sql.SqlErrors;
+import dev.isochrone.zone.sql.Waiter;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** Takes a staged commit through its steps at the controllers. A timer renews it meanwhile. */
+final class GrpcCommit implements DirectoryChanges.Commit {
+  /** How long regions have to show that they can take part, before any table is closed. */
+  private static final Duration PROBE_MAX = Duration.ofSeconds(10);
+
+  /** After so many errors, another node gets its turn at the patches. */
+  private static final int FAILURES_MAX = 3;
+
+  private static final Refusal ROLLED_BACK =
+      Refusal.of(
+          RefusalCode.TRANSACTION_CONFLICT,
+          "the transaction was rolled back, because the controllers lost touch with its node, or a region was failed over or removed");
+
+  private final DefinitionCalls calls;
+  private final Set<GrpcCommit> renewed;
+  private final String id;
+  private final Waiter waiter;
+  private final Map<Integer, TableName> closed = new ConcurrentHashMap<>();
+  private final Set<LoadState.Role> roles = EnumSet.noneOf(LoadState.Role.class);
+  private final Set<Region> probed = new HashSet<>();
+  private volatile StepCommitAnswer last = StepCommitAnswer.getDefaultInstance();
+  private volatile Optional<Refusal> failure = Optional.empty();
+  private int steps;
+
+  /** The commit is in {@code renewed} from its first call until its end. */
+  GrpcCommit(DefinitionCalls calls, Set<GrpcCommit> renewed, String id, Waiter waiter) {
+    this.calls = calls;
+    this.renewed = renewed;
+    this.id = id;
+    this.waiter = waiter;
+  }
+
+  @Override
+  public String id() {
+    return id;
+  }
+
+  @Override
+  public HlcTimestamp close(List<TableSpec> tables) {
+    probe(tables);
+    stage(request(), StepCommitRequest.Stage.newBuilder().addAllClosed(ids(tables)));
+    tables.forEach(table -> closed.put(table.id(), table.visibleName()));
+    awaitFence(request(), calls.regionsWait(), waiter);
+    checkOpen();
+    return fencedAt();
+  }
+
+  /** Tries a fence that closes nothing, if the tables need further regions. */
+  private void probe(List<TableSpec> tables) {
+    Directory directory = calls.node().directory().get();
+    List<TableSpec> stored =
+        tables.stream().flatMap(table -> directory.table(table.id()).stream()).toList();
+    List<Region> further =
+        directory.regions().keySet().stream()
+            .filter(
+                region ->
+                    !probed.contains(region) && !region.equals(calls.node().region().region()))
+            .filter(region -> stored.stream().anyMatch(table -> directory.mayHold(table, region)))
+            .toList();
+    if (!further.isEmpty()) {
+      stage(request().addAllProbed(ids(tables)), StepCommitRequest.Stage.newBuilder());
+      awaitFence(
+          request().addAllProbed(ids(tables)), TimeLimit.in(PROBE_MAX, waiter.ticker()), waiter);
+      probed.addAll(further);
+    }
+  }
+
+  @Override
+  public void reopen(List<TableSpec> tables) {
+    if (steps > 0 && !tables.isEmpty()) {
+      stage(request(), StepCommitRequest.Stage.newBuilder().addAllReopened(ids(tables)));
+      ids(tables).forEach(closed::remove);
+    }
+  }
+
+  @Override
+  public List<TableSpec> create(List<Hidden> tables) {
+    if (tables.isEmpty()) {
+      return List.of();
+    }
+    List<TableSpec> old =
+        tables.stream()
+            .filter(each -> each.role() != LoadState.Role.NEW)
+            .map(Hidden::table)
+            .toList();
+    probe(old);
+    StepCommitRequest.Stage.Builder stage = StepCommitRequest.Stage.newBuilder();
+    for (Hidden each : tables) {
+      stage
+          .addHiddenBuilder()
+          .setTable(TableWire.toProto(each.table()))
+          .setRoleValue(each.role().number());
+    }
+    stage(request(), stage);
+    tables.forEach(each -> roles.add(each.role()));
+    old.forEach(table -> closed.put(table.id(), table.visibleName()));
+    List<TableSpec> hidden =
+        calls.node().directory().get().tables().values().stream()
+            .filter(table -> table.takesBulkRows(id))
+            .sorted(Comparator.comparingInt(TableSpec::id))
+            .toList();
+    if (hidden.size() < tables.size()) {
+      throw SqlErrors.of(ROLLED_BACK);
+    }
+    return hidden.subList(hidden.size() - tables.size(), hidden.size());
+  }
+
+  private void stage(StepCommitRequest.Builder request, StepCommitRequest.Stage.Builder stage) {
+    checkOpen();
+    renewed.add(this);
+    prepare(request.setStage(stage.setStep(++steps)));
+    awaitHere();
+  }
+
+  /** Takes a step that commits nothing, so the transaction can run again if its answer is lost. */
+  private void prepare(StepCommitRequest.Builder request) {
+    if (send(request) instanceof Outcome.Refused<?> refused) {
+      if (refused.refusal().kind() == RefusalKind.UNKNOWN) {
+        failure = Optional.of(conflict(refused.refusal()));
+      }
+      throw SqlErrors.of(failure.orElse(refused.refusal()));
+    }
+  }
+
+  @Override
+  public void checkOpen() {
+    SqlErrors.throwIfRefused(failure);
+  }
+
+  @Override
+  public boolean commit(TableChange change, Runnable applyPatches) {
+    checkOpen();
+    boolean hasPatches = roles.contains(LoadState.Role.PATCH);
+    if (!hasPatches && !roles.isEmpty()) {
+      prepare(seal());
+    } else if (last.getFence() == 0) {
+      stage(request(), StepCommitRequest.Stage.newBuilder());
+    }
+    awaitFence(request(), calls.regionsWait(), waiter);
+    checkOpen();
+    ChangeTablesRequest wanted =
+        calls.toProto(id, change, fencedAt().max(calls.node().clock().now()));
+    Outcome<StepCommitAnswer> decided =
+        send(hasPatches ? request().setDecide(wanted) : request().setPublish(wanted));
+    if (calls.onBasis(change.basis(), waiter.uncancellable(), decided)
+        instanceof Outcome.Refused<?> refused) {
+      if (refused.refusal().code() == RefusalCode.CONDITION_FAILED) {
+        return false;
+      }
+      requireDecidedDespite(refused.refusal());
+    }
+    finish(applyPatches);
+    calls.awaitObeyed(change, last.getVersions(), closed.keySet(), waiter.uncancellable());
+    return true;
+  }
+
+  /** An attempt whose answer was lost may still be on its way, so a rollback decides. */
+  private void requireDecidedDespite(Refusal refusal) {
+    if (refusal.code() == RefusalCode.LOCKED) {
+      throw SqlErrors.of(refusal);
+    }
+    var unused = send(request().setRollBack(true));
+    if (last.getPhase() == Phase.PHASE_ROLLED_BACK) {
+      throw SqlErrors.of(refusal.kind() == RefusalKind.UNKNOWN ? conflict(refusal) : refusal);
+    } else if (!isPatching() && last.getPhase() != Phase.PHASE_PUBLISHED) {
+      throw SqlErrors.of(
+          Refusal.of(
+              RefusalCode.OUTCOME_UNKNOWN,
+              "the transaction may have committed: " + refusal.message()));
+    }
+  }
+
+  void takeOver(Runnable applyPatches) {
+    if (send(request().setTakeOver(true)) instanceof Outcome.Done) {
+      renewed.add(this);
+      finish(applyPatches);
+    }
+  }
+
+  /** Takes the steps after the decision, or leaves them to another node. */
+  private void finish(Runnable applyPatches) {
+    try {
+      int failures = 0;
+      while (isPatching()) {
+        awaitFence(request(), calls.regionsWait(), waiter.uncancellable());
+        try {
+          advance(applyPatches);
+        } catch (SqlException e) {
+          if (++failures == FAILURES_MAX) {
+            throw e;
+          }
+          var unused = SqlErrors.valueOf(send(request()));
+        }
+      }
+    } catch (SqlException e) {
+      throw SqlErrors.of(
+          Refusal.of(
+              RefusalCode.COMMITTED_NOT_APPLIED,
+              "the transaction has committed, but does not show yet; the cluster finishes it: "
+                  + e.getMessage()));
+    } finally {
+      renewed.remove(this);
+    }
+    if (last.getPhase() != Phase.PHASE_PUBLISHED) {
+      throw SqlErrors.of(
+          Refusal.of(
+              RefusalCode.OUTCOME_UNKNOWN, "the controllers don't know the commit any more"));
+    }
+  }
+
+  /** After a failover, the controllers answer either step with PATCHING. */
+  private void advance(Runnable applyPatches) {
+    if (last.getPhase() == Phase.PHASE_PATCHING) {
+      awaitHere();
+      applyPatches.run();
+      var unused = SqlErrors.valueOf(send(seal()));
+    } else if (last.getPhase() == Phase.PHASE_PATCHED) {
+      var dated = ChangeTablesRequest.newBuilder().setRequest(id).setHlc(last.getFencedAtHlc());
+      var unused = SqlErrors.valueOf(send(request().setPublish(dated)));
+    }
+  }
+
+  /** If the call gets lost, the controllers end the commit for its silence. */
+  @Override
+  public void rollBack() {
+    if (renewed.remove(this) && send(request().setRollBack(true)) instanceof Outcome.Done) {
+      var unused =
+          waiter
+              .uncancellable()
+              .await(calls.spread().awaitEverywhere(last.getVersions().getGlobalVersion()));
+    }
+  }
+
+  /** Keeps the commit open, unless its connection has been idle for too long. Never blocks. */
+  void renewOrExpire() {
+    StepCommitRequest.Builder request = request().setChecksFence(false);
+    if (!isPatching() && idleFor().compareTo(TransactionLimits.AGE_MAX) >= 0) {
+      failure = Optional.of(Transaction.TOO_OLD);
+      renewed.remove(this);
+      request.setRollBack(true);
+    }
+    var unused =
+        calls
+            .call(DefinitionsGrpc.getStepCommitMethod(), request.build())
+            .thenAccept(
+                answer ->
+                    answer
+                        .toOptional()
+                        .filter(its -> its.getPhase() == Phase.PHASE_ROLLED_BACK)
+                        .ifPresent(any -> onEnded()));
+  }
+
+  Duration idleFor() {
+    return waiter.idleFor();
+  }
+
+  Stream<TableName> closedNames() {
+    return closed.values().stream().distinct();
+  }
+
+  /** Returns when the commit's fence has ended, or the commit itself. */
+  private void awaitFence(StepCommitRequest.Builder request, TimeLimit limit, Waiter patient) {
+    if (!last.getWaitsFor().isEmpty()) {
+      last =
+          SqlErrors.valueOf(
+              patient.repeat(
+                  limit,
+                  Waiter::isTransient,
+                  deadline ->
+                      calls
+                          .call(DefinitionsGrpc.getStepCommitMethod(), request.build())
+                          .thenApply(GrpcCommit::unlessWaiting)));
+    }
+    if (!last.hasFencedAtHlc()) {
+      onEnded();
+    }
+  }
+
+  private static Outcome<StepCommitAnswer> unlessWaiting(Outcome<StepCommitAnswer> answer) {
+    String obstacle = answer.fold(StepCommitAnswer::getWaitsFor, Refusal::message);
+    return obstacle.isEmpty()
+        ? answer
+        : Outcome.refused(Refusal.of(RefusalCode.REGION_BUSY, obstacle));
+  }
+
+  private void awaitHere() {
+    long version = last.getVersions().getGlobalVersion();
+    SqlErrors.throwIfRefused(
+        waiter
+            .uncancellable()
+            .await(calls.spread().awaitHere(() -> calls.spread().version() >= version)));
+  }
+
+  private Outcome<StepCommitAnswer> send(StepCommitRequest.Builder request) {
+    Outcome<StepCommitAnswer> outcome =
+        calls.insist(
+            DefinitionsGrpc.getStepCommitMethod(), request.build(), waiter.uncancellable());
+    outcome.toOptional().ifPresent(answer -> last = answer);
+    return outcome;
+  }
+
+  private StepCommitRequest.Builder request() {
+    return StepCommitRequest.newBuilder()
+        .setClusterId(calls.node().cluster().hex())
+        .setCommit(id)
+        .setAfter(last.getStep())
+        .setFence(last.getFence())
+        .setChecksFence(true);
+  }
+
+  private StepCommitRequest.Builder seal() {
+    return request().setSeal(calls.node().clock().now().packed());
+  }
+
+  private void onEnded() {
+    if (failure.isEmpty()) {
+      failure = Optional.of(ROLLED_BACK);
+    }
+  }
+
+  private boolean isPatching() {
+    return last.getPhase() == Phase.PHASE_PATCHING || last.getPhase() == Phase.PHASE_PATCHED;
+  }
+
+  private HlcTimestamp fencedAt() {
+    return new HlcTimestamp(last.getFencedAtHlc());
+  }
+
+  private static Refusal conflict(Refusal cause) {
+    return Refusal.of(RefusalCode.TRANSACTION_CONFLICT, cause.message());
+  }
+
+  private static List<Integer> ids(List<TableSpec> tables) {
+    return Lists.transform(tables, TableSpec::id);
+  }
+}
