@@ -131,16 +131,14 @@ public final class WriteCommandBuilder {
   /** Validates, encodes and seals the document of a row. */
   public static Outcome<Bytes> payload(
       TableSpec table, StoredKey key, Document document, RowSealer sealer) {
-    return encode(table, document).flatMap(plain -> sealer.seal(key, plain));
+    Optional<Refusal> refusal = DeclaredColumns.validate(table, document);
+    return refusal.isPresent() ? Outcome.refused(refusal.get()) : payload(key, document, sealer);
   }
 
-  private static Outcome<Bytes> encode(TableSpec table, Document document) {
-    Optional<Refusal> refusal = DeclaredColumns.validate(table, document);
-    if (refusal.isPresent()) {
-      return Outcome.refused(refusal.get());
-    }
+  /** The same for a document that may have any columns. */
+  public static Outcome<Bytes> payload(StoredKey key, Document document, RowSealer sealer) {
     try {
-      return checkSize(DocumentCodec.encode(document));
+      return checkSize(DocumentCodec.encode(document)).flatMap(plain -> sealer.seal(key, plain));
 
     } catch (FormatException e) {
       return Outcome.refused(

@@ -412,6 +412,21 @@ final class TwoBanks implements AutoCloseable {
     publish(new HomeOverrides(before.secret(), before.byTable(), before.versions().with(cut)));
   }
 
+  /** Replaces a table, and raises the home version. */
+  void change(TableSpec table) {
+    SortedMap<TableName, TableSpec> tables = new TreeMap<>(directory.tables());
+    tables.put(table.name(), table);
+    directory =
+        new Directory(
+            directory.version(),
+            directory.cluster(),
+            directory.regions(),
+            tables,
+            directory.domains(),
+            directory.overrides());
+    raiseHomeVersion();
+  }
+
   /** Raises the home version without a move, as DDL and loads do. */
   void raiseHomeVersion() {
     HomeOverrides before = directory.overrides();

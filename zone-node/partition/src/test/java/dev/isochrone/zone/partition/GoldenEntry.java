@@ -42,6 +42,7 @@ import dev.isochrone.zone.partition.retention.RetentionCommand;
 import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.Rewrite;
+import dev.isochrone.zone.partition.rows.RowBlock;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitStep;
@@ -291,6 +292,20 @@ enum GoldenEntry {
               new OwnershipCommand.FreezeHomes(4, /* hasFailovers= */ true, 0, List.of()),
               new RowCommand.Remote(batch, new LateChanges(4, List.of(late)), 0),
               new RowCommand.Settle(id, Settlement.REPLAY, new Mutation.RoutedBy(1, 3, 4))));
+    }
+  },
+  BULK("bulk", "4f40c6fd18bc3dec88401a4e2c1507c1696293369d55aeb723d09d54cea72570") {
+    @Override
+    LogEntry entry() {
+      RowBlock block =
+          RowBlock.of(
+              new Mutation.RoutedBy(2, 3, 6),
+              new RowVersion.WrittenBy(4, 5),
+              List.of(
+                  new RowBlock.Row(Entries.key(9), lyon()),
+                  new RowBlock.Row(Entries.key(200), Bytes.EMPTY)));
+      return new LogEntry(
+          at(42), at(42), List.of(new RowCommand.Bulk(/* isHidden= */ true, block)));
     }
   },
   PAUSE("pause", "ea1a2ad8e614c66c7edb0eadc0606333864e059321b5b3dea42988edf51bd931") {

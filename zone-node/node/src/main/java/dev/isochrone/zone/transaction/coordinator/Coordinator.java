@@ -116,7 +116,12 @@ public final class Coordinator {
             });
   }
 
-  private Outcome<TransactionId> newId() {
+  /** Begins to write the rows of the staged commit or load with this id. */
+  public BulkWriter bulk(String commit, BulkWriter.Patience patience) {
+    return new BulkWriter(this, commit, patience);
+  }
+
+  Outcome<TransactionId> newId() {
     TickResult tick = clock.tick();
     return tick instanceof TickResult.Stalled stalled
         ? Outcome.refused(ClockRefusal.of(stalled))

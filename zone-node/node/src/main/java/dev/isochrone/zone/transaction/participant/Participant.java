@@ -58,6 +58,7 @@ public final class Participant {
   private final SnapshotReads reads;
   private final LockQueue locks;
   private final LockCalls lockCalls;
+  private final BulkCalls bulkCalls;
 
   public Participant(
       Homes homes,
@@ -70,6 +71,7 @@ public final class Participant {
     this.reads = new SnapshotReads(homes, replicas, environment);
     this.locks = homes.gateway().writes().locks();
     this.lockCalls = new LockCalls(homes, locks, recovery, reads, environment);
+    this.bulkCalls = new BulkCalls(homes, environment);
   }
 
   public Step<Reply> serve(int partition, Call call, TimeLimit deadline) {
@@ -100,6 +102,8 @@ public final class Participant {
       return Step.done(DONE);
     } else if (call instanceof Call.Write write) {
       return write(leader, write, deadline);
+    } else if (call instanceof Call.Bulk bulk) {
+      return bulkCalls.serve(leader, bulk, deadline);
     } else if (call instanceof Call.Prepare prepare) {
       return prepare(leader, prepare, deadline);
     } else if (call instanceof Call.Intend intend) {

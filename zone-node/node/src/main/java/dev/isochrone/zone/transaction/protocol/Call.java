@@ -13,6 +13,7 @@ import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.RowBlock;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.store.record.Digest;
@@ -26,6 +27,7 @@ public sealed interface Call {
   /** Whether the call can change a log, so that a lost answer leaves its outcome unknown. */
   default boolean isLogged() {
     return this instanceof Write
+        || this instanceof Bulk
         || this instanceof Prepare
         || this instanceof Intend
         || this instanceof Conclude;
@@ -191,6 +193,14 @@ public sealed interface Call {
    * @param isRepeated whether an earlier attempt may have been applied
    */
   record Write(TransactionId id, RowCommand.Write command, boolean isRepeated) implements Call {}
+
+  /**
+   * Writes rows of a staged commit or load, past row locks. Answers with {@link Reply.Done}. After
+   * a refusal, some may be written. It needs {@code STAGED_COMMITS}.
+   *
+   * @param homes the leader's directory must have the same
+   */
+  record Bulk(String commit, HomesVersion homes, RowBlock block) implements Call {}
 
   /**
    * Prepares a part, and then confirms that its ranges have not changed. Answers with {@link

@@ -14,6 +14,7 @@ import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.partition.rows.MutationCodec;
+import dev.isochrone.zone.partition.rows.RowBlock;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.state.PartitionState;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
@@ -49,6 +50,8 @@ public final class CallCodec {
       unlock.id().write(out.u8(5));
     } else if (call instanceof Call.Write write) {
       write.id().write(out.u8(6)).raw(write.command().encode()).u8(write.isRepeated() ? 1 : 0);
+    } else if (call instanceof Call.Bulk bulk) {
+      bulk.block().write(bulk.homes().write(out.u8(21).string(bulk.commit())));
     } else if (call instanceof Call.Prepare prepare) {
       rangeReads(out.u8(7).raw(prepare.command().encode()), prepare.ranges());
       if (!prepare.owner().equals(prepare.command().id()) || !prepare.unchecked().isEmpty()) {
@@ -118,6 +121,7 @@ public final class CallCodec {
           case 18 -> LockCodec.readCollect(in);
           case 19 -> new Call.Visit(TransactionId.read(in));
           case 20 -> new Call.LastWrite(in.nonNegativeInt("table"), in.u8() != 0);
+          case 21 -> new Call.Bulk(in.string(), HomesVersion.read(in), RowBlock.read(in));
           default ->
               throw new FormatException(
                   FormatException.Problem.NEWER_FORMAT, "call of kind " + kind);

@@ -306,6 +306,19 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     return commit.submit(write, deadline).thenApply(ApplyResult::toVersion);
   }
 
+  /**
+   * Logs a block. A patch is decided, so it may use the room that a full disk keeps for deletions.
+   *
+   * @param after the rows get a later time
+   */
+  public CompletableFuture<ApplyResult> write(
+      RowCommand.Bulk bulk, HlcTimestamp after, TimeLimit deadline) {
+    Optional<Refusal> refusal = checkWritable(!bulk.isHidden()).or(() -> advanceClock(after));
+    return refusal.isPresent()
+        ? CompletableFuture.completedFuture(new ApplyResult.Refused(refusal.get()))
+        : commit.submit(bulk, deadline);
+  }
+
   @Override
   public CompletableFuture<List<Origin>> awaitPeers(PeerQuorum quorum, TimeLimit deadline) {
     return stateMachine.peerWaits().await(quorum, deadline);
@@ -530,11 +543,8 @@ public final class PartitionReplica implements Replica, AutoCloseable {
    * @param after the command gets a later time
    */
   public CompletableFuture<ApplyResult> log(TransactionCommand command, HlcTimestamp after) {
-    Optional<Refusal> refusal = checkLoss().or(this::checkStart).or(this::checkClock);
-    if (refusal.isEmpty()
-        && context.clock().observe(new ClockReading(after)) instanceof ObserveResult.TooFarAhead) {
-      refusal = Optional.of(TransactionHandler.CLOCK_BEHIND);
-    }
+    Optional<Refusal> refusal =
+        checkLoss().or(this::checkStart).or(this::checkClock).or(() -> advanceClock(after));
     return refusal.isPresent()
         ? CompletableFuture.completedFuture(new ApplyResult.Refused(refusal.get()))
         : commit.submit(command);
@@ -798,6 +808,12 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     HlcTimestamp latest = context.clock().latest();
     HlcTimestamp seen = write.latestSeen();
     return seen.isAfter(latest) ? Optional.of(Refusal.clockBehind(latest, seen)) : Optional.empty();
+  }
+
+  private Optional<Refusal> advanceClock(HlcTimestamp past) {
+    return context.clock().observe(new ClockReading(past)) instanceof ObserveResult.TooFarAhead
+        ? Optional.of(TransactionHandler.CLOCK_BEHIND)
+        : Optional.empty();
   }
 
   private Optional<Refusal> checkClock() {

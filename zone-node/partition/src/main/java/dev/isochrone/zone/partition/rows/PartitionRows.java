@@ -54,6 +54,11 @@ public final class PartitionRows {
     return isDetached(key) ? Optional.empty() : store.newestToReplace(key);
   }
 
+  /** The same, but it caches the row's neighbours, for a caller whose keys ascend. */
+  Optional<StoredRow> newestInOrder(StoredKey key) {
+    return isDetached(key) ? Optional.empty() : store.newest(key);
+  }
+
   /** The conflict record of a version, if there is one. */
   Optional<ConflictRecord> conflict(ConflictId id) {
     return isDetached(id.key())

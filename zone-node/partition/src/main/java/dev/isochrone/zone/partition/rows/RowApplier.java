@@ -23,6 +23,7 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.OwnSlots;
+import dev.isochrone.zone.store.history.OldVersion;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.Lineage;
@@ -62,6 +63,32 @@ public record RowApplier(
     }
     changes.apply();
     return new ApplyResult.Written(rules.versionAt(mutations.get(0), at));
+  }
+
+  /** Applies a block row by row, without a change set. */
+  ApplyResult bulk(RowCommand.Bulk bulk, RoutingRules rules, HlcTimestamp at) {
+    boolean hasPeers = rules.hasPeers();
+    boolean keepsHistory = hasPeers || !bulk.isHidden(); // A cut needs that of hidden tables too.
+    for (Mutation mutation : bulk.block()) {
+      StoredKey key = mutation.key();
+      Version version = rules.versionAt(mutation, at);
+      Optional<StoredRow> newest = bulk.isHidden() ? rows.newest(key) : rows.newestInOrder(key);
+      Optional<Refusal> refusal = checkWritable(mutation, version, newest, rules, locks);
+      if (refusal.isPresent()) {
+        return new ApplyResult.Refused(refusal.get());
+      }
+      StoredRow row = newRow(mutation, version, mutation.cause(), newest, rules);
+      if (keepsHistory) {
+        rows.history().append(OldVersion.replaced(key, newest, row));
+      } else {
+        rows.history().raiseFloor(key.tableId(), at);
+      }
+      rows.replace(key, row, newest, RowObserver.Cause.WRITE);
+      if (hasPeers) {
+        outbox.append(sequence -> new Change(sequence, key, row.record()));
+      }
+    }
+    return new ApplyResult.At(at);
   }
 
   /** Replays or drops a lost version. Has no effect if that was done, or the record is unknown. */

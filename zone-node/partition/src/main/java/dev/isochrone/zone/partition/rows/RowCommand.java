@@ -25,7 +25,13 @@ import java.util.Set;
 public sealed interface RowCommand extends Command {
 
   List<CommandKind> KINDS =
-      List.of(Write.KIND, Settle.KIND, Remote.KIND, Remote.CLASSIFIED_REMOTE, Remote.REMOTE_PART);
+      List.of(
+          Write.KIND,
+          Bulk.KIND,
+          Settle.KIND,
+          Remote.KIND,
+          Remote.CLASSIFIED_REMOTE,
+          Remote.REMOTE_PART);
 
   /** Calls the method of the handler that applies this command. */
   ApplyResult applyTo(RowHandler handler);
@@ -127,6 +133,40 @@ public sealed interface RowCommand extends Command {
     @Override
     public ApplyResult applyTo(RowHandler handler) {
       return handler.write(this);
+    }
+  }
+
+  /**
+   * Writes the rows of a block under one stamp, up to the first one that is refused. The sender
+   * then repeats them all. It needs {@code STAGED_COMMITS}.
+   *
+   * @param isHidden whether no reader can see the table yet
+   */
+  record Bulk(boolean isHidden, RowBlock block) implements RowCommand {
+
+    private static final CommandKind KIND = new CommandKind(41, "bulk", Bulk::read);
+
+    @Override
+    public boolean usesTimestamp() {
+      return true;
+    }
+
+    @Override
+    public Bytes encode() {
+      return KIND.frame(block.write(new ByteWriter().u8(isHidden ? 1 : 0)));
+    }
+
+    private static Bulk read(ByteReader in) throws FormatException {
+      int flags = in.u8();
+      if (flags > 1) {
+        throw new FormatException(Problem.NEWER_FORMAT, "block with the flags " + flags);
+      }
+      return new Bulk(flags == 1, RowBlock.read(in));
+    }
+
+    @Override
+    public ApplyResult applyTo(RowHandler handler) {
+      return handler.bulk(this);
     }
   }
 

@@ -60,6 +60,11 @@ public final class RowHandler {
                     : execute(write, state.commandAt()));
   }
 
+  ApplyResult bulk(RowCommand.Bulk bulk) {
+    return checkWritable(bulk.block().firstKey())
+        .orElseGet(() -> rows.bulk(bulk, RoutingRules.of(state), state.commandAt()));
+  }
+
   ApplyResult settle(RowCommand.Settle settle) {
     return checkWritable(settle.id().key())
         .orElseGet(() -> rows.settle(settle, RoutingRules.of(state), state.commandAt()));

@@ -1,0 +1,212 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableList;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RowPlace;
+import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.routing.RowRouter;
+import dev.isochrone.zone.transaction.coordinator.RoutedRows.Routed;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.write.WriteCommandBuilder;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes any number of rows into the hidden tables of a staged commit or load, or into the tables
+ * that the commit patches: docs/adr/0143. Each key may be written only once. After a refusal, any
+ * of the rows may be written. Not thread-safe; blocks while too many rows are unanswered.
+ *
+ * <p>No other writer reaches these tables, so a block can be repeated without a session. Each
+ * attempt carries the home version of a directory in which its table takes this commit's rows. The
+ * step that ends this state raises the version, so its freeze refuses a late attempt.
+ */
+public final class BulkWriter implements AutoCloseable {
+
+  /** The heap of the rows that are sorted together, as one chunk. */
+  private static final int CHUNK_BYTES = 2 << 20;
+
+  private static final int ROW_HEAP_BYTES = 96;
+  private static final int UNANSWERED_CHUNKS_MAX = 3;
+  private static final Duration ATTEMPT_MAX = Duration.ofSeconds(10);
+  private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(30);
+
+  private static final Refusal ENDED =
+      Refusals.conflict("the commit has ended, and its tables take no more of its rows");
+
+  /** Blocks the caller's thread. It may throw to end the wait. */
+  public interface Patience {
+    <T> Outcome<T> await(CompletableFuture<Outcome<T>> outcome);
+  }
+
+  private final Coordinator node;
+  private final Calls calls;
+  private final String commit;
+  private final Patience patience;
+  private final Queue<Step<Step.Ok>> unanswered = new ArrayDeque<>();
+  private final Map<Origin, Version> newest = new ConcurrentHashMap<>();
+
+  private @Nullable RoutedRows chunk;
+  private int chunkTableId;
+  private int chunkBytes;
+  private volatile boolean isClosed;
+
+  BulkWriter(Coordinator node, String commit, Patience patience) {
+    this.node = node;
+    this.calls = node.calls();
+    this.commit = commit;
+    this.patience = patience;
+  }
+
+  /**
+   * Puts a row, or deletes it if there is no document. A patch leaves out the rows of erased
+   * subjects, because its commit is decided.
+   *
+   * @param table gives the id and the schema version. The document may have any columns
+   */
+  public void write(TableSpec table, Key key, Optional<Document> document) throws RefusedException {
+    RoutedRows rows = chunkFor(table);
+    TableSpec stored = rows.routes().table(table.id());
+    RowPlace place = Placement.place(rows.routes().directory(), stored, key).orThrow();
+    Outcome<Bytes> encoded =
+        document.isEmpty()
+            ? Outcome.done(Bytes.EMPTY)
+            : WriteCommandBuilder.payload(place.key(), document.get(), node.sealer());
+    if (encoded instanceof Outcome.Refused<?> refused
+        && refused.refusal().code() == RefusalCode.SUBJECT_ERASED
+        && !stored.isHidden()) {
+      return;
+    }
+    Bytes payload = encoded.orThrow();
+    rows.add(place, payload);
+    chunkBytes += ROW_HEAP_BYTES + place.key().bytes().length() + payload.length();
+  }
+
+  /** Waits until the leaders have applied all rows, and returns the last version of each home. */
+  public List<Version> finish() throws RefusedException {
+    flush(0);
+    return List.copyOf(newest.values());
+  }
+
+  /** Stops the repetition of unanswered blocks. */
+  @Override
+  public void close() {
+    isClosed = true;
+  }
+
+  private RoutedRows chunkFor(TableSpec table) throws RefusedException {
+    if (chunk == null || chunkTableId != table.id() || chunkBytes >= CHUNK_BYTES) {
+      flush(UNANSWERED_CHUNKS_MAX - 1);
+      chunk =
+          new RoutedRows(
+              calls.routes(),
+              new RowVersion.WrittenBy(table.versions().schema(), table.versions().policy()));
+      chunkTableId = table.id();
+      chunkBytes = 0;
+    }
+    return chunk;
+  }
+
+  private void flush(int unansweredMax) throws RefusedException {
+    if (chunk != null) {
+      TimeLimit deadline = calls.in(ATTEMPTS_MAX);
+      unanswered.add(all(chunk.toBlocks().stream().map(block -> deliver(block, deadline))));
+      chunk = null;
+    }
+    while (unanswered.size() > unansweredMax) {
+      Step.Ok unused = patience.await(unanswered.element().future()).orThrow();
+      unanswered.remove();
+    }
+  }
+
+  private Step<Step.Ok> deliver(Routed block, TimeLimit deadline) {
+    return calls
+        .repeat(refusal -> !isClosed && mayPass(refusal), deadline, () -> attempt(block))
+        .mapRefusal(
+            refusal ->
+                mayPass(refusal)
+                    ? Refusals.conflict(
+                        "a partition did not confirm its rows: " + refusal.message())
+                    : refusal);
+  }
+
+  private static boolean mayPass(Refusal refusal) {
+    return Refusals.isTransientOrUnknown(refusal) && refusal.code() != RefusalCode.DISK_FULL;
+  }
+
+  private Step<Step.Ok> attempt(Routed first) throws RefusedException {
+    Routes routes = calls.routes();
+    TableSpec table = routes.table(first.block().firstKey().tableId());
+    if (!table.takesBulkRows(commit)) {
+      return Step.refused(ENDED);
+    }
+    List<Routed> parts =
+        first.routes().isOf(routes.directory())
+            ? List.of(first)
+            : RoutedRows.again(routes, first.block());
+    return all(parts.stream().map(part -> Step.run(() -> send(table, part))));
+  }
+
+  private Step<Step.Ok> send(TableSpec table, Routed part) throws RefusedException {
+    Step.require(
+        RowRouter.checkResidency(
+            part.routes().directory(),
+            table,
+            Optional.of(part.home()),
+            node.gateway().localRegion()));
+    return calls
+        .toLeader(part.partition(), toCall(part), calls.in(ATTEMPT_MAX))
+        .map(
+            reply -> {
+              Stamp stamp = new Stamp(((Reply.Done) reply).at(), part.partition().origin());
+              Version version = new Version(part.block().routedBy().homeEpoch(), stamp);
+              newest.merge(stamp.origin(), version, BulkWriter::covering);
+              return Step.Ok.OK;
+            });
+  }
+
+  private Call toCall(Routed part) throws RefusedException {
+    if (calls.isOn(FormatFeature.STAGED_COMMITS)) {
+      return new Call.Bulk(commit, part.routes().homes(), part.block());
+    }
+    // A repeated write takes no locks.
+    var write = new RowCommand.Write(Optional.empty(), ImmutableList.copyOf(part.block()));
+    return new Call.Write(node.newId().orThrow(), write, /* isRepeated= */ true);
+  }
+
+  private static Version covering(Version one, Version other) {
+    return new Version(
+        Math.max(one.homeEpoch(), other.homeEpoch()), Comparators.max(one.stamp(), other.stamp()));
+  }
+
+  private static Step<Step.Ok> all(Stream<Step<Step.Ok>> steps) {
+    return Step.all(steps).then(any -> Step.OK);
+  }
+}

@@ -1,0 +1,48 @@
+package dev.isochrone.zone.transaction.participant;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
+import java.time.Duration;
+
+/** Logs blocks of bulk rows on the leaders of this node. Thread-safe; never blocks. */
+record BulkCalls(Homes homes, TransactionEnvironment environment) {
+
+  private static final Duration PAUSE = Duration.ofMillis(20);
+  private static final Duration TIME_TO_APPLY = Duration.ofSeconds(5);
+
+  Step<Reply> serve(PartitionReplica leader, Call.Bulk call, TimeLimit deadline)
+      throws RefusedException {
+    // If the caller knows the same homes, all rows have that of the first. Apply checks their
+    // slots.
+    LocatedRow first = homes.admit(call.block().firstKey(), leader);
+    Routes routes = new Routes(first.directory());
+    TableSpec table = first.table();
+    if (!routes.homes().equals(call.homes()) || !table.takesBulkRows(call.commit())) {
+      return Step.refused(Refusals.OTHER_DIRECTORY);
+    } else if (leader.store().isFull() && deadline.remaining().compareTo(TIME_TO_APPLY) > 0) {
+      // After a refusal, the caller would send the whole block again.
+      return new Step<>(environment.after(PAUSE).thenApply(any -> Outcome.done(Step.Ok.OK)))
+          .then(any -> serve(leader, call, deadline));
+    }
+    RowCommand.Bulk command = new RowCommand.Bulk(table.isHidden(), call.block());
+    return Participant.logged(
+            leader.write(command, table.patchedSince().orElse(HlcTimestamp.MIN), deadline))
+        .then(
+            at -> {
+              Step.require(homes.checkFence(routes));
+              return Step.done(new Reply.Done(at.orElseThrow()));
+            });
+  }
+}
