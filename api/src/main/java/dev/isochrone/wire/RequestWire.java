@@ -129,6 +129,7 @@ public final class RequestWire {
           dev.isochrone.api.v1.WriteRequest.Builder write =
               dev.isochrone.api.v1.WriteRequest.newBuilder()
                   .setHeader(header)
+                  .setBlock(request.isBlock())
                   .setTable(request.table().toString());
           WriteConcernWire.toProto(request.concern()).ifPresent(write::setConcern);
           for (RowWrite row : request.rows()) {
@@ -251,7 +252,8 @@ public final class RequestWire {
               HeaderWire.readWithSessionToken(write.getHeader(), HEADER, requestIds),
               table(write.getTable()),
               rows,
-              WriteConcernWire.read(write.getConcern()));
+              WriteConcernWire.read(write.getConcern()),
+              write.getBlock());
         });
   }
 

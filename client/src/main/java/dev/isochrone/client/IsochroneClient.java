@@ -7,6 +7,7 @@ import dev.isochrone.api.v1.ListTransactionsRequest;
 import dev.isochrone.api.v1.StatusRequest;
 import dev.isochrone.api.v1.TransactionsGrpc;
 import dev.isochrone.client.routing.Route;
+import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
@@ -854,6 +855,10 @@ public final class IsochroneClient implements AutoCloseable {
 
   RowScan scan(RowScan.Scanned scanned, ScanOptions options, RowScan.Pages pages) {
     return new RowScan(dispatcher, scanned, options, config.timeout(), Optional.of(pages));
+  }
+
+  RoutingTable routingTable() {
+    return dispatcher.directories().routingTable();
   }
 
   /** Executes a request; it is refused at once if too many are in flight. */

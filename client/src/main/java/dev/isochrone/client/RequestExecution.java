@@ -16,6 +16,7 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RequestId;
@@ -397,6 +398,13 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   }
 
   private void onRefused(Refusal refusal) {
+    if (refusal.code() == RefusalCode.INVALID_REQUEST
+        && isUnknown()
+        && request instanceof RowRequest.Write write
+        && write.isBlock()) {
+      completeWith(WriteBlock.DIVIDED);
+      return;
+    }
     if (!isRedirect(refusal) || lastRefusal.equals(NOT_ASKED)) {
       lastRefusal = refusal;
     }

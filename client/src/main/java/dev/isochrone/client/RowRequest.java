@@ -95,9 +95,20 @@ sealed interface RowRequest<V> {
    *
    * @param rows valid for {@link WriteRequest}
    * @param tableId refuses any other table of this name; empty if any will do
+   * @param isBlock see {@link WriteRequest#isBlock}
    */
-  record Write(TableName table, OptionalInt tableId, List<RowWrite> rows, WriteConcern concern)
+  record Write(
+      TableName table,
+      OptionalInt tableId,
+      List<RowWrite> rows,
+      WriteConcern concern,
+      boolean isBlock)
       implements RowRequest<WriteAnswer> {
+
+    Write(TableName table, OptionalInt tableId, List<RowWrite> rows, WriteConcern concern) {
+      this(table, tableId, rows, concern, /* isBlock= */ false);
+    }
+
     @Override
     public KeyForm key() {
       return rows.get(0).key();
@@ -125,7 +136,8 @@ sealed interface RowRequest<V> {
             Refusal.of(RefusalCode.NO_SUCH_TABLE, "another table has taken the name " + table));
       }
       try {
-        return OperationWire.toProto(new WriteRequest(header, table, typedRows(route), concern));
+        return OperationWire.toProto(
+            new WriteRequest(header, table, typedRows(route), concern, isBlock));
       } catch (RefusedException e) {
         return Outcome.refused(e.refusal());
       }
@@ -138,7 +150,9 @@ sealed interface RowRequest<V> {
       List<RowWrite> typed = new ArrayList<>(rows.size());
       for (RowWrite write : rows) {
         Key key = route.completeKey(write.key()).orThrow();
-        requireSamePartitionKey(route, key, typed.size());
+        if (!isBlock) {
+          requireSamePartitionKey(route, key, typed.size());
+        }
         typed.add(withKey(key, write));
       }
       return typed;

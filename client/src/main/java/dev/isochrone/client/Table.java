@@ -1,5 +1,7 @@
 package dev.isochrone.client;
 
+import dev.isochrone.client.routing.Route;
+import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
@@ -340,6 +342,30 @@ public final class Table {
       throw refusal.get().asException();
     }
     return execute(new RowRequest.Write(name, id, List.copyOf(rows), concern));
+  }
+
+  /**
+   * Groups puts and deletions of different rows by partition. A block costs the servers much less
+   * than its single rows, but need not be atomic. In a table that SQL defines, and with a write
+   * concern, each row is a block of its own.
+   */
+  public List<WriteBlock> toBlocks(List<RowWrite> rows) {
+    RoutingTable routes = client.routingTable();
+    return WriteBlock.of(
+        this,
+        rows,
+        row ->
+            Route.find(routes, name, row.key())
+                .toOptional()
+                .filter(
+                    route ->
+                        concern.equals(WriteConcern.HOME)
+                            && !route.table().attributes().hasDefinition()
+                            && !route.isRegionFilled()));
+  }
+
+  CompletableFuture<WriteAnswer> writeBlock(List<RowWrite> rows) {
+    return executeAsync(new RowRequest.Write(name, id, rows, concern, /* isBlock= */ true));
   }
 
   private static Optional<Refusal> checkRowCount(List<RowWrite> rows) {

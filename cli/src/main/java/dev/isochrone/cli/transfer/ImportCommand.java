@@ -163,9 +163,11 @@ public final class ImportCommand extends ClientCommand {
       try (Reporting reporting = reporting(input);
           Load load = replaces ? client.load(table) : null) {
         return load == null
-            ? importRows(target, rows, reporting, Optional.empty())
+            ? importRows(
+                target, declared.attributes().isTransactional(), rows, reporting, Optional.empty())
             : importRows(
                 concern.applyTo(client.table(load.hiddenTable(table))),
+                /* mayBeLocked= */ false,
                 rows,
                 reporting,
                 Optional.of(load));
@@ -198,16 +200,18 @@ public final class ImportCommand extends ClientCommand {
   }
 
   private ExitCode importRows(
-      Table target, RowReader rows, Reporting reporting, Optional<Load> load)
+      Table target, boolean mayBeLocked, RowReader rows, Reporting reporting, Optional<Load> load)
       throws InterruptedException, IOException, RefusedException {
     Ticker ticker = Ticker.system();
     ImportPlanner planner =
         new ImportPlanner(new InFlightLimits(inFlight, BYTES_IN_FLIGHT_MAX), onError, fromLine);
-    ImportRunner.RowSender sender =
+    ImportRunner.RowSender singles =
         (key, document) ->
             target
                 .putAsync(new KeyForm.Typed(key), document, Condition.None.NONE)
                 .thenApply(answer -> answer.header().home().region());
+    // A block that waits for the lock of one row would keep transactions from its other rows.
+    ImportRunner.RowSender sender = mayBeLocked ? singles : new BlockSender(target);
     ImportRunner runner = new ImportRunner(planner, rows, sender, reporting);
     long began = ticker.nanos();
     InterruptHandler interruptHandler =

@@ -10,9 +10,14 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Load;
 import dev.isochrone.client.Transaction;
 import dev.isochrone.client.TypedTable;
+import dev.isochrone.client.WriteBlock;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.encryption.WrappingKeys;
@@ -28,6 +33,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
@@ -102,6 +108,32 @@ class LoadCommandsTest {
     done(run("table truncate cities --yes"));
     assertThat(done(run("scan cities"))).contains("0 rows");
     assertNoHiddenTable();
+  }
+
+  @Test
+  void blocks_takeOneWriteEach_andTheirRowsFollowASplit() throws Exception {
+    create("blocks");
+    List<RowWrite> puts =
+        IntStream.range(0, 64)
+            .mapToObj(id -> RowWrite.put(new KeyForm.Text(EU + "/" + id), Document.EMPTY))
+            .toList();
+    List<WriteBlock> blocks = client.table("blocks").toBlocks(puts);
+
+    assertThat(versionsOf(blocks)).hasSameSizeAs(blocks).hasSizeLessThan(5);
+    done(run("partition split eu-west 0"));
+
+    assertThat(versionsOf(blocks)).hasSizeGreaterThan(blocks.size());
+    assertThat(rows("blocks")).hasSize(64);
+  }
+
+  private static List<Version> versionsOf(List<WriteBlock> blocks) {
+    return blocks.stream()
+        .flatMap(
+            block ->
+                block.send().values().stream()
+                    .map(answer -> answer.join().header().version().orElseThrow())
+                    .distinct())
+        .toList();
   }
 
   @Test

@@ -38,6 +38,9 @@ public final class ImportRunner {
   @FunctionalInterface
   public interface RowSender {
     CompletableFuture<Region> put(Key key, Document document);
+
+    /** Sends the rows that {@link #put} has held back, because no further one is ready. */
+    default void flush() {}
   }
 
   /** Receives events on the thread that calls {@link #run}. */
@@ -110,6 +113,7 @@ public final class ImportRunner {
           planner.interrupt();
         }
         executeSteps();
+        sender.flush();
         listener.onProgress(planner.summary());
       }
       return readError;

@@ -9,9 +9,14 @@ import java.util.List;
  *
  * @param rows 1 to {@value #ROWS_MAX} different rows, all with the same partition key
  * @param concern how many regions must have applied the write before it is acknowledged
+ * @param isBlock whether the rows need only share their home and partition
  */
 public record WriteRequest(
-    RequestHeader header, TableName table, List<RowWrite> rows, WriteConcern concern) {
+    RequestHeader header,
+    TableName table,
+    List<RowWrite> rows,
+    WriteConcern concern,
+    boolean isBlock) {
   public static final int ROWS_MAX = 4_096;
 
   public WriteRequest {
@@ -20,6 +25,12 @@ public record WriteRequest(
       throw new IllegalArgumentException(
           "a write has 1 to " + ROWS_MAX + " rows, not " + rows.size());
     }
+  }
+
+  /** A write of rows with one partition key. */
+  public WriteRequest(
+      RequestHeader header, TableName table, List<RowWrite> rows, WriteConcern concern) {
+    this(header, table, rows, concern, /* isBlock= */ false);
   }
 
   /** A write that is acknowledged once its home region has it. */
@@ -38,16 +49,16 @@ public record WriteRequest(
 
   /** A copy with another header. */
   public WriteRequest withHeader(RequestHeader other) {
-    return new WriteRequest(other, table, rows, concern);
+    return new WriteRequest(other, table, rows, concern, isBlock);
   }
 
   /** A copy with other rows. */
   public WriteRequest withRows(List<RowWrite> others) {
-    return new WriteRequest(header, table, others, concern);
+    return new WriteRequest(header, table, others, concern, isBlock);
   }
 
   /** A copy with another write concern. */
   public WriteRequest withConcern(WriteConcern other) {
-    return new WriteRequest(header, table, rows, other);
+    return new WriteRequest(header, table, rows, other, isBlock);
   }
 }

@@ -3,10 +3,9 @@ package dev.isochrone.backup.restore;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.isochrone.client.Table;
+import dev.isochrone.client.WriteBlock;
 import dev.isochrone.importer.PutWindow;
-import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
-import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.RefusedException;
@@ -21,7 +20,6 @@ import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.MergeType;
 import dev.isochrone.model.table.TableSpec;
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,44 +32,28 @@ import org.jspecify.annotations.Nullable;
 record TableWriter(Table table, TableSpec spec) {
   private static final int IN_FLIGHT_MAX = 1_024;
   private static final BigDecimal STEP_MAX = BigDecimal.valueOf(Long.MAX_VALUE);
-  private static final int BATCH_ROWS_MAX = 64;
-  private static final int BATCH_BYTES_MAX = 256 << 10;
 
   /** Returns when all rows are acknowledged. */
-  void write(Map<Key, List<Document>> rows)
-      throws RefusedException, InterruptedException, FormatException {
+  void write(Map<Key, List<Document>> rows) throws RefusedException, InterruptedException {
     if (spec.placement().policy().filter(ConflictPolicy::keepsSiblings).isPresent()) {
       List<Map.Entry<Key, List<Document>>> all = List.copyOf(rows.entrySet());
       PutWindow.putAll(
           all.size(), IN_FLIGHT_MAX, i -> replace(all.get(i).getKey(), all.get(i).getValue()));
     } else {
-      List<List<RowWrite>> batches = toBatches(rows);
-      PutWindow.putAll(batches.size(), IN_FLIGHT_MAX, i -> table.writeAsync(batches.get(i)));
+      List<WriteBlock> blocks =
+          table.toBlocks(rows.entrySet().stream().map(TableWriter::toWrite).toList());
+      PutWindow.putAll(
+          blocks.size(),
+          IN_FLIGHT_MAX / WriteBlock.REQUESTS_MAX,
+          i ->
+              CompletableFuture.allOf(
+                  blocks.get(i).send().values().toArray(CompletableFuture<?>[]::new)));
     }
   }
 
-  /** Rows of one partition key share a write. In a base they are neighbours. */
-  private List<List<RowWrite>> toBatches(Map<Key, List<Document>> rows) throws FormatException {
-    List<List<RowWrite>> batches = new ArrayList<>();
-    List<RowWrite> batch = new ArrayList<>();
-    Key partitionKey = null;
-    long bytes = 0;
-    for (Map.Entry<Key, List<Document>> row : rows.entrySet()) {
-      Optional<Document> document = row.getValue().stream().findFirst();
-      Key own = row.getKey().prefix(spec.partitionKeyColumns());
-      int size = document.isEmpty() ? 0 : DocumentCodec.encode(document.get()).length();
-      if (!own.equals(partitionKey)
-          || batch.size() == BATCH_ROWS_MAX
-          || bytes + size > BATCH_BYTES_MAX) {
-        batch = new ArrayList<>();
-        batches.add(batch);
-        partitionKey = own;
-        bytes = 0;
-      }
-      batch.add(new RowWrite(new KeyForm.Typed(row.getKey()), document, Condition.None.NONE));
-      bytes += size;
-    }
-    return batches;
+  private static RowWrite toWrite(Map.Entry<Key, List<Document>> row) {
+    return new RowWrite(
+        new KeyForm.Typed(row.getKey()), row.getValue().stream().findFirst(), Condition.None.NONE);
   }
 
   private CompletableFuture<?> replace(Key key, List<Document> documents) {

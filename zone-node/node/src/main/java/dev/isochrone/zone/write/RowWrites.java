@@ -118,15 +118,20 @@ public final class RowWrites {
     boolean isAtFormerHome = FormerHomeWrites.isAsked(router.localRegion(), first, header);
     LocatedRow row =
         isAtFormerHome ? FormerHomeWrites.asRouted(router.localRegion(), first, header) : first;
-    Optional<Refusal> refusal = WriteAdmission.checkRows(row.table(), places, request);
+    Region home = row.home().region();
+    Optional<PartitionReplica> leader = router.localLeader(row, home);
+    // Only the leader may tell a client to divide a block, because it also refuses late attempts.
+    Optional<Refusal> refusal =
+        request.isBlock() && header.noForward() && leader.isEmpty()
+            ? Optional.empty()
+            : WriteAdmission.checkRows(first, places, request);
     if (refusal.isEmpty()) {
       refusal = admission.checkRouting(row, header);
     }
     if (refusal.isPresent()) {
       return refused(refusal.get());
     }
-    Region home = row.home().region();
-    Optional<PartitionReplica> leader = router.localLeader(row, home);
+
     if (leader.isEmpty()) {
       refusal = router.redirect(row, home, header);
       return refusal.isPresent()

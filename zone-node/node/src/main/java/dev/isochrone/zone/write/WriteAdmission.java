@@ -7,10 +7,13 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Home;
+import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -61,14 +64,16 @@ public final class WriteAdmission {
 
   /**
    * Refuses a write of several rows unless they are distinct and share one partition key and one
-   * home.
+   * home. The rows of a block need only share their home and partition.
    *
    * @param places the places of the request's rows, in their order
    */
-  static Optional<Refusal> checkRows(TableSpec table, List<RowPlace> places, WriteRequest request) {
+  static Optional<Refusal> checkRows(
+      LocatedRow first, List<RowPlace> places, WriteRequest request) {
     if (places.size() == 1) {
       return Optional.empty();
     }
+    TableSpec table = first.table();
     Outcome<Bytes> partitionKey =
         request
             .rows()
@@ -85,7 +90,7 @@ public final class WriteAdmission {
     for (int i = 0; i < places.size(); i++) {
       RowPlace rowPlace = places.get(i);
       // No encoded component is a prefix of another, so equal prefixes mean equal components.
-      if (!rowPlace.key().tuple().startsWith(prefix)) {
+      if (!request.isBlock() && !rowPlace.key().tuple().startsWith(prefix)) {
         return invalid(
             i, "has another partition key than row[0]; all rows of a write must share one");
       }
@@ -94,6 +99,22 @@ public final class WriteAdmission {
       }
       if (!storedKeys.add(rowPlace.key())) {
         return invalid(i, "has the same key as an earlier row of this write");
+      }
+    }
+    return request.isBlock() ? checkBlock(first, places, request) : Optional.empty();
+  }
+
+  /** Failed conditions and write concerns take one row for all, which needs one partition key. */
+  private static Optional<Refusal> checkBlock(
+      LocatedRow first, List<RowPlace> places, WriteRequest request) {
+    Layout layout = first.directory().region(first.home().region()).orElseThrow().layout();
+    int partition = layout.owner(first.place().slot()).id();
+    for (int i = 0; i < places.size(); i++) {
+      if (layout.owner(places.get(i).slot()).id() != partition) {
+        return invalid(i, "has another partition than row[0]; all rows of a block must share one");
+      } else if (request.rows().get(i).condition() != Condition.None.NONE
+          || !request.concern().equals(WriteConcern.HOME)) {
+        return invalid(i, "a block takes no condition and no write concern; write the row alone");
       }
     }
     return Optional.empty();
