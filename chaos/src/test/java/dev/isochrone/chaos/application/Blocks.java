@@ -3,6 +3,7 @@ package dev.isochrone.chaos.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.model.refusal.RefusedException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,43 @@ final class Blocks {
             Writes.any(life, child),
             life.choose.oneIn(3) ? Writes.any(life, parent) : Writes.insertOf(life, parent, id),
             "SET CONSTRAINTS ALL " + life.choose.of("DEFERRED", "IMMEDIATE")));
+  }
+
+  /** Runs a migration, which commits unless one of its writes fails. */
+  static void migrate(Life life) throws RefusedException {
+    List<String> migration = migration(life);
+    life.remember();
+    life.block(migration);
+  }
+
+  /** Closes the connection in the middle of a migration. */
+  static void abandon(Life life) throws SQLException {
+    List<String> migration = migration(life);
+    try (Sql other = life.operator.cluster.connectSql(life.choose.of(life.operator.serving()))) {
+      other.run("SET search_path = " + life.schema(), "BEGIN");
+      for (String statement : migration.subList(0, 1 + life.choose.below(migration.size()))) {
+        life.note(statement + "; -- to be abandoned: " + other.state(statement));
+      }
+    }
+  }
+
+  /** Replaces a column by a copy, by way of another table, between two writes. */
+  private static List<String> migration(Life life) {
+    Relation table = life.table();
+    Relation.Column column = life.pick(table.fields(), each -> each.type().isInteger());
+    String steps =
+        """
+    SET CONSTRAINTS ALL IMMEDIATE
+    CREATE TABLE saved AS SELECT id, max(%2$s) AS value FROM %1$s GROUP BY id
+    ALTER TABLE %1$s DROP %2$s, ADD %2$s int
+    UPDATE %1$s t SET %2$s = value FROM saved WHERE saved.id = t.id
+    CREATE INDEX ON %1$s (%2$s)
+    DROP TABLE saved
+    """;
+    List<String> statements = new ArrayList<>(List.of(Writes.any(life, life.table())));
+    steps.lines().forEach(step -> statements.add(step.formatted(table.name(), column.name())));
+    statements.add(Writes.deleteOf(life.table(), life.choose.below(ColumnType.IDS)));
+    return statements;
   }
 
   /** Locks a row, which a connection in any region must then skip. */

@@ -226,6 +226,7 @@ final class Life {
     List<String> block = new ArrayList<>(statements);
     block.add(0, "BEGIN");
     block.add("COMMIT");
+    isCatalogCompared &= statements.stream().noneMatch(each -> each.startsWith("ALTER"));
     List<Answer> expected =
         block.stream().map(each -> Answer.of(model.sql.connection(), each)).toList();
     Cluster.patiently().until(() -> attemptBlock(block, expected));
@@ -270,7 +271,7 @@ final class Life {
     return schema() + "." + name;
   }
 
-  private String schema() {
+  String schema() {
     return "seed" + seed;
   }
 

@@ -20,7 +20,9 @@ import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.conformance.CaseFile;
+import dev.isochrone.sql.conformance.Choices;
 import dev.isochrone.sql.conformance.GeneratedStatements;
+import dev.isochrone.sql.conformance.MigrationGenerator;
 import dev.isochrone.sql.conformance.Pair;
 import dev.isochrone.sql.testing.Postgres;
 import dev.isochrone.testing.ForSeeds;
@@ -270,6 +272,15 @@ class NodeConformanceTest {
       for (FutureTask<TableSpec> call : calls) {
         assertThat(call.get().id()).isEqualTo(dropped.id());
       }
+    }
+  }
+
+  @Tag("full")
+  @ForSeeds(10)
+  void generatedMigrations_onANode_answerAsPostgres(long seed) throws Exception {
+    try (Postgres postgres = Postgres.start();
+        Pair pair = new Pair(postgres, cluster.connectSql(Cluster.EU).connection())) {
+      new MigrationGenerator(new Choices(seed)).compare(20, pair);
     }
   }
 

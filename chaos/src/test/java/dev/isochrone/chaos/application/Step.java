@@ -22,6 +22,8 @@ enum Step {
   RECOVER(3, Blocks::recover),
   WRITE_IN_WITH(2, Blocks::writeInWith),
   DEFER(3, Blocks::defer),
+  MIGRATE(4, Blocks::migrate),
+  ABANDON(1, Blocks::abandon),
   LOCK_KEY(2, Blocks::lockKey),
   LOCK_ROW(2, Blocks::lockRow),
 

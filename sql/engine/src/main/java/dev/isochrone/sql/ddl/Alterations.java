@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
@@ -21,15 +22,35 @@ import java.util.function.Consumer;
 
 /**
  * {@code ALTER}. Its actions become steps. They are one change if none needs work on rows.
- * Otherwise they run one after the other, and a failure leaves the earlier actions in place.
+ * Otherwise they run one after the other.
  */
 final class Alterations {
   private final Editor editor;
   private final Table table;
+  private final List<Alteration.SetType> newTypes;
 
-  private Alterations(Editor editor, Table table) {
+  private Alterations(Editor editor, Table table, List<Alteration> actions) {
+    this.newTypes = ImmutableList.copyOf(Iterables.filter(actions, Alteration.SetType.class));
     this.editor = editor;
     this.table = table;
+  }
+
+  static Editor.Mode modeOf(Definition.Alter alter) {
+    if (alter.actions().stream()
+        .allMatch(
+            action ->
+                action instanceof Alteration.ValidateConstraint
+                    || (action instanceof Alteration.AddConstraint add && !add.isValid()))) {
+      return Editor.Mode.GENTLY;
+    }
+    return alter.actions().stream().allMatch(Alterations::addsForeignKey)
+        ? Editor.Mode.WITHOUT_WRITERS
+        : Editor.Mode.WITHOUT_READERS;
+  }
+
+  private static boolean addsForeignKey(Alteration action) {
+    return action instanceof Alteration.AddConstraint add
+        && add.constraint() instanceof Constraint.ForeignKey;
   }
 
   static void run(Editor editor, Definition.Alter alter) {
@@ -53,7 +74,7 @@ final class Alterations {
               SqlState.SUCCESSFUL_COMPLETION.error(
                   "objects have no owners, so OWNER TO has no effect"));
     } else {
-      new Alterations(editor, view.table(alter.name())).runAll(alter.actions());
+      new Alterations(editor, view.table(alter.name()), alter.actions()).runAll(alter.actions());
       for (var action : Iterables.filter(alter.actions(), Alteration.ValidateConstraint.class)) {
         Validation.repeat(editor, view.table(alter.name()), action.name());
       }
@@ -72,7 +93,10 @@ final class Alterations {
 
   private void runAll(List<Alteration> written) {
     List<Alteration> actions =
-        written.stream().sorted(Comparator.comparing(Alterations::pass)).toList();
+        written.stream()
+            .filter(action -> newTypes.indexOf(action) <= 0)
+            .sorted(Comparator.comparing(Alterations::pass))
+            .toList();
     if (editor.tryAtOnce(
         actions.stream()
             .<Consumer<Edit>>map(
@@ -84,18 +108,22 @@ final class Alterations {
       try {
         run(actions.get(i));
       } catch (SqlException e) {
-        throw i == 0 ? e : e.withHint("The statement's other actions may have taken effect.");
+        throw (i == 0 || editor.transaction().isPresent())
+            ? e
+            : e.withHint("The statement's other actions may have taken effect.");
       }
     }
   }
 
-  /** PostgreSQL's order: drops, changes of types, new columns, and then the rest. */
+  /** PostgreSQL's order: drops, changes of types, new columns, the rest, and foreign keys. */
   private static int pass(Alteration action) {
     if (action instanceof Alteration.DropColumn
         || action instanceof Alteration.DropConstraint
         || (action instanceof Alteration.SetDefault set && set.value().isEmpty())
         || (action instanceof Alteration.SetNotNull notNull && !notNull.isNotNull())) {
       return 0;
+    } else if (addsForeignKey(action)) {
+      return 4;
     }
     return action instanceof Alteration.SetType
         ? 1
@@ -130,7 +158,7 @@ final class Alterations {
     } else if (action instanceof Alteration.DropColumn drop) {
       return dropColumn(view, now, drop);
     } else if (action instanceof Alteration.AddConstraint add) {
-      return addConstraint(add.constraint());
+      return addConstraint(add.constraint(), add.isValid());
     } else if (action instanceof Alteration.DropConstraint drop) {
       return dropConstraint(view, now, drop);
     } else if (action instanceof Alteration.AlterConstraint alter) {
@@ -142,8 +170,10 @@ final class Alterations {
           set.isNotNull()
               ? notNull(set.column())
               : step((edit, current) -> Columns.dropNotNull(edit, current, set.column())));
-    } else if (action instanceof Alteration.SetType set) {
-      return List.of(step((edit, current) -> Columns.setType(edit, current, set)));
+    } else if (action instanceof Alteration.SetType) {
+      // The first change of a type stands for all.
+      return List.of(
+          step((edit, current) -> newTypes.forEach(set -> Columns.setType(edit, current, set))));
     } else if (action instanceof Alteration.RenameConstraint rename) {
       return List.of(step((edit, current) -> Renames.constraint(edit, current, rename)));
     } else if (action instanceof Alteration.SetOptions set) {
@@ -178,15 +208,16 @@ final class Alterations {
     // The primary key comes last, because dropping the column after a failure can't remove it.
     add.constraints().stream()
         .sorted(Comparator.comparing(each -> each instanceof Constraint.Key key && key.isPrimary()))
-        .forEach(constraint -> steps.addAll(addConstraint(constraint)));
+        .forEach(constraint -> steps.addAll(addConstraint(constraint, /* isValid= */ true)));
     return steps;
   }
 
-  private List<Consumer<Edit>> addConstraint(Constraint constraint) {
+  private List<Consumer<Edit>> addConstraint(Constraint constraint, boolean isValid) {
     if (constraint instanceof Constraint.Check check) {
-      return List.of(step((edit, current) -> Constraints.addCheck(edit, current, check)));
+      return List.of(step((edit, current) -> Constraints.addCheck(edit, current, check, isValid)));
     } else if (constraint instanceof Constraint.ForeignKey key) {
-      return List.of(step((edit, current) -> Constraints.addForeignKey(edit, current, key)));
+      return List.of(
+          step((edit, current) -> Constraints.addForeignKey(edit, current, key, isValid)));
     }
     Constraint.Key key = (Constraint.Key) constraint;
     List<Consumer<Edit>> steps = new ArrayList<>();

@@ -58,30 +58,44 @@ public final class ColumnUndrop {
     this.editor = backfill.editor();
     this.original = table;
     this.column = dropped.column();
-    this.past = PastRows.of(backfill.store(), table, dropped.at());
-    if (past.source().id() != dropped.tableId()) {
+    boolean isInReplacement = dropped.tableId() == 0;
+    HlcTimestamp moment =
+        isInReplacement
+            ? PastRows.nextLoad(backfill.store(), table, dropped.at())
+                .orElseThrow(() -> notKept(table, column.name()))
+            : dropped.at();
+    this.past = PastRows.of(backfill.store(), table, moment);
+    // The transaction may have added the field, or removed it by a further rewrite.
+    if (!(isInReplacement || past.source().id() == dropped.tableId())
+        || !past.hasField(column.field())) {
       throw notKept(table, column.name());
     }
   }
 
   /** The dropped columns of a table after one more drop, without those whose window has ended. */
   static List<DroppedColumn> remember(
-      Store store, Table table, SqlColumn column, List<String> lostParts) {
+      Context context, Table table, SqlColumn column, List<String> lostParts) {
+    Store store = context.store();
     if (!store.isOn(FormatFeature.UNDROPS_FROM_HISTORY)) {
       return List.of();
     }
     TableSpec spec = table.spec();
-    HlcTimestamp now = momentOfDrop(store, table).max(spec.load().loadedAt());
+    boolean isReplaced = context.workspace().hasAllRows(spec);
+    HlcTimestamp now =
+        (isReplaced
+                ? store.now()
+                : momentOfDrop(store, context.workspace().definitions().stored(spec)))
+            .max(spec.load().loadedAt());
     List<DroppedColumn> all = new ArrayList<>(table.object().definition().droppedColumns());
     all.removeIf(old -> old.at().millis() + spec.attributes().history().toMillis() < now.millis());
-    all.add(new DroppedColumn(column, spec.id(), now, lostParts, 0));
+    all.add(new DroppedColumn(column, isReplaced ? 0 : spec.id(), now, lostParts, 0));
     return all.subList(Math.max(0, all.size() - REMEMBERED_MAX), all.size());
   }
 
   /** A drop must also work for a caller who can't read the rows, or outside their domain. */
-  private static HlcTimestamp momentOfDrop(Store store, Table table) {
+  private static HlcTimestamp momentOfDrop(Store store, TableSpec table) {
     try {
-      return store.canRead(table.spec()) ? presentMoment(store, table) : store.now();
+      return store.canRead(table) ? presentMoment(store, table) : store.now();
     } catch (SqlException unreadable) {
       return store.now();
     }
@@ -201,7 +215,7 @@ public final class ColumnUndrop {
     Table table = view.current(original);
     SqlColumn successor = successorIn(table);
     int at = table.position(successor.number());
-    new PastRows(backfill.store(), table.spec(), presentMoment(backfill.store(), table))
+    new PastRows(backfill.store(), table.spec(), presentMoment(backfill.store(), table.spec()))
         .forEachBatch(
             rows -> {
               List<Key> keys =
@@ -258,10 +272,10 @@ public final class ColumnUndrop {
   }
 
   /** A moment after all commits so far, even if this node's clock is behind. */
-  private static HlcTimestamp presentMoment(Store store, Table table) {
+  private static HlcTimestamp presentMoment(Store store, TableSpec table) {
     StoreTransaction transaction = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
     try {
-      boolean unused = transaction.scan(table.spec(), ScanRange.ALL, Guard.NONE).hasNext();
+      boolean unused = transaction.scan(table, ScanRange.ALL, Guard.NONE).hasNext();
       return transaction.moment().orElseGet(store::now);
     } finally {
       transaction.rollBack();

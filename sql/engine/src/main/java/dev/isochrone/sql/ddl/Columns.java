@@ -168,7 +168,8 @@ final class Columns {
           table,
           table.definition(),
           Set.of(column.field()),
-          row -> row[at] = row[at] == null ? value.evaluate(new Object[0], context) : row[at]);
+          at,
+          row -> row[at] == null ? value.evaluate(new Object[0], context) : row[at]);
     }
   }
 
@@ -213,8 +214,14 @@ final class Columns {
     edit.change(table, each -> each.with(column.withNotNull(false)));
   }
 
-  static void setType(Edit edit, Table table, Alteration.SetType set) {
+  /** {@code USING} reads the table as it was before the statement changed any type. */
+  static void setType(Edit edit, Table before, Alteration.SetType set) {
+    Table table = edit.current(before);
     SqlColumn old = get(table, set.column());
+    if (!old.type().equals(get(before, set.column()).type())) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "cannot alter type of column \"%s\" twice", old.name());
+    }
     Type type = edit.resolver().type(set.type());
     checkStorable(old.name(), type);
     Optional<Cast> cast = Casts.find(old.type(), type, Casts.Use.ASSIGNMENT);
@@ -235,7 +242,7 @@ final class Columns {
             edit.library(),
             context,
             table.name(),
-            table.fields(),
+            before.fields(),
             source,
             type,
             "transform expressions");
@@ -259,7 +266,8 @@ final class Columns {
           table,
           table.definition().with(column),
           isDerivable ? Set.of() : Set.of(old.field()),
-          row -> row[at] = value.evaluate(row, context));
+          at,
+          row -> value.evaluate(row, context));
     }
     StoredTexts.rebind(edit, edit.current(table), column);
     IndexShapes.rebind(edit, edit.current(table), column);

@@ -45,7 +45,7 @@ final class Constraints {
     }
   }
 
-  static void addCheck(Edit edit, Table table, Constraint.Check check) {
+  static void addCheck(Edit edit, Table table, Constraint.Check check, boolean isValid) {
     RowExpression condition = StoredTexts.ofCheck(edit, table, check.condition().expr());
     List<SqlColumn> columns = condition.columns().stream().map(table.columns()::get).toList();
     List<String> named = columns.size() == 1 ? List.of(columns.get(0).name()) : List.of();
@@ -61,11 +61,12 @@ final class Constraints {
             table.definition().freePartNumber(),
             name,
             numbers,
-            true,
+            isValid,
             condition.text(/* isPretty= */ false)));
   }
 
-  static void addForeignKey(Edit edit, Table child, Constraint.ForeignKey written) {
+  static void addForeignKey(
+      Edit edit, Table child, Constraint.ForeignKey written, boolean isValid) {
     Table parent = edit.table(written.parent());
     String name =
         written
@@ -90,7 +91,7 @@ final class Constraints {
             child.definition().freePartNumber(),
             name,
             columns,
-            true,
+            isValid,
             parentId,
             parentColumns,
             written.isMatchFull(),

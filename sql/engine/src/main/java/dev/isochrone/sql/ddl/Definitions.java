@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -14,13 +15,37 @@ import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Definition.Kind;
 import java.util.List;
 
-/** Runs DDL. It takes effect at once, whatever becomes of the session's transaction. */
+/** Runs DDL. */
 public final class Definitions {
   private Definitions() {}
+
+  /**
+   * Whether a statement belongs to the session's transaction. Otherwise it takes effect at once.
+   */
+  public static boolean isTransactional(Definition statement, Store store) {
+    return store.isOn(FormatFeature.STAGED_COMMITS)
+        && !(statement instanceof Definition.CreateIndex index && index.isConcurrent())
+        && !(statement instanceof Definition.Reindex reindex && reindex.isConcurrent());
+  }
+
+  /** Readers can use the stored tables beside most statements, because their edits are private. */
+  private static Editor.Mode modeOf(Definition statement, Store store) {
+    if (!isTransactional(statement, store)) {
+      return Editor.Mode.AT_ONCE;
+    } else if (statement instanceof Definition.Alter alter) {
+      return Alterations.modeOf(alter);
+    } else if (statement instanceof Definition.Drop drop) {
+      return drop.isConcurrent() ? Editor.Mode.GENTLY : Editor.Mode.WITHOUT_READERS;
+    }
+    return statement instanceof Definition.Reindex
+        ? Editor.Mode.WITHOUT_READERS
+        : Editor.Mode.WITHOUT_WRITERS;
+  }
 
   /**
    * Returns the command tag.
@@ -30,7 +55,7 @@ public final class Definitions {
    */
   public static String run(
       Library library, Context context, Definition statement, Runnable onFilled) {
-    Editor editor = new Editor(library, context);
+    Editor editor = new Editor(library, context, modeOf(statement, context.store()));
     if (statement instanceof Definition.CreateTable create) {
       editor.run(edit -> NewTables.create(edit, create));
       return "CREATE TABLE";

@@ -230,12 +230,12 @@ final class Edit {
     return current(table);
   }
 
-  /** Adds a part to a table. Unless the table is new, its rows are validated afterwards. */
+  /** Adds a part to a table. If it is to be valid, the existing rows are validated afterwards. */
   void add(Table table, Part part) {
 
     boolean isNew = draft.isNew(table.spec());
     Table changed = change(table, each -> each.with(part.with(part.name(), /* isValid= */ isNew)));
-    if (!isNew) {
+    if (!isNew && part.isValid()) {
       validation = Optional.of(new Validation(changed, part, Optional.empty()));
     }
   }
@@ -245,7 +245,7 @@ final class Edit {
   }
 
   void then(Rewrite work) {
-    rewrite = Optional.of(work);
+    rewrite = Optional.of(rewrite.map(earlier -> earlier.with(work)).orElse(work));
   }
 
   Optional<Validation> validation() {

@@ -7,30 +7,74 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.schema.Draft;
-import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.IndexFormulas;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Runs edits for a session: it stores their drafts, and does the work that they ask for. */
-record Editor(Library library, Context context) {
-  /** An edit of the newest schema that is only read. */
-  Edit view() {
-    return new Edit(this, new Draft(Schema.of(context.store().tables(), IndexFormulas::bind)));
+record Editor(Library library, Context context, Mode mode) {
+
+  /** How edits take effect, and what they exclude from their tables until the commit. */
+  enum Mode {
+    /** Each edit commits by itself, and tables stay open during the work on their rows. */
+    AT_ONCE,
+    /** Like WITHOUT_WRITERS, but new writers pass while the edit waits for earlier ones. */
+    GENTLY,
+    WITHOUT_WRITERS,
+    WITHOUT_READERS
   }
 
-  /** Runs one step with its work. If it fails, the schema is as before. */
+  Editor(Library library, Context context) {
+    this(library, context, Mode.AT_ONCE);
+  }
+
+  /** The transaction to which the edits belong. Empty if they take effect at once. */
+  Optional<SessionTransaction> transaction() {
+    return mode == Mode.AT_ONCE
+        ? Optional.empty()
+        : Optional.of((SessionTransaction) context.transaction());
+  }
+
+  /** An edit of the newest schema that is only read. */
+  Edit view() {
+    return new Edit(this, new Draft(context.workspace().schema()));
+  }
+
+  /** Runs one step with its work. */
   @CanIgnoreReturnValue
   Edit run(Consumer<Edit> step) {
-    Edit edit = store(step, each -> each.rewrite().isEmpty());
-    edit.rewrite().ifPresent(rewrite -> rewrite.run(edit));
+    Edit edit = store(step, each -> mode != Mode.AT_ONCE || each.rewrite().isEmpty());
+    if (edit.rewrite().isPresent()) {
+      transaction()
+          .ifPresentOrElse(
+              open -> edit.rewrite().orElseThrow().run(edit, open, context.workspace()),
+              () -> rewriteAtOnce(step));
+    }
     edit.notices().forEach(context::notice);
     edit.validation().ifPresent(validation -> validation.run(this));
     return edit;
+  }
+
+  private void rewriteAtOnce(Consumer<Edit> step) {
+    Workspace workspace = context.workspace().sibling();
+    SessionTransaction own =
+        SessionTransaction.beginOwn(context.store(), workspace, context::checkCancelled);
+    try {
+      Edit edit = workspace.edit(this::lock, draft -> edit(draft, step));
+      edit.rewrite().ifPresent(rewrite -> rewrite.run(edit, own, workspace));
+      own.commit();
+    } finally {
+      own.rollBack();
+    }
   }
 
   /**
@@ -45,8 +89,11 @@ record Editor(Library library, Context context) {
     return !edit.hasWork();
   }
 
-  /** Takes back the first part of a statement that has failed or was cancelled. */
+  /** Takes back the first part of a failed statement, if the rollback won't. */
   void undo(RuntimeException failure, Consumer<Edit> step) {
+    if (mode != Mode.AT_ONCE) {
+      return;
+    }
     try {
       Draft.apply(context.store(), IndexFormulas::bind, () -> {}, draft -> edit(draft, step));
     } catch (SqlException e) {
@@ -58,20 +105,61 @@ record Editor(Library library, Context context) {
     }
   }
 
+  /** The same for a statement that has written rows, and so may have closed their table. */
+  void undoFilled(RuntimeException failure, Consumer<Edit> step) {
+    if (mode == Mode.AT_ONCE) {
+      context.transaction().rollBack();
+      undo(failure, step);
+    }
+  }
+
   private Edit store(Consumer<Edit> step, Predicate<Edit> isStored) {
-    return Draft.apply(
-        context.store(),
-        IndexFormulas::bind,
-        context::checkCancelled,
+    StoreTransaction transaction = context.transaction();
+    Function<Draft, Edit> attempt =
         draft -> {
           Edit edit = edit(draft, step);
-          draft.affected().forEach(spec -> checkUnused(draft.basis(), spec));
-          draft.affected().forEach(spec -> context.locks().lockTable(spec, LockMode.ROW_EXCLUSIVE));
+          if (transaction instanceof SessionTransaction session) {
+            draft.affected().forEach(spec -> checkUnused(session, draft, spec));
+          }
           if (!isStored.test(edit)) {
             draft.discard();
           }
           return edit;
-        });
+        };
+    return mode == Mode.AT_ONCE
+        ? storeAtOnce(attempt)
+        : context.workspace().edit(this::lock, attempt);
+  }
+
+  /** A change would fail the open transactions of its tables' writers, so it waits for them. */
+  private Edit storeAtOnce(Function<Draft, Edit> attempt) {
+    int lockMark = context.locks().savepoint();
+    try {
+      return Draft.apply(
+          context.store(),
+          IndexFormulas::bind,
+          context::checkCancelled,
+          draft -> {
+            Edit edit = attempt.apply(draft);
+            List<TableSpec> tables =
+                draft.affected().stream().filter(context.workspace()::isLockable).toList();
+            if (!tables.isEmpty()) {
+              context.store().checkChange(draft.toChange(context.store()));
+              tables.forEach(this::lock);
+            }
+            return edit;
+          });
+    } finally {
+      context.locks().rollBackTo(lockMark);
+    }
+  }
+
+  private void lock(TableSpec table) {
+    switch (mode) {
+      case AT_ONCE, GENTLY -> context.locks().lockGently(table, LockMode.EXCLUSIVE);
+      case WITHOUT_WRITERS -> context.locks().lockTable(table, LockMode.EXCLUSIVE);
+      case WITHOUT_READERS -> context.locks().lockTable(table, LockMode.ACCESS_EXCLUSIVE);
+    }
   }
 
   private Edit edit(Draft draft, Consumer<Edit> step) {
@@ -80,16 +168,24 @@ record Editor(Library library, Context context) {
     return edit;
   }
 
-  /** The transaction could not commit afterwards, and a validation would wait for its locks. */
-  private void checkUnused(Schema schema, TableSpec spec) {
-    if (context.transaction() instanceof SessionTransaction transaction
-        && transaction.dependsOn(spec)) {
-      String name = schema.object(spec.name()).map(SqlObject::name).orElse(spec.name().table());
+  private void checkUnused(SessionTransaction transaction, Draft draft, TableSpec spec) {
+    if (mode == Mode.AT_ONCE && transaction.dependsOn(spec)) {
+      String name =
+          draft.basis().object(spec.name()).map(SqlObject::name).orElse(spec.name().table());
       throw SqlException.notSupported(
               "changing table \""
                   + name
                   + "\" in a transaction that has written or locked its rows")
-          .withHint("Commit first.");
+          .withHint("Commit first, or run 'isochrone upgrade finalize'.");
     }
+    draft
+        .basis()
+        .table(spec.name())
+        .filter(
+            table ->
+                !(draft.schema().relation(table.oid()).orElse(null) instanceof Table next
+                    && next.columns().equals(table.columns())
+                    && table.definition().parts().containsAll(next.definition().parts())))
+        .ifPresent(table -> transaction.checkNothingPending(table, "change"));
   }
 }

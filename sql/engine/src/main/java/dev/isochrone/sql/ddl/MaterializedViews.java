@@ -49,8 +49,7 @@ final class MaterializedViews {
     try {
       return create.hasData() ? "SELECT " + fill(editor, name, onFilled) : TAG;
     } catch (RuntimeException e) {
-      editor.context().transaction().rollBack();
-      editor.undo(e, edit -> find(edit, name).specs().forEach(edit.draft()::drop));
+      editor.undoFilled(e, edit -> find(edit, name).specs().forEach(edit.draft()::drop));
       throw e;
     }
   }
@@ -150,8 +149,7 @@ final class MaterializedViews {
       long unused = fill(editor, name, onFilled);
     } catch (RuntimeException e) {
       if (!wasPopulated) {
-        editor.context().transaction().rollBack();
-        editor.undo(e, edit -> setPopulated(edit, name, /* isPopulated= */ false));
+        editor.undoFilled(e, edit -> setPopulated(edit, name, /* isPopulated= */ false));
       }
       throw e;
     }

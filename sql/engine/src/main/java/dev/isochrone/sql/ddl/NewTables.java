@@ -54,7 +54,7 @@ final class NewTables {
     create.columns().forEach(column -> Columns.describe(edit, table, column));
     for (Constraint constraint : create.constraints()) {
       if (constraint instanceof Constraint.Check check) {
-        Constraints.addCheck(edit, edit.current(table), check);
+        Constraints.addCheck(edit, edit.current(table), check, /* isValid= */ true);
       }
     }
     keys.forEach(
@@ -63,7 +63,7 @@ final class NewTables {
                 edit, edit.current(table), each, partitionKeyColumns, options.allowsPlainKeys()));
     for (Constraint constraint : create.constraints()) {
       if (constraint instanceof Constraint.ForeignKey foreign) {
-        Constraints.addForeignKey(edit, edit.current(table), foreign);
+        Constraints.addForeignKey(edit, edit.current(table), foreign, /* isValid= */ true);
       }
     }
   }
@@ -127,7 +127,6 @@ final class NewTables {
     return edit.current(table);
   }
 
-  /** The table exists at once. Its rows belong to the session's transaction. */
   static String createAs(Editor editor, Definition.CreateTableAs create, Runnable onFilled) {
     Context session = editor.context();
     PlannedQuery query = Queries.plan(editor.library(), session, create.query(), List.of());
@@ -162,8 +161,7 @@ final class NewTables {
       onFilled.run();
       return "SELECT " + count;
     } catch (RuntimeException e) {
-      session.transaction().rollBack();
-      editor.undo(e, edit -> edit.draft().drop(edit.current(table).spec()));
+      editor.undoFilled(e, edit -> edit.draft().drop(edit.current(table).spec()));
       throw e;
     }
   }

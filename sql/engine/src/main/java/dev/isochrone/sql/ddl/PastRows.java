@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The stored rows of a table at a moment, without the erased ones. It holds nothing at any server,
@@ -49,6 +50,20 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
     }
     boolean unused = past.begin().scan(source, ScanRange.ALL, Guard.NONE).hasNext();
     return past;
+  }
+
+  /** When the table got its first new form after a moment. */
+  static Optional<HlcTimestamp> nextLoad(Store store, Table table, HlcTimestamp moment) {
+    return Stream.concat(store.keptTables().stream(), Stream.of(table.spec()))
+        .filter(form -> areFormsOfOneTable(form, table.spec()))
+        .map(form -> form.load().loadedAt())
+        .filter(at -> at.isAfter(moment))
+        .min(Comparator.naturalOrder());
+  }
+
+  boolean hasField(String field) {
+    return field.isEmpty()
+        || source.columns().stream().anyMatch(column -> column.name().equals(field));
   }
 
   /** A restored copy may share the first id of its original, but no load has made it. */

@@ -9,8 +9,8 @@ import dev.isochrone.sql.syntax.QualifiedName;
 import java.util.List;
 
 /**
- * {@code REINDEX}: builds a twin of each index while the table stays open, and then gives the
- * twin's entries to the index. The index is in force throughout.
+ * {@code REINDEX}: builds a twin of each index, and then gives the twin's entries to the index. The
+ * index is in force throughout.
  */
 final class Reindexing {
   private Reindexing() {}

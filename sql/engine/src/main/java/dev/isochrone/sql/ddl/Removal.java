@@ -275,7 +275,8 @@ final class Removal {
             .object()
             .definition()
             .withComment(column.number(), Optional.empty())
-            .withDroppedColumns(ColumnUndrop.remember(edit.store(), table, column, lostParts))
+            .withDroppedColumns(
+                ColumnUndrop.remember(edit.editor().context(), table, column, lostParts))
             .with(table.definition().without(column)));
     for (Sequence sequence : edit.schema().sequencesOf(table)) {
       if (sequence.definition().owner().orElseThrow().column() == column.number()) {

@@ -1,6 +1,8 @@
 package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.Sets;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.table.Ancestry;
 import dev.isochrone.model.table.Column;
@@ -10,6 +12,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.TableSpec.Placement;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
@@ -17,23 +20,46 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.WriteBatcher;
+import dev.isochrone.sql.workspace.Workspace;
+import dev.isochrone.sql.write.IndexWriter;
 import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowWriter;
-import dev.isochrone.sql.write.TableLoad;
+import dev.isochrone.sql.write.SessionTransaction;
+import dev.isochrone.sql.write.Violations;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the rows of a table into a successor with another layout, in one load. The table is closed
- * to writes meanwhile, and keeps its old definition until the load commits.
+ * Copies the rows of a table into a replacement with another layout, which has the same columns.
  *
- * @param conversion changes a row in place. Both tables have the same columns
+ * @param values by the positions of columns, what computes their new values from an old row
  */
-record Rewrite(Table before, Consumer<@Nullable Object[]> conversion) {
+record Rewrite(Table before, Map<Integer, Conversion> values) {
+
+  @FunctionalInterface
+  interface Conversion {
+    @Nullable Object apply(@Nullable Object[] row);
+  }
+
+  /** One pass over the rows, in which neither rewrite sees the other's values. */
+  Rewrite with(Rewrite later) {
+    Map<Integer, Conversion> both = new TreeMap<>(values);
+    both.putAll(later.values);
+    return new Rewrite(before, both);
+  }
+
   /**
    * Plans new values for a column.
    *
@@ -44,10 +70,11 @@ record Rewrite(Table before, Consumer<@Nullable Object[]> conversion) {
       Table table,
       TableDefinition definition,
       Set<String> computed,
-      Consumer<@Nullable Object[]> conversion) {
+      int position,
+      Conversion conversion) {
     layOut(edit, table, definition, table.spec().placement(), table.spec().partitionKeyColumns());
     noteComputed(edit, table, computed);
-    edit.then(new Rewrite(table, conversion));
+    edit.then(new Rewrite(table, Map.of(position, conversion)));
   }
 
   /** Plans another key or placement; see {@link Layouts#apply}. */
@@ -59,7 +86,7 @@ record Rewrite(Table before, Consumer<@Nullable Object[]> conversion) {
       int partitionKeyColumns) {
     layOut(edit, table, definition, placement, partitionKeyColumns);
     noteComputed(edit, table, Set.of());
-    edit.then(new Rewrite(table, row -> {}));
+    edit.then(new Rewrite(table, Map.of()));
   }
 
   /**
@@ -114,30 +141,49 @@ record Rewrite(Table before, Consumer<@Nullable Object[]> conversion) {
         : RowWriter.randomKey(context);
   }
 
-  void run(Edit edit) {
+  /** Runs it in a transaction whose workspace has the edit. */
+  void run(Edit edit, SessionTransaction transaction, Workspace workspace) {
     Context context = edit.context();
     Table after = edit.current(before);
     RowWriter.checkWritable(edit.schema(), after);
     RowChecks checks = RowChecks.of(edit.library(), context, after);
-    try (TableLoad load =
-        new TableLoad(
-            edit.store(), edit.draft().basis().stored(), List.of(after), context::checkCancelled)) {
-      RowBatches.forEach(
-          context,
-          before,
-          (rows, reader) -> {
-            for (@Nullable Object[] row : rows) {
-              conversion.accept(row);
-              checks.checkExisting(row, context);
-            }
-            load.insertExisting(
-                after,
-                rows.stream()
-                    .map(row -> after.codec().withKey(row, () -> hiddenKey(row, context)))
-                    .toList(),
-                context);
-          });
-      load.commit();
+    transaction.checkNothingPending(before, "rewrite");
+    transaction.close(after);
+    transaction.nextStatement();
+    Iterator<@Nullable Object[]> old =
+        new TableReader(transaction, context).scan(before, Guard.NONE);
+    workspace.clear(after);
+    RowBatches.forEach(
+        context,
+        before,
+        old,
+        batch -> {
+          List<@Nullable Object[]> rows = new ArrayList<>(batch.size());
+          for (@Nullable Object[] row : batch) {
+            @Nullable Object[] next = row.clone();
+            values.forEach((position, value) -> next[position] = value.apply(row));
+            checks.checkExisting(next, context);
+            rows.add(after.codec().withKey(next, () -> hiddenKey(row, context)));
+          }
+          insert(after, rows, transaction, context);
+        });
+  }
+
+  private static void insert(
+      Table table, List<@Nullable Object[]> rows, StoreTransaction transaction, Context context) {
+    List<Key> keys = rows.stream().map(RowCodec::keyOf).toList();
+    List<Optional<Document>> earlier = transaction.get(table.spec(), keys, Guard.LOCK);
+    Set<Key> distinct = new HashSet<>();
+    WriteBatcher batcher = new WriteBatcher(transaction, table.spec());
+    for (int i = 0; i < rows.size(); i++) {
+      if (earlier.get(i).isPresent() || !distinct.add(keys.get(i))) {
+        throw Violations.existingDuplicate(table.primary(), rows.get(i), context);
+      }
+      batcher.put(table.codec().encode(rows.get(i)));
     }
+    batcher.flush();
+    table.allIndexes().stream()
+        .filter(index -> !index.isKey())
+        .forEach(index -> new IndexWriter(index, transaction, context).fill(rows));
   }
 }

@@ -33,24 +33,25 @@ final class Truncation {
     }
     Edit after = editor.view();
     ((SessionTransaction) context.transaction())
-        .truncate(
-            after.schema(),
-            tables.stream().map(after::current).collect(ImmutableSet.toImmutableSet()));
+        .truncate(tables.stream().map(after::current).collect(ImmutableSet.toImmutableSet()));
   }
 
-  /** Locks the tables, and looks again if the schema has changed during the wait. */
+  /** Locks the tables, and looks again, because the schema may change during a wait. */
   private static List<Table> lock(Editor editor, Definition.Truncate truncate) {
     Context context = editor.context();
     while (true) {
-      long version = context.store().tables().version();
+      int lockCount = context.locks().savepoint();
       List<Table> tables = find(editor.view(), truncate);
       for (Table table : tables) {
+        if (context.workspace().definitions().isNew(table.spec())) {
+          continue;
+        }
         context
             .store()
             .admit(new NamedLock(LockName.ofTable(table.spec().id()), LockMode.ACCESS_EXCLUSIVE));
         context.locks().lockTable(table.spec(), LockMode.ACCESS_EXCLUSIVE);
       }
-      if (context.store().tables().version() == version) {
+      if (context.locks().savepoint() == lockCount) {
         return tables;
       }
     }

@@ -17,18 +17,21 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.IndexWriter;
 import dev.isochrone.sql.write.ReferenceReader;
 import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.SessionTransaction;
 import dev.isochrone.sql.write.Violations;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a new index or constraint valid while the table stays open. Writers obey the part already,
- * so it is enough to check or index the rows of one later snapshot. A failure removes the part.
+ * Makes an index or constraint valid, by checking or indexing the rows of one snapshot. If the part
+ * is committed, writers obey it, and the table stays open. Otherwise the transaction closes it.
  *
  * @param notNull the column that becomes {@code NOT NULL} in place of this check
  */
@@ -55,18 +58,36 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
           "constraint \"%s\" of relation \"%s\" is not a foreign key or check constraint",
           name, table.name());
     } else if (!part.isValid()) {
-      // The change that added the part may not have stopped all writers that don't know it.
-      editor.run(
-          edit -> {
-            edit.change(table, TableDefinition::revised);
-            if (part instanceof Part.ForeignKey key) {
-              edit.schema()
-                  .table(key.parent())
-                  .ifPresent(parent -> edit.change(parent, TableDefinition::revised));
-            }
-          });
+      fence(editor, table, part);
       new Validation(table, part, Optional.empty()).attempt(editor);
     }
+  }
+
+  /**
+   * Stops the writers that don't know a part, in case the change that added it has failed to. A
+   * transaction that has used the tables can't change them at once, so it closes them instead.
+   */
+  private static void fence(Editor editor, Table table, Part part) {
+    List<Table> tables = new ArrayList<>(List.of(table));
+    if (part instanceof Part.ForeignKey key) {
+      editor.view().schema().table(key.parent()).ifPresent(tables::add);
+    }
+    Workspace workspace = editor.context().workspace();
+    boolean isUsed =
+        editor
+            .transaction()
+            .filter(
+                open ->
+                    tables.stream()
+                        .map(Table::spec)
+                        .anyMatch(
+                            spec ->
+                                open.dependsOn(spec)
+                                    || workspace.definitions().isEdited(spec)
+                                    || workspace.overlayOf(spec).isPresent()))
+            .isPresent();
+    (isUsed ? editor : new Editor(editor.library(), editor.context()))
+        .run(edit -> tables.forEach(each -> edit.change(each, TableDefinition::revised)));
   }
 
   /** Like {@link #run}, but a failure leaves the part enforced and not valid. */
@@ -80,10 +101,11 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     Context context = view.context();
     Table current = view.current(table);
     Part stored = get(view);
+    closeIfPrivate(editor, current, current);
     if (stored instanceof Part.Check check) {
       RowExpression condition = RowChecks.bind(editor.library(), context, current, check);
-      RowBatches.forEach(
-          context,
+      forEachBatch(
+          editor,
           current,
           (rows, reader) -> {
             if (rows.stream()
@@ -94,21 +116,42 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
             }
           });
     } else if (stored instanceof Part.ForeignKey key) {
+      closeIfPrivate(editor, current, view.schema().table(key.parent()).orElseThrow(this::gone));
       ReferenceReader references =
           new ReferenceReader(
               view.schema().referencesFrom(current).stream()
                   .filter(each -> each.key().equals(key))
                   .findFirst()
                   .orElseThrow(this::gone));
-      RowBatches.forEach(
-          context, current, (rows, reader) -> references.checkExisting(rows, reader, context));
+      forEachBatch(
+          editor, current, (rows, reader) -> references.checkExisting(rows, reader, context));
     } else {
       Index index = index(view);
-      RowBatches.forEach(
-          context,
+      forEachBatch(
+          editor,
           current,
-          (rows, reader) -> fill(editor, index, Lists.transform(rows, RowCodec::keyOf)));
+          (rows, reader) ->
+              editor
+                  .transaction()
+                  .ifPresentOrElse(
+                      open -> new IndexWriter(index, open, context).fill(rows),
+                      () -> fill(editor, index, Lists.transform(rows, RowCodec::keyOf))));
     }
+  }
+
+  private static void closeIfPrivate(Editor editor, Table owner, Table read) {
+    if (editor.context().workspace().definitions().isEdited(owner.spec())) {
+      editor.transaction().orElseThrow().close(read);
+    }
+  }
+
+  private static void forEachBatch(
+      Editor editor, Table table, BiConsumer<List<@Nullable Object[]>, TableReader> action) {
+    editor
+        .transaction()
+        .ifPresentOrElse(
+            open -> RowBatches.forEach(editor.context(), open, table, action),
+            () -> RowBatches.forEach(editor.context(), table, action));
   }
 
   /**

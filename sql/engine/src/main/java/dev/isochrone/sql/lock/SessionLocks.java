@@ -1,9 +1,11 @@
 package dev.isochrone.sql.lock;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.NamedLock;
@@ -25,6 +27,8 @@ import java.util.function.Supplier;
  */
 public final class SessionLocks {
   private static final int LOCKS_MAX = 20_000;
+  private static final Duration GENTLE_WAIT_STEP = Duration.ofMillis(100);
+  private static final Duration GENTLE_WAIT_MAX = Duration.ofSeconds(1);
 
   private final StoreLocks store;
   private final Supplier<Duration> timeout;
@@ -48,6 +52,27 @@ public final class SessionLocks {
   public void lockTable(TableSpec table, LockMode mode) {
     boolean unused =
         lockForTransaction(new NamedLock(LockName.ofTable(table.id()), mode), /* waits= */ true);
+  }
+
+  /** The same, but it leaves the queue after short waits, so that later requests can pass. */
+  public void lockGently(TableSpec table, LockMode mode) {
+    NamedLock lock = new NamedLock(LockName.ofTable(table.id()), mode);
+    Duration waited = Duration.ZERO;
+    for (int attempt = 1; !isHeld(lock); attempt++) {
+      Duration wait = Comparators.min(GENTLE_WAIT_STEP.multipliedBy(attempt), GENTLE_WAIT_MAX);
+      waited = waited.plus(wait);
+      try {
+        boolean unused =
+            store.acquire(lock, new StoreLocks.Patience(/* waits= */ true, wait), checkCancelled);
+        ofTransaction.add(lock);
+        inOrder.add(lock);
+      } catch (SqlException e) {
+        if (e.state() != SqlState.LOCK_NOT_AVAILABLE
+            || (!timeout.get().isZero() && waited.compareTo(timeout.get()) >= 0)) {
+          throw e;
+        }
+      }
+    }
   }
 
   /** Returns false if it would have to wait, and may not. */

@@ -9,6 +9,7 @@ import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.workspace.Workspace;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +18,10 @@ import java.util.Optional;
 public interface Context extends Environment {
   Store store();
 
+  /** The schema with the changes of the current transaction. */
   Schema schema();
+
+  Workspace workspace();
 
   /** The current transaction, which begins with its first use. */
   StoreTransaction transaction();

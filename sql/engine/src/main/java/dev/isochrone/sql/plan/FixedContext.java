@@ -8,6 +8,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.workspace.Workspace;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -32,6 +33,11 @@ public record FixedContext(Runnable onCheck) implements Context {
   @Override
   public Memory memory() {
     return Memory.withoutFile();
+  }
+
+  @Override
+  public Workspace workspace() {
+    throw noSession();
   }
 
   @Override

@@ -20,9 +20,11 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -40,6 +42,7 @@ public final class Draft {
   private SharedMap<Integer, TableSpec> specs;
   private final Set<Integer> touched = new TreeSet<>();
   private final Set<Integer> created = new HashSet<>();
+  private final Optional<IntSupplier> ids;
   private int lastId;
   private Schema schema;
   private boolean isSchemaOutdated;
@@ -48,6 +51,16 @@ public final class Draft {
   private Schema types;
 
   public Draft(Schema basis) {
+    this(basis, Optional.empty());
+  }
+
+  /** A draft whose new tables take their ids from this source. */
+  public Draft(Schema basis, IntSupplier ids) {
+    this(basis, Optional.of(ids));
+  }
+
+  private Draft(Schema basis, Optional<IntSupplier> ids) {
+    this.ids = ids;
     this.basis = basis;
     this.schema = basis;
     this.types = basis;
@@ -65,8 +78,8 @@ public final class Draft {
       Draft draft = new Draft(Schema.of(before, binder));
       T result = edit.apply(draft);
       try {
-        if (!draft.touched.isEmpty()) {
-          store.change(draft.toChange(store.isOn(FormatFeature.REFERENCES_BY_ID)), checkCancelled);
+        if (!draft.isEmpty()) {
+          store.change(draft.toChange(store), checkCancelled);
         }
         return result;
       } catch (SqlException e) {
@@ -92,8 +105,9 @@ public final class Draft {
 
   /** An id for a new table. The store gives it another one. */
   public int newTableId() {
-    created.add(++lastId);
-    return lastId;
+    int id = ids.isPresent() ? ids.get().getAsInt() : ++lastId;
+    created.add(id);
+    return id;
   }
 
   public boolean isNew(TableSpec spec) {
@@ -162,7 +176,13 @@ public final class Draft {
     isSchemaOutdated = true;
   }
 
-  private TableChange toChange(boolean storesIds) {
+  public boolean isEmpty() {
+    return touched.isEmpty();
+  }
+
+  /** The changes, in the formats that all nodes of a store can read. */
+  public TableChange toChange(Store store) {
+    boolean storesIds = store.isOn(FormatFeature.REFERENCES_BY_ID);
     List<TableSpec> remaining =
         touched.stream()
             .map(specs::get)

@@ -7,7 +7,8 @@ import java.util.List;
 /**
  * What a table remembers of a dropped column, for an undrop.
  *
- * @param tableId the stored table whose history has the values
+ * @param tableId the stored table whose history has the values; 0 for the table that the dropping
+ *     transaction has created or replaced, whose id it did not know
  * @param at the moment before the drop
  * @param lostParts the names of the indexes and constraints that were dropped with the column
  * @param successor the number of the column that an unfinished undrop fills; 0 if none has begun

@@ -6,6 +6,7 @@ import dev.isochrone.model.SharedMemory;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.function.Routines;
+import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Memory;
@@ -18,8 +19,10 @@ import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.view.ViewFunctions;
+import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.IndexFormulas;
 import dev.isochrone.sql.write.Sequences;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -86,6 +89,16 @@ public final class Engine {
         0,
         () -> transaction,
         (notice, isWarning) -> {});
+  }
+
+  /** A workspace for transactions that take no table locks. */
+  public Workspace newWorkspace(Store store, Runnable checkCancelled) {
+    return new Workspace(
+        store,
+        () -> schemaOf(store.tables()),
+        this::newScratch,
+        new SessionLocks(StoreLocks.IGNORED, () -> Duration.ZERO, checkCancelled),
+        checkCancelled);
   }
 
   Scratch newScratch() {

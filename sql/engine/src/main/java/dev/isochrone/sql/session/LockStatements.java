@@ -78,7 +78,8 @@ final class LockStatements {
           .sorted()
           .flatMap(oid -> context.schema().relation(oid).stream())
           .forEach(used -> lockRelation(used, lock, context));
-    } else if (isPlainTable(relation)) {
+    } else if (isPlainTable(relation)
+        && !context.workspace().definitions().isNew(relation.spec())) {
       NamedLock wanted = new NamedLock(LockName.ofTable(relation.spec().id()), lock.mode());
       context.store().admit(wanted);
       if (lock.mode().excludesWriters() && !relation.spec().attributes().hasDefinition()) {

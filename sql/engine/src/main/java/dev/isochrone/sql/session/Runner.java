@@ -98,6 +98,9 @@ record Runner(
     } else if (definition instanceof Definition.Reindex reindex && reindex.isConcurrent()) {
       checkAlone("REINDEX CONCURRENTLY");
     }
+    if (Definitions.isTransactional(definition, context.store())) {
+      return Definitions.run(context.library(), context, definition, () -> {});
+    }
     long version = context.store().tables().version();
     String tag =
         Definitions.run(context.library(), context, definition, transactions::commitRowsIfAlone);

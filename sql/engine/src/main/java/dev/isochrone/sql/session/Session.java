@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import com.google.common.primitives.Longs;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.activity.SessionActivity;
+import dev.isochrone.sql.ddl.Definitions;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Memory;
@@ -276,12 +277,14 @@ public final class Session implements AutoCloseable {
     return Optional.empty();
   }
 
-  private static boolean isUndoneByRollback(Statement statement) {
+  private boolean isUndoneByRollback(Statement statement) {
     return statement instanceof Control
         ? statement instanceof Control.Set
             || statement instanceof Control.Show
             || statement instanceof Control.Execute
-        : statement instanceof Definition.Truncate || !(statement instanceof Definition);
+        : statement instanceof Definition.Truncate
+            || !(statement instanceof Definition definition)
+            || Definitions.isTransactional(definition, context.store());
   }
 
   /** Begins any step of a statement. */

@@ -18,6 +18,7 @@ import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.workspace.Workspace;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -46,6 +47,7 @@ final class SessionContext implements Context {
   private final AtomicReference<@Nullable SqlException> interruption = new AtomicReference<>();
 
   private final SessionLocks locks;
+  private final Workspace workspace;
   private final Map<LockName, LockMode> neededLocks = new LinkedHashMap<>();
   private Memory memory;
   private long sampleUses;
@@ -68,6 +70,13 @@ final class SessionContext implements Context {
       BiConsumer<SqlException, Boolean> notices) {
     this.store = store;
     this.locks = new SessionLocks(locks, settings::lockTimeout, this::checkCancelled);
+    this.workspace =
+        new Workspace(
+            store,
+            () -> engine.schemaOf(store.tables()),
+            engine::newScratch,
+            this.locks,
+            this::checkCancelled);
     this.engine = engine;
     this.settings = settings;
     this.transaction = transaction;
@@ -142,7 +151,12 @@ final class SessionContext implements Context {
 
   @Override
   public Schema schema() {
-    return engine.schemaOf(store.tables());
+    return workspace.schema();
+  }
+
+  @Override
+  public Workspace workspace() {
+    return workspace;
   }
 
   @Override
@@ -222,7 +236,11 @@ final class SessionContext implements Context {
   @Override
   public Optional<Sample> sample(Table table) {
     sampleUses++;
-    return engine.samples().of(table, store);
+    // A sample goes by the stored name, which may be another table's.
+    boolean isStored =
+        !workspace.hasAllRows(table.spec())
+            && workspace.definitions().stored(table.spec()).name().equals(table.spec().name());
+    return isStored ? engine.samples().of(table, store) : Optional.empty();
   }
 
   /** How often the session has asked for a sample. */

@@ -64,7 +64,7 @@ final class TransactionBlocks {
   private final Attempts attempts;
   private final List<Savepoint> savepoints = new ArrayList<>();
 
-  /** The tags of the DDL that has taken effect, with the mark of the last of each. */
+  /** The tags of the DDL that has taken effect at once, with the mark of the last of each. */
   private final Map<String, Long> definitions = new TreeMap<>();
 
   private State state = State.IDLE;
@@ -168,8 +168,13 @@ final class TransactionBlocks {
       Runnable check = context::checkCancelled;
       open =
           new SessionTransaction(
-              context.store(), context.store().begin(options(), check), settings::reach, check);
+              context.store(),
+              context.workspace(),
+              context.store().begin(options(), check),
+              settings::reach,
+              check);
       store = open;
+
       settings.freeze(STORE_SETTINGS);
       for (Savepoint savepoint : savepoints) {
         open.savepoint(savepoint.id());
@@ -443,7 +448,8 @@ final class TransactionBlocks {
       context.warn(
           SqlState.WARNING
               .error("the rollback does not undo %s", String.join(", ", tags))
-              .withHint("Changes of the schema take effect at once."));
+              .withHint(
+                  "Changes of the schema take effect at once until 'isochrone upgrade finalize'."));
     }
   }
 

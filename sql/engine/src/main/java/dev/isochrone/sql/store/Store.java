@@ -85,7 +85,10 @@ public interface Store {
    * Closes tables to writes, and creates empty successors with these definitions. They are given by
    * the ids of the old tables.
    */
-  StoreLoad load(StoredTables basis, Map<Integer, TableSpec> successors, Runnable checkCancelled);
+  default StoreLoad load(
+      StoredTables basis, Map<Integer, TableSpec> successors, Runnable checkCancelled) {
+    throw new UnsupportedOperationException();
+  }
 
   /** Refuses a change that the caller may not make, or that the cluster can't take. */
   default void checkChange(TableChange change) {

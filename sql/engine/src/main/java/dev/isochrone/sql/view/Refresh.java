@@ -55,7 +55,7 @@ public final class Refresh {
     checkSources(context, table);
     Optional<Progress> unused = Progress.read(transaction, view, Guard.LOCK);
     transaction.nextStatement();
-    transaction.truncate(context.schema(), Set.of(table));
+    transaction.truncate(Set.of(table));
     // The query needs a snapshot of its own, which suits the homes of its tables.
     transaction.nextStatement();
     int lineage = context.store().lineage();
@@ -116,6 +116,6 @@ public final class Refresh {
   }
 
   private void fillState(List<StoreTransaction.Row> rows) {
-    transaction.fillHidden(context.schema(), table, view.state().spec(), rows);
+    rows.forEach(row -> transaction.put(view.state().spec(), row));
   }
 }

@@ -2,13 +2,13 @@ package dev.isochrone.sql.view;
 
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.time.Duration;
 import java.util.function.Function;
@@ -30,15 +30,22 @@ public final class ViewKeeper {
   private final Library library;
   private final Contexts contexts;
   private final Store store;
+  private final Workspace workspace;
   private final Ticker ticker;
   private final Runnable checkCancelled;
   private TimeLimit nextRefresh;
 
   public ViewKeeper(
-      Library library, Contexts contexts, Store store, Ticker ticker, Runnable checkCancelled) {
+      Library library,
+      Contexts contexts,
+      Store store,
+      Workspace workspace,
+      Ticker ticker,
+      Runnable checkCancelled) {
     this.library = library;
     this.contexts = contexts;
     this.store = store;
+    this.workspace = workspace;
     this.ticker = ticker;
     this.checkCancelled = checkCancelled;
     this.nextRefresh = TimeLimit.in(REFRESH_PAUSE, ticker);
@@ -72,12 +79,7 @@ public final class ViewKeeper {
   }
 
   private <T> T inTransaction(Function<Context, T> work) {
-    StoreTransaction transaction =
-        new SessionTransaction(
-            store,
-            SessionTransaction.beginOwn(store, WriteConcern.HOME, checkCancelled),
-            () -> new SessionTransaction.Reach(/* pushesDown= */ true, /* isLocal= */ false),
-            checkCancelled);
+    StoreTransaction transaction = SessionTransaction.beginOwn(store, workspace, checkCancelled);
     Context context = contexts.of(store, transaction);
     try {
       T result = work.apply(context);

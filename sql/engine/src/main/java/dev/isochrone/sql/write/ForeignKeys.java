@@ -59,9 +59,6 @@ final class ForeignKeys {
       }
     }
     schema.referencesFrom(table).forEach(reference -> addChildren(reference, changes));
-    if (changes.stream().anyMatch(change -> change.before() != null)) {
-      writer.pending().ifPresent(PendingChecks::onRowsChanged);
-    }
   }
 
   private void addChildren(Reference reference, List<RowEdit> changes) {
@@ -122,11 +119,7 @@ final class ForeignKeys {
     if (!children.isEmpty()) {
       context.locks().lockTable(reference.parent().spec(), LockMode.ROW_SHARE);
     }
-    Optional<TableLoad> load = SessionTransaction.loadOf(context.transaction());
-    if (load.isPresent()) {
-      load.get().checkParents(reference, children, context);
-      return;
-    }
+
     ReferenceReader references = new ReferenceReader(reference);
     if (findUnchanged(reference, children.stream().filter(references::hasMixedNulls).toList())
         .isPresent()) {

@@ -18,9 +18,7 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Deferral;
-import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -87,17 +85,11 @@ final class PendingChecks {
    */
   record State(long size, ImmutableMap<Check, Long> open, ConstraintModes modes) {}
 
-  private record Savepoint(String name, State state) {}
-
   /** Each row has a tag, a key, and the values of its check's columns. */
   private record Log(Library library, Context context, Memory memory, RowSpool rows) {}
 
-  private final Deque<Savepoint> savepoints = new ArrayDeque<>();
   private State state = new State(0, ImmutableMap.of(), ConstraintModes.INITIAL);
   private @Nullable Log log;
-
-  /** The rows before this position of the log may have changed since. */
-  private long outdatedSize;
 
   ConstraintModes modes() {
     return state.modes();
@@ -128,17 +120,6 @@ final class PendingChecks {
           .add(new Object[] {tag, RowCodec.keyOf(row), RowCodec.values(row, check.columns())});
     }
     state = new State(log.rows().size(), open, state.modes());
-  }
-
-  /** Notes that rows were updated or deleted. */
-  void onRowsChanged() {
-    outdatedSize = state.size();
-  }
-
-  /** Whether a load could run the checks. It finds parents, but can't read rows again. */
-  boolean suitsLoad() {
-    return !has(check -> check.kind() != Kind.NEW_CHILD)
-        && state.open().values().stream().allMatch(first -> first >= outdatedSize);
   }
 
   /** Runs the checks that become due, as a statement of their own that repeats after conflicts. */
@@ -205,29 +186,9 @@ final class PendingChecks {
 
   void restore(State earlier) {
     state = earlier;
-    outdatedSize = Math.min(outdatedSize, earlier.size());
+
     if (log != null) {
       log.rows().truncate(earlier.size());
-    }
-  }
-
-  void savepoint(String name) {
-    savepoints.push(new Savepoint(name, state));
-  }
-
-  void rollBackTo(String name) {
-    popTo(name);
-    restore(savepoints.element().state());
-  }
-
-  void release(String name) {
-    popTo(name);
-    savepoints.pop();
-  }
-
-  private void popTo(String name) {
-    while (!savepoints.element().name().equals(name)) {
-      savepoints.pop();
     }
   }
 

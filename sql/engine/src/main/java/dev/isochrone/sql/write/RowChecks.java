@@ -53,7 +53,7 @@ public final class RowChecks {
   /**
    * Refuses a new row.
    *
-   * @param before the row that it replaces, which passed the checks of the unchanged columns
+   * @param before the row that it replaces, which passed the valid checks of the unchanged columns
    */
   void check(@Nullable Object @Nullable [] before, @Nullable Object[] row, Context context) {
     for (int i = 0; i < table.columns().size(); i++) {
@@ -63,7 +63,7 @@ public final class RowChecks {
     }
     RowEdit change = new RowEdit(before, row);
     for (Bound bound : checks) {
-      if (change.affects(bound.positions())
+      if ((change.affects(bound.positions()) || !bound.check().isValid())
           && Boolean.FALSE.equals(bound.condition().evaluate(row, context))) {
         throw Violations.check(table, bound.check(), row, context);
       }
@@ -78,7 +78,8 @@ public final class RowChecks {
       }
     }
     for (Bound bound : checks) {
-      if (Boolean.FALSE.equals(bound.condition().evaluate(row, context))) {
+      if (bound.check().isValid()
+          && Boolean.FALSE.equals(bound.condition().evaluate(row, context))) {
         throw Violations.existingRow(table, bound.check());
       }
     }

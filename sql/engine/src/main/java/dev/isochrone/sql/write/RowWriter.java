@@ -76,17 +76,7 @@ public final class RowWriter {
     Table table = writable(planned);
     for (List<@Nullable Object[]> batch : Lists.partition(keyed, BATCH_ROWS_MAX)) {
       context.checkCancelled();
-      List<RowEdit> changes = batch.stream().map(row -> new RowEdit(null, row)).toList();
-      Optional<TableLoad> load =
-          context.transaction() instanceof SessionTransaction session
-              ? session.loadFor(schema, table, batch.size())
-              : Optional.empty();
-      if (load.isPresent()) {
-        load.get().insert(table, batch, (index, row) -> Violations.duplicate(index, row, context));
-        foreignKeys.onChanges(table, changes);
-      } else {
-        apply(table, changes);
-      }
+      apply(table, batch.stream().map(row -> new RowEdit(null, row)).toList());
     }
   }
 
@@ -140,7 +130,13 @@ public final class RowWriter {
 
   /** Runs a postponed check, unless its constraint was dropped with the table at its other end. */
   void check(PendingChecks.Check check, List<@Nullable Object[]> rows) {
-    Table table = writable(check.table());
+    // A table with pending checks keeps its columns, but may have become a parent.
+    Table table =
+        writable(
+            schema
+                .table(check.table().id())
+                .filter(now -> now.columns().equals(check.table().columns()))
+                .orElse(check.table()));
     Predicate<Reference> isMeant = each -> ConstraintId.of(each).equals(check.constraint());
     switch (check.kind()) {
       case NEW_CHILD ->

@@ -8,6 +8,7 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.FunctionCall;
@@ -18,9 +19,10 @@ import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
-import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.workspace.PrivateSequences;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +66,6 @@ public final class Sequences {
 
   private final Cache<Integer, Block> blocks =
       CacheBuilder.newBuilder().maximumSize(SEQUENCES_MAX).build();
-  private volatile @Nullable Schema newest;
 
   /** Defines {@code nextval}, {@code currval}, {@code lastval} and {@code setval}. */
   public void define(Overloads o) {
@@ -87,7 +89,12 @@ public final class Sequences {
     for (int attempt = 1; ; attempt++) {
       Sequence sequence = find(context, schema(context), oid);
       try {
-        long value = take(context, sequence);
+        long value =
+            context
+                .workspace()
+                .positionsFor(sequence)
+                .map(own -> take(own, sequence))
+                .orElseGet(() -> take(context, sequence));
         context.currentValues().put(sequence.oid(), value);
         context.currentValues().put(LAST_USED, oid);
         return value;
@@ -99,6 +106,13 @@ public final class Sequences {
     }
   }
 
+  private static long take(PrivateSequences own, Sequence sequence) {
+    SequenceDefinition.Restart position = own.position(sequence);
+    long value = position.isCalled() ? after(sequence, position.value()) : position.value();
+    own.advance(sequence, value);
+    return value;
+  }
+
   private long take(Context context, Sequence sequence) {
     SequenceDefinition definition = sequence.definition().ownedBy(Optional.empty());
     Block block = blocks.asMap().computeIfAbsent(sequence.spec().id(), id -> new Block());
@@ -108,7 +122,7 @@ public final class Sequences {
     }
     try {
       if (block.left == 0 || !definition.equals(block.definition)) {
-        reserve(context, sequence, block);
+        reserve(context, stored(context, sequence), block);
         block.definition = definition;
       }
       long value = block.next;
@@ -118,6 +132,14 @@ public final class Sequences {
     } finally {
       block.lock.unlock();
     }
+  }
+
+  /** The transaction may have renamed the sequence. */
+  private static Sequence stored(Context context, Sequence sequence) {
+    TableSpec spec = context.workspace().definitions().stored(sequence.spec());
+    return new Sequence(
+        new SqlObject(spec, sequence.oid(), sequence.schema(), sequence.object().definition()),
+        sequence.definition());
   }
 
   /** The reservation must reach the heirs, or a failover would repeat its values. */
@@ -233,7 +255,7 @@ public final class Sequences {
         isAscending ? definition.max() : definition.min());
   }
 
-  private long current(Context context, long oid) {
+  private static long current(Context context, long oid) {
     Sequence sequence = find(context, schema(context), oid);
     Long value = context.currentValues().get(sequence.oid());
     if (value == null) {
@@ -243,7 +265,7 @@ public final class Sequences {
     return value;
   }
 
-  private long last(Context context) {
+  private static long last(Context context) {
     Long oid = context.currentValues().get(LAST_USED);
     if (oid == null || schema(context).relation(oid.intValue()).isEmpty()) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
@@ -254,10 +276,7 @@ public final class Sequences {
 
   private static long set(Context context, long oid, long value, boolean isCalled) {
     checkWritable(context, "setval()");
-    Draft.apply(
-        context.store(),
-        IndexFormulas::bind,
-        context::checkCancelled,
+    Function<Draft, Sequence> edit =
         draft -> {
           Sequence sequence = find(context, draft.schema(), oid);
           SequenceDefinition definition = sequence.definition();
@@ -268,7 +287,12 @@ public final class Sequences {
           }
           draft.put(sequence.object(), definition.restartedAt(value, isCalled));
           return sequence;
-        });
+        };
+    if (context.workspace().definitions().isEdited(find(context, schema(context), oid).spec())) {
+      context.workspace().edit(table -> {}, edit);
+    } else {
+      Draft.apply(context.store(), IndexFormulas::bind, context::checkCancelled, edit);
+    }
     if (isCalled) {
       context.currentValues().put((int) oid, value);
     }
@@ -276,15 +300,8 @@ public final class Sequences {
   }
 
   /** The schema of a statement lacks a {@code setval} that has happened since it began. */
-  private Schema schema(Context context) {
-    StoredTables tables = context.store().tables();
-    Schema schema =
-        context.schema().stored().version() == tables.version() ? context.schema() : newest;
-    if (schema == null || schema.stored().version() != tables.version()) {
-      schema = Schema.of(tables);
-      newest = schema;
-    }
-    return schema;
+  private static Schema schema(Context context) {
+    return context.workspace().schema();
   }
 
   private static Sequence find(Context context, Schema schema, long oid) {

@@ -5,10 +5,12 @@ import static dev.isochrone.model.request.TransactionLimits.ROWS_BEFORE_LOAD_MAX
 import static dev.isochrone.model.request.TransactionLimits.TRUNCATED_ROWS_MAX;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
@@ -16,49 +18,46 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.LockedRow;
+import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
+import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.workspace.Overlay;
+import dev.isochrone.sql.workspace.Workspace;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.HashMap;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transaction of a session. It adds {@code TRUNCATE} and {@link PendingChecks}, and lifts the
- * limit of size for transactions that only fill empty tables.
+ * The transaction of a session. It sends each read and write either to a transaction of the store
+ * or to the {@link Workspace}, and adds {@link PendingChecks}.
  *
- * <table>
- *   <caption>States</caption>
- *   <tr><th>ordinary<td>Everything goes to a transaction of the store. TRUNCATE deletes the rows.
- *   <tr><th>loading<td>Entered instead of passing the limit, if every table that was written or locked
- *       was truncated or is empty. The rows so far move to a {@link TableLoad}, which the commit
- *       commits. The transaction can then only insert into those tables, and read others.
- * </table>
+ * <p>A table moves to the workspace when it is closed: by DDL that needs all its rows, by a write
+ * after its definition has changed, or instead of passing the {@link TransactionLimits}.
  */
 public final class SessionTransaction implements StoreTransaction {
-
-  private static final int COPIED_ROWS_MAX = 5_000;
-
   /**
    * What the session's settings allow.
    *
@@ -66,37 +65,45 @@ public final class SessionTransaction implements StoreTransaction {
    */
   public record Reach(boolean pushesDown, boolean isLocal) {}
 
+  private record Savepoint(String name, Workspace.Mark workspace, PendingChecks.State checks) {}
+
   private final Store store;
-  private final Runnable checkCancelled;
+  private final Workspace workspace;
   private final StoreTransaction inner;
   private final Supplier<Reach> reach;
+  private final Runnable checkCancelled;
   private final PendingChecks checks = new PendingChecks();
-  private @Nullable TableLoad load;
+  private final Deque<Savepoint> savepoints = new ArrayDeque<>();
 
   /** The ids of the tables that were written or locked. */
   private final Set<Integer> held = new HashSet<>();
 
+  /** The ids of the tables that were read with a guard, or in a validated snapshot. */
   private final Set<Integer> validated = new HashSet<>();
+
+  /** The ids of the tables that were read with a guard. */
+  private final Set<Integer> guarded = new HashSet<>();
+
   private final Set<Integer> truncated = new HashSet<>();
 
-  /** Whether the load has rows. Until then, its tables can be read. */
-  private boolean isFilled;
+  /** Reads without a guard don't see the private rows after this mark. */
+  private OptionalLong hidden = OptionalLong.empty();
 
-  /** A load could not read the hidden rows, so none begins meanwhile. */
-  private boolean isHiding;
+  /** Whether the statement's snapshot may be older than the closing of a table. */
+  private boolean hasJustClosed;
 
-  private boolean hasTriedLoad;
-  private long rows;
-  private long bytes;
-  private long rowsBeforeAttempt;
-  private long bytesBeforeAttempt;
-  private PendingChecks.State checksBeforeAttempt = checks.state();
+  private @Nullable Savepoint beforeAttempt;
 
   public SessionTransaction(
-      Store store, StoreTransaction inner, Supplier<Reach> reach, Runnable checkCancelled) {
-    this.reach = reach;
+      Store store,
+      Workspace workspace,
+      StoreTransaction inner,
+      Supplier<Reach> reach,
+      Runnable checkCancelled) {
     this.store = store;
+    this.workspace = workspace;
     this.inner = inner;
+    this.reach = reach;
     this.checkCancelled = checkCancelled;
   }
 
@@ -115,10 +122,15 @@ public final class SessionTransaction implements StoreTransaction {
     return transaction;
   }
 
-  static Optional<TableLoad> loadOf(StoreTransaction transaction) {
-    return transaction instanceof SessionTransaction session
-        ? Optional.ofNullable(session.load)
-        : Optional.empty();
+  /** The same with an empty workspace. */
+  public static SessionTransaction beginOwn(
+      Store store, Workspace workspace, Runnable checkCancelled) {
+    return new SessionTransaction(
+        store,
+        workspace,
+        beginOwn(store, WriteConcern.HOME, checkCancelled),
+        () -> new Reach(/* pushesDown= */ true, /* isLocal= */ false),
+        checkCancelled);
   }
 
   /** Empty outside a session, where no check can wait. */
@@ -128,9 +140,9 @@ public final class SessionTransaction implements StoreTransaction {
         : Optional.empty();
   }
 
-  /** Whether a change of this table's definition would keep the transaction from committing. */
+  /** Whether another's change of this table would keep the transaction from committing. */
   public boolean dependsOn(TableSpec table) {
-    return held.contains(table.id()) || validated.contains(table.id());
+    return hasHeld(table) || guarded.contains(table.id());
   }
 
   /** Whether it has written or locked rows of a table. */
@@ -138,265 +150,235 @@ public final class SessionTransaction implements StoreTransaction {
     return held.contains(table.id());
   }
 
+  /** Refuses a statement that would invalidate the deferred checks of a table's rows. */
+  public void checkNothingPending(Table table, String verb) {
+    if (checks.has(check -> check.table().oid() == table.oid())) {
+      throw SqlState.OBJECT_IN_USE
+          .error(
+              "cannot %s \"%s\" because it has pending checks of constraints", verb, table.name())
+          .withHint("Run SET CONSTRAINTS ALL IMMEDIATE first.");
+    }
+  }
+
+  /** Keeps others from writing a table. The snapshots of later statements have all its rows. */
+  public void close(Table table) {
+    if (workspace.close(table)) {
+      hasJustClosed = !isValidated();
+      if (isValidated()) {
+        inner.validate();
+      }
+    }
+  }
+
   /** Removes all rows of these tables. No other table may refer to them. */
-  public void truncate(Schema schema, Set<Table> tables) {
-    if (load != null) {
-      throw refusal("a further TRUNCATE");
-    }
-    for (Table table : tables) {
-      if (checks.has(check -> check.table().oid() == table.oid())) {
-        throw SqlState.OBJECT_IN_USE
-            .error(
-                "cannot TRUNCATE \"%s\" because it has pending checks of constraints", table.name())
-            .withHint("Run SET CONSTRAINTS ALL IMMEDIATE first.");
-      }
-    }
+  public void truncate(Set<Table> tables) {
+    tables.forEach(table -> checkNothingPending(table, "TRUNCATE"));
     List<TableSpec> specs = tables.stream().flatMap(table -> table.specs().stream()).toList();
-    boolean canDelete = specs.stream().allMatch(spec -> spec.attributes().isTransactional());
-    if (!canDelete || hasMoreRowsThan(specs, TRUNCATED_ROWS_MAX)) {
-      load = beginLoad(schema, tables);
-      if (load != null) {
-        return;
-      } else if (!canDelete) {
-        throw SqlException.notSupported(
-            "TRUNCATE of a table that is not transactional after other writes");
+    if (specs.stream().allMatch(spec -> spec.attributes().isTransactional() && isOrdinary(spec))
+        && !hasMoreRowsThan(specs, TRUNCATED_ROWS_MAX)) {
+      for (TableSpec spec : specs) {
+        Lists.newArrayList(Iterators.transform(scan(spec, ScanRange.ALL, Guard.VALIDATE), Row::key))
+            .forEach(key -> delete(spec, key));
+        truncated.add(spec.id());
       }
+    } else {
+      tables.forEach(this::close);
+      tables.forEach(workspace::clear);
     }
-    for (TableSpec spec : specs) {
-      List<Key> keys =
-          Lists.newArrayList(
-              Iterators.transform(scan(spec, ScanRange.ALL, Guard.VALIDATE), Row::key));
-      keys.forEach(key -> delete(spec, key));
-      rows += keys.size();
-      held.add(spec.id());
-      truncated.add(spec.id());
-    }
+    specs.forEach(spec -> held.add(spec.id()));
   }
 
   private boolean hasMoreRowsThan(List<TableSpec> specs, int count) {
     Iterator<Row> all =
         Iterators.concat(
-            Iterators.transform(
-                specs.iterator(), spec -> inner.scan(spec, ScanRange.ALL, Guard.NONE)));
+            Iterators.transform(specs.iterator(), spec -> scan(spec, ScanRange.ALL, Guard.NONE)));
     return Iterators.advance(all, count + 1) > count;
   }
 
   /**
-   * Returns the load that takes so many new rows of a table, if they don't go to the transaction.
+   * Lifts the limits for a table and its indexes. An empty table is replaced instead of patched, so
+   * its rows are written only once. During an upgrade, other tables keep their limits.
    */
-  Optional<TableLoad> loadFor(Schema schema, Table table, int count) {
-    long rowsAfter = rows + (long) count * table.specs().size();
-    if (!hasTriedLoad
-        && !isHiding
-        && (rowsAfter > ROWS_BEFORE_LOAD_MAX
-            || bytes / Math.max(1, rows) * rowsAfter > BYTES_BEFORE_LOAD_MAX)) {
-      held.add(table.spec().id());
-      // Without a load, the store refuses the transaction when it reaches the limit.
-      hasTriedLoad = true;
-      load = load == null ? beginLoad(schema, Set.of()) : load;
+  public void enlarge(TableSpec spec) {
+    if (!spec.attributes().isTransactional() || workspace.overlayOf(spec).isPresent()) {
+      return;
     }
-    if (load != null && !load.has(table.spec())) {
-      throw refusal("writing table \"" + table.name() + "\"");
-    }
-    isFilled |= load != null;
-    return Optional.ofNullable(load);
-  }
-
-  /** Adds rows to a hidden table of a table that was truncated. */
-  public void fillHidden(Schema schema, Table table, TableSpec hidden, List<Row> added) {
-    loadFor(schema, table, added.size())
-        .ifPresentOrElse(
-            open -> open.copy(hidden.id(), added), () -> added.forEach(row -> put(hidden, row)));
-  }
-
-  /** Moves the rows so far into a load; null if its commit would not be that of the transaction. */
-  private @Nullable TableLoad beginLoad(Schema schema, Set<Table> emptied) {
-    List<Table> kept =
-        schema.tables().stream()
-            .filter(table -> held.contains(table.spec().id()) && !emptied.contains(table))
-            .toList();
-    Set<Table> all = Sets.union(emptied, new LinkedHashSet<>(kept));
-    Set<Integer> ids =
-        all.stream()
-            .flatMap(table -> table.specs().stream())
-            .map(TableSpec::id)
-            .collect(Collectors.toSet());
-    boolean hasOutsideParent =
-        kept.stream()
-            .flatMap(table -> schema.referencesFrom(table).stream())
-            .anyMatch(each -> !all.contains(each.parent()));
-    if (!ids.containsAll(held) || hasOutsideParent || !checks.suitsLoad() || !areEmpty(kept)) {
-      return null;
-    }
-    Map<Integer, List<Row>> written = new HashMap<>();
-    kept.stream()
-        .flatMap(table -> table.specs().stream())
-        .forEach(
-            spec ->
-                written.put(
-                    spec.id(), Lists.newArrayList(inner.scan(spec, ScanRange.ALL, Guard.NONE))));
-    TableLoad begun = new TableLoad(store, schema.stored(), all, checkCancelled);
-    fill(begun, kept, written);
-    held.addAll(ids);
-    return begun;
-  }
-
-  private void fill(TableLoad begun, List<Table> kept, Map<Integer, List<Row>> written) {
-    try {
-      if (!areEmpty(kept)) {
-        throw SqlState.SERIALIZATION_FAILURE.error(
-            "another transaction has added rows to a table that this one fills");
+    Table table = ownerOf(spec);
+    if (store.isOn(FormatFeature.STAGED_COMMITS) || isReplaceable(table)) {
+      store.admit(new NamedLock(LockName.ofTable(table.spec().id()), LockMode.EXCLUSIVE));
+      close(table);
+      if (isReplaceable(table)) {
+        workspace.clear(table);
+        table.specs().forEach(each -> write(each, inner.written(stored(each))));
       }
-      written.forEach(
-          (id, all) -> Lists.partition(all, COPIED_ROWS_MAX).forEach(part -> begun.copy(id, part)));
-      isFilled = written.values().stream().anyMatch(all -> !all.isEmpty());
-
-    } catch (RuntimeException e) {
-      begun.close();
-      inner.rollBack();
-      throw e;
     }
   }
 
-  /** Whether the tables have no rows but those of this transaction. */
-  private boolean areEmpty(List<Table> tables) {
+  private Table ownerOf(TableSpec spec) {
+    return workspace
+        .schema()
+        .table(spec.attributes().links().owner().orElse(spec.name()))
+        .filter(table -> table.specs().stream().anyMatch(each -> each.id() == spec.id()))
+        .orElseThrow(
+            () ->
+                SqlState.SERIALIZATION_FAILURE.error(
+                    "table %s has changed meanwhile", spec.visibleName()));
+  }
+
+  /** Whether the table has no rows but those of this transaction, and none of them is hidden. */
+  private boolean isReplaceable(Table table) {
     StoreTransaction other = beginOwn(store, WriteConcern.HOME, checkCancelled);
     try {
-      return tables.stream()
-          .map(Table::spec)
-          .allMatch(
-              spec ->
-                  truncated.contains(spec.id())
-                      || !other.scan(spec, ScanRange.ALL, Guard.NONE).hasNext());
+      return hidden.isEmpty()
+          && table.specs().stream()
+              .allMatch(
+                  spec ->
+                      truncated.contains(spec.id())
+                          || !other.scan(stored(spec), ScanRange.ALL, Guard.VALIDATE).hasNext());
     } finally {
       other.rollBack();
     }
   }
 
-  static SqlException refusal(String what) {
-    return SqlException.notSupported(what + " in a transaction that has become a load")
-        .withDetail(
-            "A transaction becomes a load when it truncates a large table, or fills an empty one with many rows.")
-        .withHint("Commit first.");
+  /** Whether the store's transaction has the table as this one sees it. */
+  private boolean isOrdinary(TableSpec table) {
+    return workspace.overlayOf(table).isEmpty() && !workspace.definitions().isEdited(table);
   }
 
-  /** Whether the table is known to be empty, because the load replaces it and has no rows yet. */
-  private boolean onRead(TableSpec table, Guard guard) {
-    if (load == null) {
-      if (guard != Guard.NONE) {
-        (guard == Guard.LOCK ? held : validated).add(table.id());
-      }
-      return false;
-    } else if (guard != Guard.NONE) {
-      throw refusal("locking rows");
-    } else if (isFilled && load.has(table)) {
-      throw refusal("reading the new rows");
+  private TableSpec stored(TableSpec table) {
+    return workspace.definitions().stored(table);
+  }
+
+  /** Prepares a read or write of some rows or ranges. Empty if it goes to the store alone. */
+  private Optional<Overlay> route(TableSpec table, List<ScanRange> ranges, Guard guard) {
+    checkLocal(table, ranges);
+    if (guard != Guard.NONE) {
+      (guard == Guard.LOCK ? held : guarded).add(table.id());
     }
-    return load.has(table);
+    if ((guard != Guard.NONE || isValidated()) && table.attributes().isTransactional()) {
+      validated.add(table.id());
+      // Written tables go first, which leaves room for the parents of their rows.
+      long rowsMax = hasHeld(table) ? ROWS_BEFORE_LOAD_MAX : TransactionLimits.ROWS_MAX;
+      if (!held.isEmpty() && inner.size().rows() + ranges.size() > rowsMax) {
+        enlarge(table);
+      }
+    }
+    return workspace.overlayOf(table);
+  }
+
+  /** The guard for the stored rows below an overlay. */
+  private Guard below(Guard guard) {
+    return guard == Guard.NONE && (hidden.isPresent() || !isValidated()) ? guard : Guard.CLOSED;
+  }
+
+  private long markFor(Guard guard) {
+    return guard == Guard.NONE && hidden.isPresent() ? hidden.getAsLong() : workspace.markRows();
   }
 
   @Override
   public List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard) {
-    checkLocal(table, Lists.transform(keys, ScanRange::of));
-    rows += guard == Guard.VALIDATE || guard == Guard.PRESENCE ? keys.size() : 0;
-    return onRead(table, guard)
-        ? Collections.nCopies(keys.size(), Optional.empty())
-        : inner.get(table, keys, guard);
+    return route(table, Lists.transform(keys, ScanRange::of), guard)
+        .map(
+            overlay ->
+                overlay.get(
+                    keys, markFor(guard), rest -> inner.get(stored(table), rest, below(guard))))
+        .orElseGet(() -> inner.get(stored(table), keys, guard));
   }
 
   @Override
   public List<LockedRow> lock(
       TableSpec table, List<Key> keys, RowLockMode mode, LockWait onLocked) {
-    checkLocal(table, Lists.transform(keys, ScanRange::of));
-    boolean unused = onRead(table, Guard.LOCK);
-    return inner.lock(table, keys, mode, onLocked);
+    if (route(table, Lists.transform(keys, ScanRange::of), Guard.LOCK).isEmpty()) {
+      return inner.lock(stored(table), keys, mode, onLocked);
+    }
+    return get(table, keys, Guard.LOCK).stream()
+        .map(row -> new LockedRow(row, /* isNew= */ false, /* isSkipped= */ false, hasJustClosed))
+        .toList();
   }
 
   @Override
   public boolean canUnlock(TableSpec table) {
-    return inner.canUnlock(table);
+    return workspace.overlayOf(table).isEmpty() && inner.canUnlock(table);
   }
 
   @Override
   public void unlock(TableSpec table, List<Key> keys) {
-    inner.unlock(table, keys);
-  }
-
-  @Override
-  public void setLockTimeout(Duration timeout) {
-    inner.setLockTimeout(timeout);
+    if (canUnlock(table)) {
+      inner.unlock(stored(table), keys);
+    }
   }
 
   @Override
   public void onKeysChanged(TableSpec table, List<Key> former) {
-    inner.onKeysChanged(table, former);
+    if (isOrdinary(table)) {
+      inner.onKeysChanged(table, former);
+    }
   }
 
   @Override
   public Guard searchChildren(
       TableSpec table, List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans) {
-    return inner.searchChildren(table, parents, children, hasOrphans);
-  }
-
-  /** Frees the locks after a savepoint when a statement has failed. A load keeps them. */
-  public void abortTo(String savepoint) {
-    if (load == null && isOpen()) {
-      rollBackTo(savepoint);
-    }
+    return isOrdinary(table) && isOrdinary(children)
+        ? inner.searchChildren(table, parents, children, hasOrphans)
+        : Guard.VALIDATE;
   }
 
   @Override
   public Iterator<Row> scan(TableSpec table, ScanRange range, Guard guard) {
-    checkLocal(table, List.of(range));
-    return onRead(table, guard) ? Collections.emptyIterator() : inner.scan(table, range, guard);
+    return scan(table, List.of(range), guard, taken -> inner.scan(stored(table), range, taken));
   }
 
   @Override
   public Iterator<Row> scan(TableSpec table, List<ScanRange> ranges, Guard guard) {
-    checkLocal(table, ranges);
-    return onRead(table, guard) ? Collections.emptyIterator() : inner.scan(table, ranges, guard);
+    return scan(table, ranges, guard, taken -> inner.scan(stored(table), ranges, taken));
   }
 
-  @Override
-  public boolean canScanInOrder(TableSpec table) {
-    return inner.canScanInOrder(table);
+  private Iterator<Row> scan(
+      TableSpec table, List<ScanRange> ranges, Guard guard, Function<Guard, Iterator<Row>> stored) {
+    return route(table, ranges, guard)
+        .map(overlay -> overlay.scan(ranges, markFor(guard), () -> stored.apply(below(guard))))
+        .orElseGet(() -> stored.apply(guard));
   }
 
   @Override
   public Iterator<Row> scanInOrder(
       TableSpec table, List<ScanRange> ranges, Order order, Guard guard) {
-    checkLocal(table, ranges);
-    return onRead(table, guard)
-        ? Collections.emptyIterator()
-        : inner.scanInOrder(table, ranges, order, guard);
+    return route(table, ranges, guard)
+        .map(
+            overlay ->
+                overlay.scanInOrder(
+                    ranges,
+                    order,
+                    markFor(guard),
+                    () -> inner.scanInOrder(stored(table), ranges, order, below(guard))))
+        .orElseGet(() -> inner.scanInOrder(stored(table), ranges, order, guard));
   }
 
   @Override
   public void announce(Map<TableSpec, List<ScanRange>> reads) {
     reads.forEach(this::checkLocal);
-    inner.announce(reads);
-  }
-
-  @Override
-  public boolean pinSnapshot(Supplier<Set<Region>> homes) {
-    return inner.pinSnapshot(homes);
-  }
-
-  @Override
-  public void pinAll(boolean isLocal) {
-    inner.pinAll(isLocal);
+    inner.announce(
+        reads.entrySet().stream()
+            .filter(read -> !workspace.hasAllRows(read.getKey()))
+            .collect(
+                ImmutableMap.toImmutableMap(read -> stored(read.getKey()), Map.Entry::getValue)));
   }
 
   @Override
   public boolean canCompute(TableSpec table) {
     return reach.get().pushesDown()
-        && (load == null || !load.has(table))
+        && isOrdinary(table)
+        && stored(table).equals(table)
         && inner.canCompute(table);
   }
 
   @Override
   public Computation.Pages compute(Computation computation) {
     checkLocal(computation.table(), computation.ranges());
+    if (isValidated()) {
+      validated.add(computation.table().id());
+      computation.colocated().forEach(table -> validated.add(table.id()));
+    }
     return inner.compute(computation);
   }
 
@@ -419,6 +401,155 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   @Override
+  public void write(TableSpec table, List<Write> writes) {
+    // The store would refuse documents with columns that it does not know yet.
+    if (workspace.definitions().isEdited(table) && workspace.overlayOf(table).isEmpty()) {
+      close(ownerOf(table));
+    } else if (inner.size().bytes() + writes.stream().mapToLong(Write::estimateBytes).sum()
+        > BYTES_BEFORE_LOAD_MAX) {
+      enlarge(table);
+    }
+    route(table, Lists.transform(writes, write -> ScanRange.of(write.key())), Guard.LOCK)
+        .ifPresentOrElse(
+            overlay -> overlay.rows().write(writes), () -> inner.write(stored(table), writes));
+  }
+
+  @Override
+  public <T> T hideWrites(Supplier<T> work) {
+    OptionalLong outer = hidden;
+    hidden = OptionalLong.of(workspace.markRows());
+    try {
+      return inner.hideWrites(work);
+    } finally {
+      hidden = outer;
+    }
+  }
+
+  @Override
+  public boolean isHidden(TableSpec table, Key key) {
+    return hidden.isPresent()
+        && (workspace
+                .overlayOf(table)
+                .filter(overlay -> overlay.rows().isWrittenSince(key, hidden.getAsLong()))
+                .isPresent()
+            || (!workspace.hasAllRows(table) && inner.isHidden(stored(table), key)));
+  }
+
+  @Override
+  public void nextStatement() {
+    hasJustClosed = false;
+    inner.nextStatement();
+  }
+
+  @Override
+  public void beginAttempts() {
+    beforeAttempt = new Savepoint("", workspace.mark(), checks.state());
+    inner.beginAttempts();
+  }
+
+  @Override
+  public boolean undoAttempt() {
+    if (beforeAttempt == null || !inner.undoAttempt()) {
+      return false;
+    }
+    workspace.undo(beforeAttempt.workspace());
+    checks.restore(beforeAttempt.checks());
+    return true;
+  }
+
+  @Override
+  public void savepoint(String name) {
+    inner.savepoint(name);
+    savepoints.push(new Savepoint(name, workspace.mark(), checks.state()));
+  }
+
+  @Override
+  public void rollBackTo(String name) {
+    inner.rollBackTo(name);
+    Savepoint savepoint = popTo(name);
+    checks.restore(savepoint.checks());
+    truncated.clear(); // The rows may be back.
+    workspace.rollBackTo(savepoint.workspace());
+  }
+
+  /** Frees the locks and tables after a savepoint when a statement has failed. */
+  public void abortTo(String savepoint) {
+    try {
+      if (isOpen()) {
+        rollBackTo(savepoint);
+      } else {
+        rollBack();
+      }
+    } catch (SqlException e) {
+      rollBack();
+    }
+  }
+
+  @Override
+  public void release(String name) {
+    inner.release(name);
+    savepoints.remove(popTo(name));
+  }
+
+  private Savepoint popTo(String name) {
+    while (!savepoints.element().name().equals(name)) {
+      savepoints.pop();
+    }
+    return savepoints.element();
+  }
+
+  @Override
+  public void commit() {
+    try {
+      checks.setModes(ConstraintModes.all(/* isDeferred= */ false));
+      if (!workspace.needsStages()) {
+        inner.commit();
+        return;
+      } else if (!store.isOn(FormatFeature.STAGED_COMMITS)) {
+        store.tables().all().stream().filter(this::hasHeld).forEach(this::enlarge);
+      }
+      workspace.commit(inner, validated);
+    } finally {
+      rollBack();
+    }
+  }
+
+  @Override
+  public void rollBack() {
+    checks.close();
+    try {
+      workspace.end();
+    } finally {
+      inner.rollBack();
+    }
+  }
+
+  @Override
+  public void endAttempts() {
+    inner.endAttempts();
+  }
+
+  @Override
+  public void setLockTimeout(Duration timeout) {
+    inner.setLockTimeout(timeout);
+  }
+
+  @Override
+  public boolean canScanInOrder(TableSpec table) {
+    return inner.canScanInOrder(table);
+  }
+
+  @Override
+  public boolean pinSnapshot(Supplier<Set<Region>> homes) {
+    return inner.pinSnapshot(homes);
+  }
+
+  @Override
+  public void pinAll(boolean isLocal) {
+    inner.pinAll(isLocal);
+  }
+
+  @Override
   public boolean isValidated() {
     return inner.isValidated();
   }
@@ -434,127 +565,32 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   @Override
-  public void write(TableSpec table, List<Write> writes) {
-    checkLocal(table, Lists.transform(writes, write -> ScanRange.of(write.key())));
-    if (load != null) {
-      throw refusal("UPDATE or DELETE");
-    }
-    held.add(table.id());
-    rows += writes.size();
-    inner.write(table, writes);
-    bytes += writes.stream().mapToLong(Write::estimateBytes).sum();
-  }
-
-  @Override
-  public void savepoint(String name) {
-    if (load == null) {
-      inner.savepoint(name);
-      checks.savepoint(name);
-    }
-  }
-
-  @Override
-  public void rollBackTo(String savepoint) {
-    if (load != null) {
-      rollBack();
-      throw refusal("ROLLBACK TO SAVEPOINT");
-    }
-    inner.rollBackTo(savepoint);
-    checks.rollBackTo(savepoint);
-    truncated.clear(); // The rows may be back.
-  }
-
-  @Override
-  public void release(String savepoint) {
-    if (load == null) {
-      inner.release(savepoint);
-      checks.release(savepoint);
-    }
-  }
-
-  @Override
-  public void commit() {
-    checks.setModes(ConstraintModes.all(/* isDeferred= */ false));
-    checks.close();
-    if (load == null) {
-      inner.commit();
-      return;
-    }
-    try {
-
-      load.commit();
-    } finally {
-      rollBack();
-    }
-  }
-
-  @Override
-  public void rollBack() {
-    checks.close();
-    inner.rollBack();
-    if (load != null) {
-      load.close();
-    }
-  }
-
-  @Override
-  public void nextStatement() {
-    inner.nextStatement();
-  }
-
-  @Override
-  public <T> T hideWrites(Supplier<T> work) {
-    boolean wasHiding = isHiding;
-    isHiding = true;
-    try {
-      return inner.hideWrites(work);
-    } finally {
-      isHiding = wasHiding;
-    }
-  }
-
-  @Override
-  public boolean isHidden(TableSpec table, Key key) {
-    return inner.isHidden(table, key);
-  }
-
-  @Override
-  public void beginAttempts() {
-    rowsBeforeAttempt = rows;
-    bytesBeforeAttempt = bytes;
-    checksBeforeAttempt = checks.state();
-    inner.beginAttempts();
-  }
-
-  @Override
-  public boolean undoAttempt() {
-    if (load != null || !inner.undoAttempt()) {
-      return false;
-    }
-    rows = rowsBeforeAttempt;
-    bytes = bytesBeforeAttempt;
-    checks.restore(checksBeforeAttempt);
-    hasTriedLoad = false;
-    return true;
-  }
-
-  @Override
-  public void endAttempts() {
-    inner.endAttempts();
-  }
-
-  @Override
   public boolean isStrong() {
     return inner.isStrong();
   }
 
   @Override
   public boolean isOpen() {
-    return load == null ? inner.isOpen() : load.isOpen();
+    return inner.isOpen();
   }
 
   @Override
   public int roundTrips() {
     return inner.roundTrips();
+  }
+
+  @Override
+  public Size size() {
+    return inner.size();
+  }
+
+  @Override
+  public List<Write> written(TableSpec table) {
+    return inner.written(table);
+  }
+
+  @Override
+  public void validate() {
+    inner.validate();
   }
 }

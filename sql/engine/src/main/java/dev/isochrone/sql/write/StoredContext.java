@@ -17,6 +17,7 @@ import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Types;
+import dev.isochrone.sql.workspace.Workspace;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
@@ -83,6 +84,11 @@ public class StoredContext implements Context {
         .filter(relation -> regTypeOid == Types.REGCLASS.oid())
         .map(relation -> SqlObject.textOf(relation.schema(), relation.name()))
         .orElseGet(() -> session.nameOf(regTypeOid, oid));
+  }
+
+  @Override
+  public Workspace workspace() {
+    return session.workspace();
   }
 
   @Override

@@ -71,7 +71,7 @@ public final class Violations {
         .withDetail(key(index, row, environment) + " already exists.");
   }
 
-  static SqlException existingDuplicate(
+  public static SqlException existingDuplicate(
       Index index, @Nullable Object[] row, Environment environment) {
     return in(
             index.table(),

@@ -126,7 +126,7 @@ class DefinitionsTest {
           }
         });
 
-    assertThat(session.stateOf("CREATE INDEX ON t (a)")).isEqualTo("57014");
+    assertThat(session.stateOf("CREATE INDEX CONCURRENTLY ON t (a)")).isEqualTo("57014");
     assertThat(seen).containsOnly("f");
     assertThat(store.tables().all()).hasSize(1);
   }
@@ -137,8 +137,46 @@ class DefinitionsTest {
     TestSession other = new TestSession(store, engine);
     store.interleave(() -> other.run("DROP INDEX IF EXISTS i"));
 
-    assertThat(session.stateOf("CREATE INDEX i ON t (a)")).isEqualTo("55000");
+    assertThat(session.stateOf("CREATE INDEX CONCURRENTLY i ON t (a)")).isEqualTo("55000");
     assertThat(store.tables().all()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          CREATE TABLE a (m mood)    | CREATE TABLE b (m mood)     | 00000
+          ALTER TABLE t RENAME TO a  | CREATE INDEX ON u (n)       | 00000
+          CREATE TABLE a ()          | CREATE VIEW a AS SELECT 1   | 40001
+          CREATE INDEX i ON t (n)    | CREATE INDEX i ON u (n)     | 40001
+          ALTER TABLE t ADD a int    | ALTER TABLE t ADD b int     | 40001
+          CREATE TABLE a (m mood)    | DROP TYPE mood              | 40001
+          CREATE TABLE s.a ()        | DROP SCHEMA s               | 40001
+          CREATE VIEW v AS TABLE t   | ALTER TABLE t DROP n        | 40001
+          """)
+  void commit_afterOtherDdl_failsOnlyIfTheyConflict(String one, String two, String state) {
+    for (List<String> order : List.of(List.of(one, two), List.of(two, one))) {
+      MemoryStore shared = new MemoryStore();
+      TestSession slow = new TestSession(shared, engine);
+      slow.run(
+          "CREATE TABLE t (n int); CREATE TABLE u (n int); CREATE TYPE mood AS ENUM (); CREATE SCHEMA s");
+      slow.run("BEGIN; " + order.get(0));
+      new TestSession(shared, engine).run(order.get(1));
+
+      assertThat(slow.stateOf("COMMIT")).as("%s", order).isEqualTo(state);
+    }
+  }
+
+  @Test
+  void rewrite_atFormatLevel3_takesEffectAtOnce() {
+    store.setFormatLevel(3);
+    session.run("CREATE TABLE t (a int UNIQUE); INSERT INTO t VALUES (1)");
+
+    session.run("BEGIN; ALTER TABLE t ALTER a TYPE text USING a + 1; ROLLBACK");
+
+    assertThat(session.run("SELECT a FROM t WHERE a = '2'")).containsExactly("2");
+    assertThat(session.notices()).contains("the rollback does not undo ALTER TABLE");
   }
 
   @Test

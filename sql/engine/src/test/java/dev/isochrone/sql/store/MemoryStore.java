@@ -28,9 +28,11 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -159,6 +161,11 @@ public final class MemoryStore implements Store {
   @Override
   public synchronized void change(TableChange change, Runnable checkCancelled) {
     checkBasis(change.basis(), Stream.concat(change.changed().stream(), change.dropped().stream()));
+    apply(change, Map.of());
+  }
+
+  /** {@code contents} has the rows of new tables, by their provisional ids. */
+  private void apply(TableChange change, Map<Integer, NavigableMap<Bytes, Version>> contents) {
     change.dropped().forEach(spec -> remove(spec.id()));
     for (TableSpec spec : change.changed()) {
       Kept back = kept.remove(spec.id());
@@ -172,9 +179,11 @@ public final class MemoryStore implements Store {
               && spec.placement().equals(old.placement())
               && spec.columns().subList(0, old.columns().size()).equals(old.columns()),
           "only a load can change the key, placement or columns");
-      specs.put(spec.id(), spec.as(spec.id(), spec.name(), old.load()));
+      specs.put(spec.id(), old.redefined(spec.name(), spec.columns(), spec.attributes()));
     }
-    change.created().forEach(spec -> add(spec, LoadState.NONE, new TreeMap<>()));
+    change
+        .created()
+        .forEach(spec -> add(spec, spec.load(), contents.getOrDefault(spec.id(), new TreeMap<>())));
     publish();
   }
 
@@ -206,11 +215,16 @@ public final class MemoryStore implements Store {
   }
 
   @Override
-  public synchronized StoreLoad load(
-      StoredTables basis, Map<Integer, TableSpec> successors, Runnable checkCancelled) {
-    checkBasis(basis, successors.keySet().stream().map(specs::get));
-    closed.addAll(successors.keySet());
-    return new Load(successors);
+  public void checkChange(TableChange change) {}
+
+  @Override
+  public synchronized int reserveTableId(Runnable checkCancelled) {
+    return ++lastId;
+  }
+
+  @Override
+  public StagedCommit stage(Runnable checkCancelled) {
+    return new Staged(checkCancelled);
   }
 
   @Override
@@ -388,9 +402,8 @@ public final class MemoryStore implements Store {
   }
 
   /** Whether no change has touched the table since the caller got its definition. */
-  @SuppressWarnings("ReferenceEquality") // A change stops writers even if it alters nothing.
   boolean isCurrent(TableSpec table) {
-    return specs.get(table.id()) == table;
+    return table.equals(specs.get(table.id()));
   }
 
   /** Only its kept name reaches a table that was dropped or replaced. */
@@ -430,63 +443,103 @@ public final class MemoryStore implements Store {
     }
   }
 
-  private final class Load implements StoreLoad {
-    private final Map<Integer, TableSpec> successors;
-    private final Map<Integer, NavigableMap<Bytes, Version>> loaded = new HashMap<>();
-    private boolean isOpen = true;
+  private final class Staged implements StagedCommit {
+    private final Runnable checkCancelled;
+    private final Set<Integer> own = new HashSet<>();
+    private List<Upload> uploads = List.of();
 
-    Load(Map<Integer, TableSpec> successors) {
-      this.successors = new TreeMap<>(successors);
-      successors.keySet().forEach(id -> loaded.put(id, new TreeMap<>()));
+    Staged(Runnable checkCancelled) {
+      this.checkCancelled = checkCancelled;
     }
 
     @Override
-    public Optional<Key> insert(int tableId, List<Row> added) {
-      for (Row row : added) {
-        validate(requireNonNull(successors.get(tableId)), row);
-        Version version = new Version(0, Optional.of(row), null);
-        if (content(tableId).putIfAbsent(KeyTuple.encode(row.key()), version) != null) {
-          return Optional.of(row.key());
-        }
-      }
-      return Optional.empty();
-    }
-
-    @Override
-    public List<Boolean> has(int tableId, List<Key> keys) {
-      return keys.stream().map(key -> content(tableId).containsKey(KeyTuple.encode(key))).toList();
-    }
-
-    private NavigableMap<Bytes, Version> content(int tableId) {
-      return requireNonNull(loaded.get(tableId));
-    }
-
-    @Override
-    public void commit() {
+    public void close(List<TableSpec> wanted) {
+      onStep();
       synchronized (MemoryStore.this) {
-        Preconditions.checkState(isOpen);
-        successors.forEach(
-            (id, successor) -> {
-              int firstId = requireNonNull(specs.get(id)).firstId();
-              remove(id);
-              add(
-                  successor,
-                  new LoadState(firstId, new HlcTimestamp(time + 1), Optional.empty()),
-                  content(id));
-            });
-        publish();
-        close();
+        List<Integer> ids = Lists.transform(wanted, TableSpec::id);
+        while (!Collections.disjoint(closed, ids)) {
+          await(checkCancelled);
+        }
+        closed.addAll(ids);
+        own.addAll(ids);
       }
     }
 
     @Override
-    public void close() {
+    public void reopen(List<TableSpec> wanted) {
       synchronized (MemoryStore.this) {
-        if (isOpen) {
-          isOpen = false;
-          closed.removeAll(successors.keySet());
-          MemoryStore.this.notifyAll();
+        wanted.forEach(
+            table -> Preconditions.checkState(own.remove(table.id()) && closed.remove(table.id())));
+      }
+    }
+
+    @Override
+    public void upload(List<Upload> all) {
+      for (Upload upload : all) {
+        if (upload.role() != Role.REPLACEMENT && !isOn(FormatFeature.STAGED_COMMITS)) {
+          throw SqlException.notSupported("a patch during an upgrade");
         }
+        upload
+            .writes()
+            .forEach(write -> rowOf(write).ifPresent(row -> validate(upload.table(), row)));
+      }
+      uploads = all;
+    }
+
+    private static Optional<Row> rowOf(StoreTransaction.Write write) {
+      return write.document().map(document -> new Row(write.key(), document));
+    }
+
+    @Override
+    public boolean commit(TableChange change) {
+      synchronized (MemoryStore.this) {
+        if (change.basis().version() != tables.version()) {
+          return false;
+        }
+        checkBasis(
+            change.basis(),
+            Stream.concat(change.changed().stream(), change.dropped().stream())
+                .filter(table -> !own.contains(table.id())));
+        Map<Integer, NavigableMap<Bytes, Version>> contents = new HashMap<>();
+        uploads.forEach(upload -> contents.put(upload.table().id(), store(upload)));
+        List<TableSpec> inPlace =
+            change.changed().stream().filter(table -> specs.containsKey(table.id())).toList();
+        apply(
+            new TableChange(change.basis(), change.created(), inPlace, change.dropped()), contents);
+        rollBack();
+        return true;
+      }
+    }
+
+    private NavigableMap<Bytes, Version> store(Upload upload) {
+      TableSpec table = upload.table();
+      Preconditions.checkState(upload.role() == Role.NEW || own.contains(table.id()));
+      NavigableMap<Bytes, Version> content =
+          upload.role() == Role.PATCH ? rows(table.id()) : new TreeMap<>();
+      long at = upload.role() == Role.PATCH ? time + 1 : 0;
+      upload
+          .writes()
+          .forEach(
+              write ->
+                  content.compute(
+                      KeyTuple.encode(write.key()),
+                      (key, old) -> new Version(at, rowOf(write), old)));
+      if (upload.role() == Role.REPLACEMENT) {
+        remove(table.id());
+        add(
+            table,
+            new LoadState(table.firstId(), new HlcTimestamp(time + 1), Optional.empty()),
+            content);
+      }
+      return content;
+    }
+
+    @Override
+    public void rollBack() {
+      synchronized (MemoryStore.this) {
+        closed.removeAll(own);
+        own.clear();
+        MemoryStore.this.notifyAll();
       }
     }
   }

@@ -7,6 +7,7 @@ import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
@@ -156,7 +157,8 @@ final class MemoryTransaction implements StoreTransaction {
   }
 
   private Collection<Row> rowsIn(TableSpec table, ScanRange range, Guard guard) {
-    Preconditions.checkArgument(guard == Guard.NONE || guard == Guard.VALIDATE);
+    Preconditions.checkArgument(
+        guard == Guard.NONE || guard == Guard.VALIDATE || guard == Guard.CLOSED);
     Bytes prefix = range.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY);
     Bytes from = range.from().map(KeyTuple::encode).orElse(prefix);
     Bytes to = range.to().map(KeyTuple::encode).orElse(above(prefix));
@@ -205,14 +207,19 @@ final class MemoryTransaction implements StoreTransaction {
     if (guard == Guard.LOCK
         && !options.isReadCommitted()
         && !isValid(new Read(table.id(), from, to, snapshot))) {
-      validate();
+      validateReads();
       snapshot = store.time;
     }
-    long time = guard != Guard.NONE && options.isReadCommitted() ? store.time : snapshot;
+    long time =
+        (guard == Guard.CLOSED || (guard != Guard.NONE && options.isReadCommitted()))
+            ? store.time
+            : snapshot;
     if (guard != Guard.NONE) {
       used.add(table);
     }
-    if (guard == Guard.VALIDATE || guard == Guard.LOCK || !options.isReadCommitted()) {
+    if (guard == Guard.VALIDATE
+        || guard == Guard.LOCK
+        || (guard != Guard.CLOSED && !options.isReadCommitted())) {
       reads.add(new Read(table.id(), from, to, time));
     }
     NavigableMap<Bytes, Row> rows = new TreeMap<>();
@@ -352,9 +359,6 @@ final class MemoryTransaction implements StoreTransaction {
         .anyMatch(each -> !each.getValue().isEmpty() && store.closed.contains(each.getKey()))) {
       store.await(checkCancelled);
     }
-    if (!used.stream().allMatch(store::isCurrent)) {
-      throw SqlState.SERIALIZATION_FAILURE.error("a table has changed");
-    }
     validate();
     long time = ++store.time;
     writes.forEach(
@@ -364,7 +368,38 @@ final class MemoryTransaction implements StoreTransaction {
                     store.rows(table).compute(key, (same, old) -> new Version(time, row, old))));
   }
 
-  private void validate() {
+  @Override
+  public Size size() {
+    return new Size(Math.max(writtenRows(), locked.size()), 0);
+  }
+
+  @Override
+  public List<Write> written(TableSpec table) {
+    return writes(table).entrySet().stream()
+        .map(each -> new Write(keyOf(each.getKey()), each.getValue().map(Row::document)))
+        .toList();
+  }
+
+  private static Key keyOf(Bytes tuple) {
+    try {
+      return KeyTuple.decode(tuple);
+    } catch (FormatException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Override
+  public void validate() {
+    synchronized (store) {
+      if (!used.stream().allMatch(store::isCurrent)) {
+        throw SqlState.SERIALIZATION_FAILURE.error("a table has changed");
+      }
+      validateReads();
+      snapshot = isValidated() ? store.time : snapshot;
+    }
+  }
+
+  private void validateReads() {
     if (!reads.stream().allMatch(this::isValid) || !needed.stream().allMatch(this::exists)) {
       rollBack();
       throw SqlState.SERIALIZATION_FAILURE.error(

@@ -39,7 +39,13 @@ class ContinuousViewTest {
   }
 
   private ViewKeeper newKeeper() {
-    return new ViewKeeper(engine.library(), engine::context, store, nanos::get, () -> {});
+    return new ViewKeeper(
+        engine.library(),
+        engine::context,
+        store,
+        engine.newWorkspace(store, () -> {}),
+        nanos::get,
+        () -> {});
   }
 
   private ViewStep.Result advance(ViewKeeper by) {

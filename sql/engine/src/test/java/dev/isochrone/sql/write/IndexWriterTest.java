@@ -62,14 +62,14 @@ class IndexWriterTest {
       String definition =
           random.nextInt(4) == 0
               ? "DROP INDEX IF EXISTS i" + random.nextInt(round + 1)
-              : "CREATE %s INDEX i%s ON t %s"
+              : "CREATE %s INDEX CONCURRENTLY i%s ON t %s"
                   .formatted(
                       random.nextBoolean() ? "UNIQUE" : "",
                       round,
                       SHAPES.get(random.nextInt(SHAPES.size())));
       assertThat(builder.stateOf(definition)).isIn("00000", "23505");
       if (round % 6 == 5) {
-        builder.run("REINDEX TABLE t");
+        builder.run("REINDEX TABLE CONCURRENTLY t");
       }
       store.interleave(() -> {});
       checkEntries();

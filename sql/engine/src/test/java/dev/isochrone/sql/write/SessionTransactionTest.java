@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,14 +36,15 @@ class SessionTransactionTest {
             other.run("SELECT id FROM t WHERE a = 7 UNION ALL SELECT id FROM t WHERE up = 44000"))
         .containsExactly("7", "44000");
 
-    for (String refused :
-        List.of(
-            "INSERT INTO log VALUES (1)",
-            "INSERT INTO t VALUES (1); TABLE t",
-            "SAVEPOINT s; ROLLBACK TO s")) {
-      assertThat(session.stateOf("BEGIN; TRUNCATE t; " + refused)).isEqualTo("0A000");
-      session.run("ROLLBACK");
-    }
+    assertThat(
+            session.run(
+                "BEGIN; SAVEPOINT s; TRUNCATE t; ROLLBACK TO s; UPDATE t SET a = 0 WHERE id = 7 RETURNING up"))
+        .containsExactly("7");
+    session.run(
+        "COMMIT; BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO log SELECT count(*) FROM t");
+    other.run("INSERT INTO t VALUES (0)");
+    assertThat(session.stateOf("TRUNCATE t; COMMIT")).isEqualTo("40001");
+    session.run("ROLLBACK; DELETE FROM t WHERE id = 0");
     assertThat(session.stateOf("BEGIN; TRUNCATE t; INSERT INTO t VALUES (1, 1), (2, 1)"))
         .isEqualTo("23505");
     assertThat(session.stateOf("ROLLBACK; BEGIN; TRUNCATE t; INSERT INTO t VALUES (1, 1, 2)"))
@@ -55,7 +55,8 @@ class SessionTransactionTest {
 
   @Test
   @Tag("full")
-  void insert_beyondTheLimitIntoAnEmptyTable_becomesALoad() {
+  void insert_beyondTheLimitIntoAnEmptyTableDuringAnUpgrade_commits() {
+    store.setFormatLevel(3);
     assertThat(session.run(FILL + "; SELECT count(*) FROM t")).containsExactly("45000");
   }
 
@@ -64,7 +65,6 @@ class SessionTransactionTest {
   void insert_beyondTheLimitAfterATruncateWasRolledBack_keepsTheOldRows() {
     session.run("INSERT INTO t VALUES (0, 0, 0); BEGIN; SAVEPOINT s; TRUNCATE t; ROLLBACK TO s");
 
-    assertThat(session.stateOf(FILL)).isEqualTo("54000");
-    assertThat(session.run("ROLLBACK; SELECT id FROM t")).containsExactly("0");
+    assertThat(session.run(FILL + "; COMMIT; SELECT count(*) FROM t")).containsExactly("45001");
   }
 }

@@ -94,7 +94,7 @@ final class AlterParser {
 
   private static Alteration add(Tokens in) {
     if (!in.accept("column") && TableParser.isConstraint(in)) {
-      return new Alteration.AddConstraint(TableParser.constraint(in));
+      return TableParser.constraint(in);
     }
     boolean ifNotExists = in.accept("if", "not", "exists");
     List<Constraint> constraints = new ArrayList<>();

@@ -17,7 +17,8 @@ public sealed interface Alteration {
 
   record SetType(String column, TypeName type, Optional<Expr> using) implements Alteration {}
 
-  record AddConstraint(Constraint constraint) implements Alteration {}
+  /** With {@code NOT VALID}, the existing rows are not checked. */
+  record AddConstraint(Constraint constraint, boolean isValid) implements Alteration {}
 
   record AlterConstraint(String name, Deferral deferral) implements Alteration {}
 

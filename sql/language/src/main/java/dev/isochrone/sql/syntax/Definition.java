@@ -149,7 +149,12 @@ public sealed interface Definition extends Statement {
 
   record CreateSchema(String name, boolean ifNotExists) implements Definition {}
 
-  record Drop(Kind kind, List<QualifiedName> names, boolean ifExists, boolean isCascade)
+  record Drop(
+      Kind kind,
+      List<QualifiedName> names,
+      boolean ifExists,
+      boolean isCascade,
+      boolean isConcurrent)
       implements Definition {}
 
   record Truncate(List<QualifiedName> tables, boolean restartsIdentity, boolean isCascade)

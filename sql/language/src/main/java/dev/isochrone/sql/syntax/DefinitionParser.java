@@ -177,11 +177,10 @@ final class DefinitionParser {
 
   private static Definition drop(Tokens in) {
     Definition.Kind kind = kind(in, "DROP");
-    if (kind == Definition.Kind.INDEX) {
-      in.accept("concurrently");
-    }
+    boolean isConcurrent = kind == Definition.Kind.INDEX && in.accept("concurrently");
     boolean ifExists = in.accept("if", "exists");
-    return new Definition.Drop(kind, in.list(list -> name(list, kind)), ifExists, isCascade(in));
+    return new Definition.Drop(
+        kind, in.list(list -> name(list, kind)), ifExists, isCascade(in), isConcurrent);
   }
 
   static QualifiedName name(Tokens in, Definition.Kind kind) {

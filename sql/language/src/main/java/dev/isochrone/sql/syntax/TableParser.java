@@ -42,7 +42,7 @@ final class TableParser {
       do {
         in.refuse("CREATE TABLE with LIKE", "like");
         if (isConstraint(in)) {
-          constraints.add(constraint(in));
+          constraints.add(constraint(in).constraint()); // A new table has no rows to validate.
         } else {
           columns.add(column(in, constraints));
         }
@@ -214,8 +214,12 @@ final class TableParser {
   }
 
   /** A constraint that lists its columns. */
-  static Constraint constraint(Tokens in) {
-    return constraint(in, in.after("constraint", Tokens::name), Optional.empty());
+  static Alteration.AddConstraint constraint(Tokens in) {
+    Constraint constraint = constraint(in, in.after("constraint", Tokens::name), Optional.empty());
+    if (constraint instanceof Constraint.Key) {
+      in.refuse("NOT VALID for a primary key or unique constraint", "not", "valid");
+    }
+    return new Alteration.AddConstraint(constraint, !in.accept("not", "valid"));
   }
 
   private static Constraint constraint(Tokens in, Optional<String> name, Optional<String> column) {
@@ -247,7 +251,7 @@ final class TableParser {
       }
       constraint = foreignKey(in, at, name, columns(in, column));
     }
-    in.refuse("NOT VALID", "not", "valid");
+
     return constraint;
   }
 

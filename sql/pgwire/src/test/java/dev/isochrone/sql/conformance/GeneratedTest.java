@@ -36,6 +36,13 @@ class GeneratedTest {
     }
   }
 
+  @ForSeeds(10)
+  void migrations_generated_answerAsPostgres(long seed) throws Exception {
+    try (Pair pair = new Pair(postgres)) {
+      new MigrationGenerator(new Choices(seed)).compare(STATEMENTS / 10, pair);
+    }
+  }
+
   /** Many of the patterns are ambiguous, so we may refuse to extract their groups. */
   @ForSeeds(5)
   void regularExpressions_generated_answerAsPostgresOrAreRefused(long seed) throws Exception {

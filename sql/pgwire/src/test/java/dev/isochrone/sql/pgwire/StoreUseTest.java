@@ -100,7 +100,9 @@ class StoreUseTest {
   }
 
   @Test
-  void statementThatCreatesAndFills_commitFails_leavesNothingHalfDone() throws IOException {
+  void statementThatCreatesAndFills_commitFailsDuringAnUpgrade_leavesNothingHalfDone()
+      throws IOException {
+    memory.setFormatLevel(3);
     client.query("CREATE MATERIALIZED VIEW later AS TABLE t WITH NO DATA");
     for (String statement :
         List.of(
@@ -212,7 +214,7 @@ class StoreUseTest {
   void conflict_afterSomethingThatLasts_reachesTheClient() throws IOException {
     String update = "UPDATE t SET n = n + 1";
     for (String before :
-        List.of("BEGIN", "COMMIT", "CREATE VIEW v AS SELECT 1", "SELECT repeat('x', 99999)")) {
+        List.of("BEGIN", "COMMIT", "PREPARE p AS SELECT 1", "SELECT repeat('x', 99999)")) {
       failures.add(SqlState.SERIALIZATION_FAILURE);
       String text = before + ";" + update + (before.equals("BEGIN") ? "; COMMIT" : "");
       assertThat(client.query(text)).as(before).contains("E(40001)").endsWith("Z(I)");

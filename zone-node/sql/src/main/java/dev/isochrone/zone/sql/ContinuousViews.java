@@ -12,6 +12,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.view.Progress;
 import dev.isochrone.sql.view.ViewKeeper;
 import dev.isochrone.sql.view.ViewStep;
@@ -85,11 +86,13 @@ public final class ContinuousViews implements AutoCloseable {
   }
 
   private final class Task {
+    private final Store store = stores.storeOf(node);
     private final ViewKeeper keeper =
         new ViewKeeper(
             engine.library(),
             engine::context,
-            stores.storeOf(node),
+            store,
+            engine.newWorkspace(store, ContinuousViews.this::checkOpen),
             engine.ticker(),
             ContinuousViews.this::checkOpen);
     private final AtomicBoolean isRunning = new AtomicBoolean();

@@ -1,0 +1,93 @@
+package dev.isochrone.sql.workspace;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Streams;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.sql.spill.PrivateRows;
+import dev.isochrone.sql.spill.Scratch;
+import dev.isochrone.sql.store.StoreTransaction.Order;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The private rows of a table, above its stored ones. Reads take a mark of the {@link Scratch}, and
+ * don't see later writes.
+ *
+ * @param isWhole whether no stored row counts, because the table is new, truncated or rewritten
+ */
+public record Overlay(PrivateRows rows, boolean isWhole) {
+
+  /** Reads rows. It asks for the stored versions of those that were not written. */
+  public List<Optional<Document>> get(
+      List<Key> keys, long mark, Function<List<Key>, List<Optional<Document>>> stored) {
+    List<Optional<Document>> found = new ArrayList<>(keys.size());
+    List<Integer> unwritten = new ArrayList<>();
+    for (Key key : keys) {
+      Optional<Write> own = rows.find(key, mark);
+      if (own.isEmpty() && !isWhole) {
+        unwritten.add(found.size());
+      }
+      found.add(own.flatMap(Write::document));
+    }
+    if (!unwritten.isEmpty()) {
+      Streams.forEachPair(
+          unwritten.stream(),
+          stored.apply(unwritten.stream().map(keys::get).toList()).stream(),
+          found::set);
+    }
+    return found;
+  }
+
+  public Iterator<Row> scan(List<ScanRange> ranges, long mark, Supplier<Iterator<Row>> stored) {
+    return Iterators.concat(sources(ranges, ScanDirection.ASCENDING, mark, stored).iterator());
+  }
+
+  public Iterator<Row> scanInOrder(
+      List<ScanRange> ranges, Order order, long mark, Supplier<Iterator<Row>> stored) {
+    return Iterators.mergeSorted(
+        sources(ranges, order.direction(), mark, stored), order.comparator());
+  }
+
+  private List<Iterator<Row>> sources(
+      List<ScanRange> ranges, ScanDirection direction, long mark, Supplier<Iterator<Row>> stored) {
+    List<Iterator<Row>> sources = new ArrayList<>();
+    if (!isWhole) {
+      sources.add(
+          rows.isEmpty()
+              ? stored.get()
+              : Iterators.filter(stored.get(), row -> rows.find(row.key(), mark).isEmpty()));
+    }
+    for (ScanRange range : ranges) {
+      sources.add(
+          Iterators.transform(
+              Iterators.filter(rows.scan(range, direction, mark), Overlay::isPut),
+              put -> new Row(put.key(), put.document().orElseThrow())));
+    }
+    return sources;
+  }
+
+  /** What a commit must store, with the writes from before the table was closed. */
+  Iterable<Write> writes(Supplier<List<Write>> earlier) {
+    Iterable<Write> own = () -> rows.scan(ScanRange.ALL, ScanDirection.ASCENDING, Scratch.NEWEST);
+    return isWhole
+        ? Iterables.filter(own, Overlay::isPut)
+        : Iterables.concat(
+            Iterables.filter(
+                earlier.get(), write -> rows.find(write.key(), Scratch.NEWEST).isEmpty()),
+            own);
+  }
+
+  private static boolean isPut(Write write) {
+    return write.document().isPresent();
+  }
+}

@@ -1,0 +1,216 @@
+package dev.isochrone.sql.workspace;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.schema.Dependency;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.store.TableChange;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The cluster's schema with the edits of one transaction. Immutable. */
+public final class PrivateSchema {
+  private final Schema basis;
+
+  /** By their ids, the tables of the basis that were changed or dropped. */
+  private final Map<Integer, TableSpec> before;
+
+  /** By their ids, the tables that were changed or created. */
+  private final Map<Integer, TableSpec> after;
+
+  /** The stored links of the other tables that name a renamed one. */
+  private final Map<Integer, Links> storedLinks = new HashMap<>();
+
+  private final Schema schema;
+
+  PrivateSchema(Schema basis) {
+    this(basis, Map.of(), Map.of(), basis);
+  }
+
+  private PrivateSchema(
+      Schema basis, Map<Integer, TableSpec> before, Map<Integer, TableSpec> after, Schema similar) {
+    this.basis = basis;
+    this.before = before;
+    this.after = after;
+    this.schema = hasEdits() ? similar.with(new StoredTables(-1, merge())) : basis;
+  }
+
+  private List<TableSpec> merge() {
+    Map<TableName, TableName> renames =
+        renames(after.values(), table -> Optional.ofNullable(before.get(table.id())));
+    List<TableSpec> all = new ArrayList<>();
+    for (TableSpec table : basis.stored().all()) {
+      if (!before.containsKey(table.id())) {
+        TableSpec linked = relink(table, renames);
+        if (!linked.equals(table)) {
+          storedLinks.put(table.id(), table.attributes().links());
+        }
+        all.add(linked);
+      }
+    }
+    all.addAll(after.values());
+    return all;
+  }
+
+  public Schema schema() {
+    return schema;
+  }
+
+  Schema basis() {
+    return basis;
+  }
+
+  boolean hasEdits() {
+    return !before.isEmpty() || !after.isEmpty();
+  }
+
+  /** Whether the transaction has created or changed a table. */
+  public boolean isEdited(TableSpec table) {
+    return !after.isEmpty() && after.containsKey(table.id());
+  }
+
+  public boolean isNew(TableSpec table) {
+    return isEdited(table) && !before.containsKey(table.id());
+  }
+
+  /** A table that is not new, as the cluster knows it. */
+  public TableSpec stored(TableSpec table) {
+    if (before.isEmpty()) {
+      return table;
+    }
+    Links links = storedLinks.get(table.id());
+    return links == null
+        ? before.getOrDefault(table.id(), table)
+        : table.with(table.attributes().with(links));
+  }
+
+  /** Adds a change whose basis is {@link #schema}. */
+  PrivateSchema with(TableChange change) {
+    Map<Integer, TableSpec> nextBefore = new TreeMap<>(before);
+    for (TableSpec table : Iterables.concat(change.changed(), change.dropped())) {
+      if (!isEdited(table)) {
+        nextBefore.put(table.id(), stored(change.before(table).orElseThrow()));
+      }
+    }
+    Map<TableName, TableName> renames = renames(change.changed(), change::before);
+    Map<Integer, TableSpec> nextAfter =
+        new LinkedHashMap<>(Maps.transformValues(after, table -> relink(table, renames)));
+    change.dropped().forEach(table -> nextAfter.remove(table.id()));
+    for (TableSpec table : Iterables.concat(change.changed(), change.created())) {
+      nextAfter.put(table.id(), table.with(table.load().with(Optional.empty())));
+    }
+    return new PrivateSchema(basis, nextBefore, nextAfter, schema);
+  }
+
+  private static Map<TableName, TableName> renames(
+      Collection<TableSpec> tables, Function<TableSpec, Optional<TableSpec>> former) {
+    Map<TableName, TableName> renames = new HashMap<>();
+    for (TableSpec table : tables) {
+      former
+          .apply(table)
+          .filter(old -> !old.name().equals(table.name()))
+          .ifPresent(old -> renames.put(old.name(), table.name()));
+    }
+    return renames;
+  }
+
+  private static TableSpec relink(TableSpec table, Map<TableName, TableName> renames) {
+    Links links = table.attributes().links();
+    Links next =
+        renames.isEmpty() ? links : links.renaming(name -> renames.getOrDefault(name, name));
+    return next.equals(links) ? table : table.with(table.attributes().with(next));
+  }
+
+  /** The same edits of a newer basis. Empty if they conflict with what others have committed. */
+  Optional<PrivateSchema> rebase(Schema newest) {
+    if (!hasEdits()) {
+      return Optional.of(new PrivateSchema(newest));
+    }
+    List<TableSpec> theirs =
+        newest.stored().all().stream().filter(table -> !has(basis, table)).toList();
+    Set<TableName> ownNames =
+        after.values().stream().map(TableSpec::name).collect(Collectors.toSet());
+    if (!before.values().stream().allMatch(table -> has(newest, table))
+        || theirs.stream().anyMatch(table -> ownNames.contains(table.name()))) {
+      return Optional.empty();
+    }
+    return Optional.of(new PrivateSchema(newest, before, after, schema))
+        .filter(both -> both.keeps(schema, after.values()) && both.keeps(newest, theirs));
+  }
+
+  private static boolean has(Schema schema, TableSpec table) {
+    return schema
+        .object(table.name())
+        .map(SqlObject::spec)
+        .filter(
+            found ->
+                found.id() == table.id()
+                    && found.versions().equals(table.versions())
+                    && found.attributes().equals(table.attributes()))
+        .isPresent();
+  }
+
+  /** Whether these objects of another schema still have their names, and all that they need. */
+  private boolean keeps(Schema other, Collection<TableSpec> tables) {
+    return tables.stream()
+        .flatMap(table -> other.object(table.name()).stream())
+        .allMatch(
+            object ->
+                keepsNames(other, object)
+                    && other.dependencies().of(object).stream().allMatch(this::keepsTarget));
+  }
+
+  private boolean keepsNames(Schema other, SqlObject object) {
+    Stream<Index> indexes =
+        other.asTable(object).stream().flatMap(table -> table.allIndexes().stream());
+    return Stream.concat(other.relation(object.oid()).stream(), indexes)
+        .allMatch(relation -> namesake(other, relation).equals(namesake(schema, relation)));
+  }
+
+  private static Optional<Integer> namesake(Schema schema, Relation relation) {
+    return schema.relation(relation.schema(), relation.name()).map(Relation::oid);
+  }
+
+  /** A query needs the columns of its target, too. */
+  private boolean keepsTarget(Dependency edge) {
+    TableSpec target = edge.target().spec();
+    return schema
+        .object(target.name())
+        .filter(found -> found.oid() == edge.target().oid())
+        .filter(
+            found ->
+                edge.kind() != Dependency.Kind.QUERY
+                    || found
+                        .spec()
+                        .attributes()
+                        .definition()
+                        .equals(target.attributes().definition()))
+        .isPresent();
+  }
+
+  /** All edits as one change of the basis. */
+  TableChange toChange() {
+    return new TableChange(
+        basis.stored(),
+        after.values().stream().filter(this::isNew).toList(),
+        after.values().stream().filter(table -> !isNew(table)).toList(),
+        before.values().stream().filter(table -> !isEdited(table)).toList());
+  }
+}

@@ -1,0 +1,72 @@
+package dev.isochrone.sql.workspace;
+
+import dev.isochrone.sql.schema.Draft;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SequenceDefinition.Restart;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The positions of the sequences that a transaction has created or restarted. A rollback to a
+ * savepoint repeats no value. Not thread-safe.
+ */
+public final class PrivateSequences {
+  private record Generation(int oid, long number) {
+    static Generation of(Sequence sequence) {
+      return new Generation(sequence.oid(), sequence.definition().restart().generation());
+    }
+  }
+
+  private final Map<Generation, Restart> positions = new HashMap<>();
+
+  public Restart position(Sequence sequence) {
+    return positions.getOrDefault(Generation.of(sequence), sequence.definition().restart());
+  }
+
+  public void advance(Sequence sequence, long value) {
+    Generation generation = Generation.of(sequence);
+    positions.put(generation, new Restart(generation.number(), value, /* isCalled= */ true));
+  }
+
+  /** Whether a schema has a sequence in its present generation. */
+  static boolean isIn(Schema schema, Sequence sequence) {
+    return find(schema, sequence.oid())
+        .map(Generation::of)
+        .equals(Optional.of(Generation.of(sequence)));
+  }
+
+  /** Forgets the generations that a rollback has undone, because their numbers will return. */
+  void retain(Schema schema) {
+    positions
+        .keySet()
+        .removeIf(
+            generation ->
+                find(schema, generation.oid())
+                    .filter(sequence -> Generation.of(sequence).number() >= generation.number())
+                    .isEmpty());
+  }
+
+  boolean isEmpty() {
+    return positions.isEmpty();
+  }
+
+  /** Moves the positions into the definitions. */
+  void saveTo(Draft draft) {
+    for (Generation generation : positions.keySet()) {
+      find(draft.basis(), generation.oid())
+          .ifPresent(
+              sequence ->
+                  draft.put(sequence.object(), sequence.definition().with(position(sequence))));
+    }
+  }
+
+  void clear() {
+    positions.clear();
+  }
+
+  private static Optional<Sequence> find(Schema schema, int oid) {
+    return schema.relation(oid).filter(Sequence.class::isInstance).map(Sequence.class::cast);
+  }
+}

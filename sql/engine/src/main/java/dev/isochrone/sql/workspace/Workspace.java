@@ -1,0 +1,326 @@
+package dev.isochrone.sql.workspace;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.lock.SessionLocks;
+import dev.isochrone.sql.schema.Draft;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.spill.Scratch;
+import dev.isochrone.sql.store.StagedCommit;
+import dev.isochrone.sql.store.StagedCommit.Role;
+import dev.isochrone.sql.store.StagedCommit.Upload;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import dev.isochrone.sql.store.TableChange;
+import dev.isochrone.sql.syntax.LockMode;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the open transaction of a session has beyond an ordinary transaction of the store: its edits
+ * of the schema, the tables that it has closed, and their rows. Not thread-safe.
+ *
+ * <pre>
+ *   table                    its rows are                          the commit uploads
+ *   open                     in the store, and its transaction     a patch, if it is staged
+ *   closed                   there, and in an overlay              a patch
+ *   truncated or rewritten   in an overlay                         a replacement
+ *   new                      in an overlay                         a new table
+ * </pre>
+ */
+public final class Workspace {
+
+  /** What a rollback restores. */
+  public record Mark(
+      PrivateSchema definitions, Map<Integer, Overlay> overlays, long rows, int closedCount) {}
+
+  private final Store store;
+  private final Supplier<Schema> committed;
+  private final Supplier<Scratch> scratches;
+  private final Scratch scratch;
+  private final SessionLocks locks;
+  private final Runnable checkCancelled;
+  private final PrivateSequences sequences = new PrivateSequences();
+
+  /** By their ids, in the order of their closing. */
+  private final Map<Integer, TableSpec> closed = new LinkedHashMap<>();
+
+  /** Marks share this map, so each change copies it. */
+  private Map<Integer, Overlay> overlays = Map.of();
+
+  private @Nullable PrivateSchema definitions;
+  private @Nullable StagedCommit staged;
+
+  /** {@code committed} gives the cluster's newest schema. */
+  public Workspace(
+      Store store,
+      Supplier<Schema> committed,
+      Supplier<Scratch> scratches,
+      SessionLocks locks,
+      Runnable checkCancelled) {
+    this.store = store;
+    this.committed = committed;
+    this.scratches = scratches;
+    this.scratch = scratches.get();
+    this.locks = locks;
+    this.checkCancelled = checkCancelled;
+  }
+
+  /** An empty workspace for a transaction beside that of the session. */
+  public Workspace sibling() {
+    return new Workspace(store, committed, scratches, locks, checkCancelled);
+  }
+
+  public Schema schema() {
+    return definitions == null ? committed.get() : definitions().schema();
+  }
+
+  /** The edits, on the newest basis that they don't conflict with. */
+  public PrivateSchema definitions() {
+    return rebase().orElseGet(() -> Objects.requireNonNull(definitions));
+  }
+
+  private Optional<PrivateSchema> rebase() {
+    Schema newest = committed.get();
+    PrivateSchema last = definitions == null ? new PrivateSchema(newest) : definitions;
+    Optional<PrivateSchema> next =
+        last.basis().equals(newest) ? Optional.of(last) : last.rebase(newest);
+    definitions = next.orElse(last);
+    return next;
+  }
+
+  private PrivateSchema requireRebased() {
+    return rebase()
+        .orElseThrow(
+            () ->
+                SqlState.SERIALIZATION_FAILURE.error(
+                    "another transaction has changed the schema in a way that conflicts with this one"));
+  }
+
+  /**
+   * Edits the schema, and locks the tables that change. It edits again if the schema has changed
+   * while it waited for a lock.
+   */
+  @CanIgnoreReturnValue
+  public <T> T edit(Consumer<TableSpec> lock, Function<Draft, T> edit) {
+    while (true) {
+      PrivateSchema before = requireRebased();
+      Draft draft = new Draft(before.schema(), () -> store.reserveTableId(checkCancelled));
+      T result = edit.apply(draft);
+      if (draft.isEmpty()) {
+        return result;
+      }
+      TableChange change = withFirstIds(draft.toChange(store));
+      store.checkChange(change);
+      int lockCount = locks.savepoint();
+      draft.affected().stream().filter(this::isLockable).forEach(lock);
+      if (locks.savepoint() == lockCount || before.basis().equals(committed.get())) {
+        definitions = before.with(change);
+        overlay(change.created(), /* isWhole= */ true);
+        return result;
+      }
+    }
+  }
+
+  /** Edits objects that have no locks. */
+  public void edit(Consumer<Draft> edit) {
+    edit(
+        table -> {},
+        draft -> {
+          edit.accept(draft);
+          return draft;
+        });
+  }
+
+  /** Whether statements of other transactions can hold locks on a table that are worth a wait. */
+  public boolean isLockable(TableSpec table) {
+    return table.attributes().isTransactional()
+        && !table.attributes().links().isInternal()
+        && !definitions().isNew(table);
+  }
+
+  /** An OID follows from the first id, so the commit keeps it. */
+  private static TableChange withFirstIds(TableChange change) {
+    List<TableSpec> created =
+        change.created().stream()
+            .map(table -> table.with(new LoadState(table.id(), HlcTimestamp.MIN, Optional.empty())))
+            .toList();
+    return new TableChange(change.basis(), created, change.changed(), change.dropped());
+  }
+
+  /** Empty if the sequence takes its values from the cluster. */
+  public Optional<PrivateSequences> positionsFor(Sequence sequence) {
+    PrivateSchema now = definitions();
+    return now.isEdited(sequence.spec()) && !PrivateSequences.isIn(now.basis(), sequence)
+        ? Optional.of(sequences)
+        : Optional.empty();
+  }
+
+  /** Closes a table with its indexes. Returns false if that was not needed. */
+  public boolean close(Table table) {
+    List<TableSpec> open =
+        table.specs().stream().filter(spec -> overlayOf(spec).isEmpty()).toList();
+    if (!open.isEmpty()) {
+      if (!definitions().isEdited(table.spec())) {
+        locks.lockTable(table.spec(), LockMode.EXCLUSIVE);
+      }
+      staged().close(open);
+      open.forEach(spec -> closed.put(spec.id(), spec));
+      if (!(requireRebased().schema().relation(table.oid()).orElse(null) instanceof Table now
+          && now.hasDefinitionOf(table.spec()))) {
+        throw SqlState.SERIALIZATION_FAILURE.error(
+            "table \"%s\" has changed meanwhile", table.name());
+      }
+    }
+    return !open.isEmpty();
+  }
+
+  /** Removes all rows of a table that is closed or new. Scans that have begun still find them. */
+  public void clear(Table table) {
+    overlay(table.specs(), /* isWhole= */ true);
+  }
+
+  /** Present if a table is closed or new. */
+  public Optional<Overlay> overlayOf(TableSpec table) {
+    if (closed.containsKey(table.id()) && !overlays.containsKey(table.id())) {
+      overlay(List.of(table), /* isWhole= */ false);
+    }
+    return Optional.ofNullable(overlays.get(table.id()));
+  }
+
+  /** Whether no row of a table is in the store. */
+  public boolean hasAllRows(TableSpec table) {
+    return overlayOf(table).filter(Overlay::isWhole).isPresent();
+  }
+
+  private void overlay(List<TableSpec> tables, boolean isWhole) {
+    Map<Integer, Overlay> next = new HashMap<>(overlays);
+    tables.forEach(table -> next.put(table.id(), new Overlay(scratch.newRows(), isWhole)));
+    overlays = next;
+  }
+
+  public Mark mark() {
+    return new Mark(definitions(), overlays, markRows(), closed.size());
+  }
+
+  public long markRows() {
+    return scratch.mark();
+  }
+
+  /** Undoes the edits and writes after a mark. The tables stay closed. */
+  public void undo(Mark mark) {
+    definitions = mark.definitions();
+    overlays = mark.overlays();
+    scratch.rollBackTo(mark.rows());
+    sequences.retain(mark.definitions().schema());
+  }
+
+  /** The same, but it opens the tables that were closed since. */
+  public void rollBackTo(Mark mark) {
+    undo(mark);
+    List<TableSpec> later = closed.values().stream().skip(mark.closedCount()).toList();
+    if (!later.isEmpty()) {
+      later.forEach(table -> closed.remove(table.id()));
+      staged().reopen(later);
+    }
+  }
+
+  /** Whether an ordinary commit would not do. */
+  public boolean needsStages() {
+    return !closed.isEmpty() || (definitions != null && definitions.hasEdits());
+  }
+
+  /**
+   * Commits in stages, with the writes of the store's transaction, which stays open.
+   *
+   * @param used the ids of the tables that this transaction has written, locked or validated
+   */
+  public void commit(StoreTransaction transaction, Set<Integer> used) {
+    if (!sequences.isEmpty()) {
+      edit(sequences::saveTo);
+    }
+    PrivateSchema last = requireRebased();
+    List<Upload> uploads =
+        last.schema().stored().all().stream()
+            .filter(table -> used.contains(table.id()) || overlays.containsKey(table.id()))
+            .map(table -> uploadOf(table, () -> transaction.written(last.stored(table))))
+            .filter(
+                upload -> upload.role() == Role.REPLACEMENT || !Iterables.isEmpty(upload.writes()))
+            .toList();
+    if (!uploads.isEmpty()) {
+      staged().upload(uploads);
+      // The uploads may have the rows of the dropped tables.
+      closeRest(
+          Sets.union(
+              used,
+              last.toChange().dropped().stream()
+                  .filter(this::isLockable)
+                  .map(TableSpec::id)
+                  .collect(Collectors.toSet())));
+    }
+    transaction.validate();
+    while (!staged().commit(requireRebased().toChange())) {
+      checkCancelled.run();
+    }
+  }
+
+  private Upload uploadOf(TableSpec table, Supplier<List<Write>> buffered) {
+    Role ofWhole = definitions().isNew(table) ? Role.NEW : Role.REPLACEMENT;
+    return new Upload(
+        table,
+        hasAllRows(table) ? ofWhole : Role.PATCH,
+        overlayOf(table).map(overlay -> overlay.writes(buffered)).orElseGet(buffered));
+  }
+
+  /** The loads of an earlier format level can only close what they replace. */
+  private void closeRest(Set<Integer> used) {
+    if (store.isOn(FormatFeature.STAGED_COMMITS)) {
+      staged()
+          .close(
+              store.tables().all().stream()
+                  .filter(table -> used.contains(table.id()) && !closed.containsKey(table.id()))
+                  .toList());
+    }
+  }
+
+  private StagedCommit staged() {
+    if (staged == null) {
+      staged = store.stage(checkCancelled);
+    }
+    return staged;
+  }
+
+  /** Forgets the transaction, and rolls back what it has not committed. */
+  public void end() {
+    StagedCommit open = staged;
+    staged = null;
+    definitions = null;
+    overlays = Map.of();
+
+    closed.clear();
+    sequences.clear();
+    scratch.keepOnly(List.of());
+    if (open != null) {
+      open.rollBack();
+    }
+  }
+}
