@@ -410,6 +410,24 @@ class SqlClusterTest {
   }
 
   @Test
+  @Tag("full")
+  void largeTransaction_ofAWriter_fillsAndPatches_butReplacesNoRows() throws Exception {
+    eu.run("CREATE TABLE bulky (id int PRIMARY KEY, body text)");
+    cluster.administer(
+        "user create bea --password-file " + passwordFile, "grant writer on bulky to bea");
+
+    try (Sql bea = connect(EU, "bea")) {
+      await().atMost(DEADLINE).until(() -> bea.state("TABLE bulky"), DONE::equals);
+      bea.run(
+          "INSERT INTO bulky SELECT i, repeat('a', 100000) FROM generate_series(1, 340) i",
+          "BEGIN; UPDATE bulky SET body = upper(body); TRUNCATE bulky");
+      assertThat(bea.state("COMMIT")).isEqualTo("42501");
+      bea.run("UPDATE bulky SET body = 'b' || body");
+    }
+    assertThat(us.rows("SELECT count(*) FROM bulky WHERE body LIKE 'ba%'")).containsExactly("340");
+  }
+
+  @Test
   void residency_nodeOutsideTheDomain_refusesAndNamesOneInside() throws Exception {
     us.run(
         "CREATE TABLE taxes (id int PRIMARY KEY, payer text UNIQUE) WITH (residency = 'us')",

@@ -37,6 +37,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -55,6 +56,7 @@ final class Cluster implements AutoCloseable {
 
   private static final class Overrides implements InProcessCluster.NodeOverrides {
     final AtomicLong skippedMillis = new AtomicLong();
+    volatile Runnable onTicker = () -> {};
     UnaryOperator<ZoneNodeConfig> settings = UnaryOperator.identity();
 
     @Override
@@ -74,7 +76,10 @@ final class Cluster implements AutoCloseable {
 
     @Override
     public Ticker ticker() {
-      return () -> Ticker.system().nanos() + skippedMillis.get() * 1_000_000;
+      return () -> {
+        onTicker.run();
+        return Ticker.system().nanos() + skippedMillis.get() * 1_000_000;
+      };
     }
   }
 
@@ -158,6 +163,21 @@ final class Cluster implements AutoCloseable {
     return sql;
   }
 
+  /** Starts statements, and returns once they wait for another session. */
+  CompletableFuture<String> startBlocked(Sql sql, String statements) throws SQLException {
+
+    String blockers =
+        "SELECT unnest(pg_blocking_pids(%s))".formatted(sql.rows("SELECT pg_backend_pid()").get(0));
+    CompletableFuture<String> state = sql.start(statements);
+    try (Sql watcher = connectSql(EU)) {
+      patiently()
+          .pollInterval(Duration.ofMillis(20))
+          .until(() -> state.isDone() || !watcher.rows(blockers).isEmpty());
+    }
+    assertThat(state).isNotDone();
+    return state;
+  }
+
   IsochroneClient connect(Region region) throws RefusedException {
     return IsochroneClient.connect(
         ClientConfig.forEndpoints(node(region).client().address()).withTimeout(DEADLINE));
@@ -198,6 +218,11 @@ final class Cluster implements AutoCloseable {
   /** Moves the clocks of all nodes, as if they had paused. */
   void pause(Duration time) {
     overrides.skippedMillis.addAndGet(time.toMillis());
+  }
+
+  /** Runs an action whenever a thread of a node reads the time, which lets a test hold it there. */
+  void onTicker(Runnable action) {
+    overrides.onTicker = action;
   }
 
   void stop(Region region) {

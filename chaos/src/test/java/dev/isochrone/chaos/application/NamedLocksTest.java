@@ -358,15 +358,6 @@ class NamedLocksTest {
 
   /** Starts statements, and returns once they wait for a lock. */
   private CompletableFuture<String> blocked(Sql sql, String statements) throws SQLException {
-    String blockers =
-        "SELECT unnest(pg_blocking_pids(%s))".formatted(sql.rows("SELECT pg_backend_pid()").get(0));
-    CompletableFuture<String> state = sql.start(statements);
-    try (Sql watcher = cluster.connectSql(Cluster.EU)) {
-      Cluster.patiently()
-          .pollInterval(Duration.ofMillis(20))
-          .until(() -> state.isDone() || !watcher.rows(blockers).isEmpty());
-    }
-    assertThat(state).isNotDone();
-    return state;
+    return cluster.startBlocked(sql, statements);
   }
 }

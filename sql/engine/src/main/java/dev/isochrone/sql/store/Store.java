@@ -11,7 +11,6 @@ import dev.isochrone.sql.activity.Backends;
 import dev.isochrone.sql.activity.LockState;
 import dev.isochrone.sql.activity.NodeActivity;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 
@@ -81,29 +80,14 @@ public interface Store {
    */
   void change(TableChange change, Runnable checkCancelled);
 
-  /**
-   * Closes tables to writes, and creates empty successors with these definitions. They are given by
-   * the ids of the old tables.
-   */
-  default StoreLoad load(
-      StoredTables basis, Map<Integer, TableSpec> successors, Runnable checkCancelled) {
-    throw new UnsupportedOperationException();
-  }
-
   /** Refuses a change that the caller may not make, or that the cluster can't take. */
-  default void checkChange(TableChange change) {
-    throw new UnsupportedOperationException();
-  }
+  void checkChange(TableChange change);
 
   /** A number that no table will get as its id. A new table may take it as its first id. */
-  default int reserveTableId(Runnable checkCancelled) {
-    throw new UnsupportedOperationException();
-  }
+  int reserveTableId(Runnable checkCancelled);
 
   /** Begins a staged commit. It costs nothing until it is used. */
-  default StagedCommit stage(Runnable checkCancelled) {
-    throw new UnsupportedOperationException();
-  }
+  StagedCommit stage(Runnable checkCancelled);
 
   /**
    * The regions that a strong read asks for the rows whose keys begin with a prefix, or for all.

@@ -277,22 +277,16 @@ public interface StoreTransaction {
   /** What counts against the limits of an ordinary commit. */
   record Size(long rows, long bytes) {}
 
-  default Size size() {
-    throw new UnsupportedOperationException();
-  }
+  Size size();
 
   /** The last write of each row of a table, for a {@link StagedCommit}. */
-  default List<Write> written(TableSpec table) {
-    throw new UnsupportedOperationException();
-  }
+  List<Write> written(TableSpec table);
 
   /**
    * Fails with 40001 where a commit would, because a row, range or definition has changed. It keeps
    * the locks, and moves a validated snapshot to the present.
    */
-  default void validate() {
-    throw new UnsupportedOperationException();
-  }
+  void validate();
 
   void commit();
 

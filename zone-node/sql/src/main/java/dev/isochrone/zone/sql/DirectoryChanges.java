@@ -3,28 +3,11 @@ package dev.isochrone.zone.sql;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
 import java.util.List;
 
 /** The changes of the directory that DDL needs. Calls block, and throw {@code SqlException}. */
 public interface DirectoryChanges {
-  /**
-   * A load that has begun. It is renewed until it ends, or until its connection has been idle for
-   * five minutes.
-   */
-  interface Load {
-    /** The hidden tables, in the order of their successors. */
-    List<TableSpec> hidden();
-
-    /** Fails if the load was rolled back because its connection was idle. */
-    void checkNotExpired();
-
-    void commit();
-
-    /** Does nothing if the load has ended. */
-    void rollBack();
-  }
 
   /**
    * The definition of a hidden table.
@@ -35,8 +18,8 @@ public interface DirectoryChanges {
   record Hidden(TableSpec table, LoadState.Role role) {}
 
   /**
-   * The directory's side of a staged commit (docs/adr/0142). It is renewed like a load. Not
-   * thread-safe.
+   * The directory's side of a staged commit (docs/adr/0142). It is renewed until it ends, or until
+   * its connection has been idle for five minutes. Not thread-safe.
    *
    * <p>A call returns once this node knows its result. If another commit is in the way, it fails at
    * once with {@code LOCKED}, and may be repeated. Only a decided commit never waits for others.
@@ -89,7 +72,4 @@ public interface DirectoryChanges {
    * a load or staged commit is in the way.
    */
   void change(TableChange change, Waiter waiter);
-
-  /** Begins a load. Each successor has the id and the name of the table that it replaces. */
-  Load load(StoredTables basis, List<TableSpec> successors, Waiter waiter);
 }

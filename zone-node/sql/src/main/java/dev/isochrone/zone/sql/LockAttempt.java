@@ -7,7 +7,6 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.TransactionId;
-import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.zone.sql.lock.Claim;
 import dev.isochrone.zone.sql.lock.Claims;
@@ -92,16 +91,9 @@ final class LockAttempt {
   }
 
   private void limitTo(Duration time) {
-    TimeLimit limit = new TimeLimit(waiter.ticker(), startNanos + time.toNanos());
-    Runnable checkCancelled = waiter.checkCancelled();
-    Runnable check =
-        () -> {
-          checkCancelled.run();
-          if (!timeout.isZero() && limit.isExpired()) {
-            throw SqlState.LOCK_NOT_AVAILABLE.error("canceling statement due to lock timeout");
-          }
-        };
-    waiter = new Waiter(waiter.ticker(), check, waiter.usedNanos());
+    if (!timeout.isZero()) {
+      waiter = waiter.withLockTimeout(new TimeLimit(waiter.ticker(), startNanos + time.toNanos()));
+    }
   }
 
   /** Asks until the request is either free or blocked. */

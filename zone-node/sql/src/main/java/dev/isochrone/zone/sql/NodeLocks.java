@@ -234,7 +234,8 @@ final class NodeLocks {
       Outcome<Transaction.Committed> outcome =
           toEnd.repeat(
               toEnd.deadline(rows),
-              refusal -> transaction.isOpen() && !needsRepair(refusal),
+              refusal ->
+                  transaction.isOpen() && !needsRepair(refusal) && !Refusals.isClosed(refusal),
               any -> transaction.tryCommit(concern, toEnd.deadline(rows)));
       if (!(outcome instanceof Outcome.Refused<?> refused)
           || !transaction.isOpen()
@@ -247,6 +248,15 @@ final class NodeLocks {
         return outcome;
       }
     }
+  }
+
+  /** Checks the conditions of a commit without committing. */
+  Outcome<Step.Ok> validate() {
+    Outcome<Step.Ok> outcome =
+        await(transaction.staging().validate(waiter.deadline(transaction.rowCount())));
+    return outcome instanceof Outcome.Done && findsOrphans()
+        ? Outcome.refused(Refusals.CHECKED)
+        : outcome;
   }
 
   private static boolean needsRepair(Refusal refusal) {

@@ -13,14 +13,17 @@ import java.util.List;
 public final class NodeStores {
   private final StoreContext context;
   private final DirectoryChanges changes;
+  private final DiskRoom room;
   private final AuditTrail audit;
   private volatile Known known = new Known(0, new StoredTables(0, List.of()));
 
   private record Known(long directoryVersion, StoredTables tables) {}
 
-  public NodeStores(StoreContext context, DirectoryChanges changes, AuditTrail audit) {
+  public NodeStores(
+      StoreContext context, DirectoryChanges changes, DiskRoom room, AuditTrail audit) {
     this.context = context;
     this.changes = changes;
+    this.room = room;
     this.audit = audit;
   }
 
@@ -30,7 +33,7 @@ public final class NodeStores {
   }
 
   NodeStore storeOf(TableGrants grants) {
-    return new NodeStore(this::tables, grants, changes, audit);
+    return new NodeStore(this::tables, grants, changes, room, audit);
   }
 
   StoreContext context() {

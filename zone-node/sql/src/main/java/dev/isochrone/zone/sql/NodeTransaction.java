@@ -93,6 +93,7 @@ final class NodeTransaction implements StoreTransaction {
   private final PlainRows plain;
 
   private final OwnerLocks namedLocks;
+  private final TableWaits closed;
 
   /** Fixed at the begin, so that no statement sees it change. */
   private final boolean hasLockModes;
@@ -123,6 +124,7 @@ final class NodeTransaction implements StoreTransaction {
       TableGrants grants,
       ConnectionTransactions transactions,
       OwnerLocks namedLocks,
+      TableWaits closed,
       Options options,
       Waiter waiter,
       AtomicReference<SessionToken> seen) {
@@ -133,6 +135,7 @@ final class NodeTransaction implements StoreTransaction {
     this.waiter = waiter;
     this.seen = seen;
     this.namedLocks = namedLocks;
+    this.closed = closed;
     this.plain = new PlainRows(context, waiter, seen);
     this.hasLockModes = FormatFeature.LOCK_MODES.isOn(context.node().formatLevel());
     this.isFlexible = hasLockModes && options.isReadCommitted();
@@ -245,6 +248,9 @@ final class NodeTransaction implements StoreTransaction {
   @Override
   public List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard) {
     grants.get(table, keys, guard, options.level());
+    if (guard == Guard.LOCK) {
+      closed.awaitOpen(table, waiter);
+    }
     return ifPossible(table, keys, Optional.empty(), placed -> read(table, placed, guard));
   }
 
@@ -254,6 +260,7 @@ final class NodeTransaction implements StoreTransaction {
     context.requireCurrent(table);
     List<PlacedKey> possible = place(table, keys);
     List<T> found = possible.isEmpty() ? List.of() : read.apply(possible);
+    context.requireCurrent(table);
     if (possible.size() == keys.size()) {
       return found;
     }
@@ -281,6 +288,9 @@ final class NodeTransaction implements StoreTransaction {
     RowLockMode taken = mode == RowLockMode.NONE && !isFlexible ? RowLockMode.WRITE : mode;
     grants.get(
         table, keys, taken == RowLockMode.NONE ? Guard.PRESENCE : Guard.LOCK, options.level());
+    if (taken != RowLockMode.KEY_SHARE) {
+      closed.awaitOpen(table, waiter);
+    }
     return ifPossible(
         table,
         keys,
@@ -311,6 +321,7 @@ final class NodeTransaction implements StoreTransaction {
   @Override
   public void setLockTimeout(Duration timeout) {
     lockTimeout = timeout;
+    closed.setTimeout(timeout);
   }
 
   @Override
@@ -342,15 +353,15 @@ final class NodeTransaction implements StoreTransaction {
 
   private List<Optional<Document>> read(TableSpec table, List<PlacedKey> placed, Guard guard) {
     List<Key> keys = Lists.transform(placed, PlacedKey::key);
-    if (guard != Guard.NONE) {
+    if (guard != Guard.NONE && guard != Guard.CLOSED) {
       return isPlainWrite(table)
           ? plain.getForWrite(table, keys)
           : getInTransaction(table, placed, guard);
     } else if (isPlainRead(table)) {
-      return plain.get(table, keys, chosenLevel());
+      return plain.get(table, keys, chosenLevel(guard));
     }
     return options.isOneRead() && keys.size() == 1 && begun == null
-        ? plain.get(table, keys, Optional.of(options.level()))
+        ? closed.read(table, waiter, () -> plain.get(table, keys, Optional.of(options.level())))
         : getInTransaction(table, placed, guard);
   }
 
@@ -381,7 +392,8 @@ final class NodeTransaction implements StoreTransaction {
     }
     List<Transaction.Row> rows =
         NodeLocks.inParts(
-                keys, some -> awaitRead(view, deadline -> transaction.get(view, some, deadline)))
+                keys,
+                some -> awaitRead(table, view, deadline -> transaction.get(view, some, deadline)))
             .stream()
             .flatMap(List::stream)
             .toList();
@@ -411,7 +423,9 @@ final class NodeTransaction implements StoreTransaction {
     }
     Transaction transaction = begun().transaction();
     boolean needsPresent = options.isReadCommitted() ? guard == Guard.VALIDATE : isNewIndex(table);
-    if (needsPresent) {
+    if (guard == Guard.CLOSED) {
+      return transaction.staging().closedView();
+    } else if (needsPresent) {
       return transaction.renewedView();
     } else if (guard == Guard.CHILDREN) {
       return begun().locks().childrenView();
@@ -436,31 +450,29 @@ final class NodeTransaction implements StoreTransaction {
       return Collections.emptyIterator();
     }
     if (isPlainRead(table)) {
-      return plain.scan(table, range, chosenLevel());
+      return plain.scan(table, range, chosenLevel(guard));
     }
     Transaction.View view = view(table, guard);
     Transaction transaction = begun().transaction();
     return new PagedRows(
-        (resume, rowsMax) -> {
-          context.requireCurrent(table);
-          Transaction.Page page =
-              SqlErrors.valueOf(
-                  awaitRead(
-                      view,
-                      deadline -> transaction.scan(view, table, range, resume, rowsMax, deadline)));
-          return new PagedRows.Page(
-              Lists.transform(page.rows(), NodeTransaction::liveRow), page.resume());
-        });
+        (resume, rowsMax) ->
+            PagedRows.Page.of(
+                SqlErrors.valueOf(
+                    awaitRead(
+                        table,
+                        view,
+                        deadline ->
+                            transaction.scan(view, table, range, resume, rowsMax, deadline)))));
   }
 
   @Override
   public Iterator<Row> scan(TableSpec table, List<ScanRange> ranges, Guard guard) {
-    if (ranges.size() < 2 || guard != Guard.NONE || !canCompute(table)) {
+    if (ranges.size() < 2 || (guard != Guard.NONE && guard != Guard.CLOSED) || !canCompute(table)) {
       return StoreTransaction.super.scan(table, ranges, guard);
     }
     var all = new Computation(table, ranges, List.of(), Fragment.ALL_ROWS, Long.MAX_VALUE);
     return Iterators.transform(
-        Outputs.read(compute(all), 2),
+        Outputs.read(compute(all, guard), 2),
         row -> decode((Bytes) requireNonNull(row[0]), (Bytes) requireNonNull(row[1])));
   }
 
@@ -478,7 +490,7 @@ final class NodeTransaction implements StoreTransaction {
     grants.scan(table, wanted, guard, options.level());
     List<ScanRange> ranges = possible(table, wanted);
     if (isPlainRead(table)) {
-      return plain.scanInOrder(table, ranges, order, chosenLevel());
+      return plain.scanInOrder(table, ranges, order, chosenLevel(guard));
     }
     Transaction.View view = view(table, guard);
     var scan =
@@ -493,8 +505,7 @@ final class NodeTransaction implements StoreTransaction {
       @Override
       protected @Nullable Row computeNext() {
         while (!page.hasNext() && !scan.hasEnded()) {
-          context.requireCurrent(table);
-          page = SqlErrors.valueOf(awaitRead(view, scan::next)).iterator();
+          page = SqlErrors.valueOf(awaitRead(table, view, scan::next)).iterator();
         }
         return page.hasNext() ? liveRow(page.next()) : endOfData();
       }
@@ -511,12 +522,6 @@ final class NodeTransaction implements StoreTransaction {
     } catch (FormatException e) {
       throw SqlErrors.of(Scan.corrupt());
     }
-  }
-
-  /** Checks the grants for ranges, and returns those that can have rows. */
-  private List<ScanRange> admitted(TableSpec table, List<ScanRange> ranges) {
-    grants.scan(table, ranges, Guard.NONE, options.level());
-    return possible(table, ranges);
   }
 
   private List<ScanRange> possible(TableSpec table, List<ScanRange> ranges) {
@@ -576,15 +581,21 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public Computation.Pages compute(Computation wanted) {
-    List<ScanRange> ranges = admitted(wanted.table(), wanted.ranges());
+    return compute(wanted, Guard.NONE);
+  }
+
+  private Computation.Pages compute(Computation wanted, Guard guard) {
+    grants.scan(wanted.table(), wanted.ranges(), guard, options.level());
+    List<ScanRange> ranges = possible(wanted.table(), wanted.ranges());
     wanted.colocated().forEach(table -> grants.scanBeside(table, wanted.table(), ranges));
     var computation =
         new Computation(
             wanted.table(), ranges, wanted.colocated(), wanted.fragment(), wanted.rowsMax());
     try {
-      Transaction.View view = view(wanted.table(), Guard.NONE);
+      Transaction.View view = view(wanted.table(), guard);
       Gather gather = new Gather(begun().transaction().beginFragment(view), computation);
-      return new FragmentPages(gather, () -> SqlErrors.valueOf(awaitRead(view, gather::next)));
+      return new FragmentPages(
+          gather, () -> SqlErrors.valueOf(awaitRead(wanted.table(), view, gather::next)));
     } catch (RefusedException e) {
       throw SqlErrors.of(e.refusal());
     }
@@ -617,8 +628,8 @@ final class NodeTransaction implements StoreTransaction {
     return !isTransactional || !isStrong();
   }
 
-  private Optional<ReadLevel> chosenLevel() {
-    return isStrong() ? Optional.empty() : Optional.of(options.level());
+  private Optional<ReadLevel> chosenLevel(Guard guard) {
+    return isStrong() && guard != Guard.CLOSED ? Optional.empty() : Optional.of(options.level());
   }
 
   /** Each row has its own check of grants, and its own audit record. */
@@ -632,6 +643,7 @@ final class NodeTransaction implements StoreTransaction {
     if (placed.isEmpty()) {
       return;
     }
+    closed.awaitOpen(table, waiter);
     context.requireCurrent(table);
     if (isPlainWrite(table)) {
       placed.forEach(write -> plain.write(table, write.key().key(), write.document()));
@@ -647,7 +659,7 @@ final class NodeTransaction implements StoreTransaction {
   /** Empty for the deletion of a key that no row can have. */
   private Optional<PlacedKey> admit(TableSpec table, Write write) {
     if (write.document().isEmpty()) {
-      grants.delete(table, write.key());
+      grants.delete(table, List.of(write.key()));
       return context.place(table, write.key()).toOptional();
     }
     grants.put(table, List.of(write.key()));
@@ -698,28 +710,57 @@ final class NodeTransaction implements StoreTransaction {
     return plain.roundTrips() + (begun == null ? 0 : begun.transaction().roundTrips());
   }
 
+  /** The engine asks often while it writes private rows, which shows that it is not idle. */
+  @Override
+  public Size size() {
+    waiter.onUse();
+    return begun == null
+        ? new Size(0, 0)
+        : new Size(begun.transaction().limitedRows(), begun.transaction().writtenBytes());
+  }
+
+  @Override
+  public List<Write> written(TableSpec table) {
+    return begun == null || !isHeld
+        ? List.of()
+        : Lists.transform(
+            valueOf(begun.transaction().staging().written(table)),
+            row -> new Write(row.key(), row.document()));
+  }
+
+  @Override
+  public void validate() {
+    if (plain.hasWrites()) {
+      throw SqlException.notSupported(
+          "DDL together with writes to a table that is not transactional");
+    } else if (begun != null && isHeld) {
+      closed.repeat(List::of, waiter, () -> SqlErrors.valueOf(begun().locks().validate()));
+    }
+  }
+
   @Override
   public void commit() {
     try {
       plain.commit(options.concern());
       if (begun != null && isHeld && !plain.hasWrites()) {
         namedLocks.guard(begun.transaction());
-        Waiter toEnd = waiter.uncancellable();
         Transaction.Committed committed =
-            SqlErrors.valueOf(
-                isFlexible
-                    ? begun.locks().commit(options.concern())
-                    : toEnd.await(
-                        begun
-                            .transaction()
-                            .commit(
-                                options.concern(),
-                                toEnd.deadline(begun.transaction().commitRows()))));
+            closed.repeat(begun.transaction()::closedTables, waiter, this::tryCommit);
         committed.versions().forEach(version -> seen.updateAndGet(token -> token.with(version)));
       }
     } finally {
       rollBack();
     }
+  }
+
+  private Transaction.Committed tryCommit() {
+    Transaction transaction = begun().transaction();
+    Waiter toEnd = waiter.uncancellable();
+    return SqlErrors.valueOf(
+        isFlexible
+            ? begun().locks().commit(options.concern())
+            : toEnd.await(
+                transaction.commit(options.concern(), toEnd.deadline(transaction.commitRows()))));
   }
 
   @Override
@@ -739,11 +780,15 @@ final class NodeTransaction implements StoreTransaction {
    * Outwaits the copying of history after a split, unless a new snapshot would do. A statement
    * takes its first new snapshot at once, and later ones after a wait.
    */
-  private <T> Outcome<T> awaitRead(Transaction.View view, Waiter.Attempt<T> read) {
+  private <T> Outcome<T> awaitRead(TableSpec table, Transaction.View view, Waiter.Attempt<T> read) {
     boolean isImpatient = isAttempt && !hasMetCopying;
-    view.giveUpOn(refusal -> isImpatient && Refusals.is(RowHistory.COPYING, refusal));
+    view.giveUpOn(
+        refusal ->
+            Refusals.isClosed(refusal)
+                || (isImpatient && Refusals.is(RowHistory.COPYING, refusal)));
     while (true) {
-      Outcome<T> outcome = begun().locks().run(read);
+      Outcome<T> outcome =
+          closed.read(table, waiter, () -> TableWaits.unlessClosed(begun().locks().run(read)));
       if (!(outcome instanceof Outcome.Refused<T> refused)
           || !Refusals.is(RowHistory.COPYING, refused.refusal())) {
         return outcome;

@@ -153,6 +153,10 @@ final class OwnerLocks implements StoreLocks {
     }
   }
 
+  TransactionId id() {
+    return id;
+  }
+
   WeakLocks weak() {
     return weak;
   }
@@ -234,10 +238,15 @@ final class OwnerLocks implements StoreLocks {
     if (isGranted || !patience.waits()) {
       return isGranted;
     }
+    whileWaiting(next::await);
+    return true;
+  }
+
+  /** Runs a wait that takes part in the search for deadlocks. */
+  void whileWaiting(Consumer<Supplier<Waits>> wait) {
     List<Transaction> before = transactions.open();
     try {
-      next.await(this::waits);
-      return true;
+      wait.accept(this::waits);
     } finally {
       before.forEach(transaction -> transaction.locking().waits().end());
       transactions.open().stream()

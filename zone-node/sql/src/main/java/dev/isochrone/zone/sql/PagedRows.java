@@ -1,9 +1,11 @@
 package dev.isochrone.zone.sql;
 
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Lists;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -22,7 +24,13 @@ final class PagedRows extends AbstractIterator<Row> {
   }
 
   /** Some rows, and the token of the next page; it is empty at the end. */
-  record Page(List<Row> rows, Bytes resume) {}
+  record Page(List<Row> rows, Bytes resume) {
+    static Page of(Transaction.Page page) {
+      return new Page(
+          Lists.transform(page.rows(), row -> new Row(row.key(), row.document().orElseThrow())),
+          page.resume());
+    }
+  }
 
   private final int firstPageRows;
   private final Source source;

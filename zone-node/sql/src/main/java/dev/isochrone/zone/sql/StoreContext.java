@@ -21,11 +21,16 @@ import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.TableHomes;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.transaction.coordinator.Coordinator;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.ScannedHomes;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -116,14 +121,43 @@ public record StoreContext(
   }
 
   /**
+   * The rows of a hidden or closed table that may pass through this region. It checks no grants.
+   */
+  Iterator<StoreTransaction.Row> scanClosed(TableSpec table, Waiter waiter) {
+    return new PagedRows(
+        (resume, rowsMax) ->
+            PagedRows.Page.of(
+                SqlErrors.valueOf(
+                    waiter.await(
+                        coordinator.scanClosed(table.id(), resume, rowsMax, waiter.deadline())))));
+  }
+
+  /**
    * Fails with 40001 unless the name still leads to this table, because plain requests go by name.
+   * It also fails if the table has got both a definition and a patch, whose rows may need that
+   * definition.
    */
   void requireCurrent(TableSpec table) {
-    if (directory().table(table.name()).filter(found -> found.id() == table.id()).isEmpty()) {
-      throw SqlErrors.of(
-          Refusal.of(
-              RefusalCode.TRANSACTION_CONFLICT,
-              table.visibleName() + " was dropped, renamed or replaced during the statement"));
+    TableSpec found = directory().table(table.name()).orElse(null);
+    if (found == null || found.id() != table.id()) {
+      throw outdated(table, "dropped, renamed or replaced");
+    } else if (Routes.lastPatch(found).isAfter(Routes.lastPatch(table))) {
+      requireDefinition(table);
     }
+  }
+
+  /** Fails with 40001 unless the table still has this definition. */
+  void requireDefinition(TableSpec table) {
+    if (directory()
+        .table(table.id())
+        .filter(found -> found.versions().schema() == table.versions().schema())
+        .isEmpty()) {
+      throw outdated(table, "changed");
+    }
+  }
+
+  private static SqlException outdated(TableSpec table, String how) {
+    return SqlErrors.of(
+        Refusals.conflict(table.visibleName() + " was " + how + " during the statement"));
   }
 }

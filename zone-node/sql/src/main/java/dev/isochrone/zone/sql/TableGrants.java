@@ -95,9 +95,9 @@ record TableGrants(
     }
   }
 
-  void delete(TableSpec table, Key key) {
+  void delete(TableSpec table, List<Key> keys) {
     if (!isImplied(table, /* isForWrite= */ true)) {
-      admit("Data/Delete", onRows(Action.DELETE, AuditLevel.WRITES, table, List.of(key)));
+      admit("Data/Delete", onRows(Action.DELETE, AuditLevel.WRITES, table, keys));
     }
   }
 
@@ -124,6 +124,18 @@ record TableGrants(
       demand = new Demand(Set.of(action), rows, AuditLevel.WRITES, max -> List.of(), text);
     }
     admit("Sql/LockTable", demand);
+  }
+
+  /** A commit also closes the tables that it has only read, so any grant on a table will do. */
+  void close(TableSpec table) {
+    admit(
+        "Sql/LockTable",
+        new Demand(
+            Set.of(),
+            demands().table(table),
+            AuditLevel.WRITES,
+            max -> List.of(),
+            detail + " close"));
   }
 
   /** Refuses a caller who may write no row of a table. */

@@ -47,6 +47,23 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
     return new Waiter(ticker, () -> {}, usedNanos);
   }
 
+  /** A waiter whose waits for locks fail at this limit. */
+  Waiter withLockTimeout(TimeLimit limit) {
+    Runnable check =
+        () -> {
+          checkCancelled.run();
+          if (limit.isExpired()) {
+            throw SqlState.LOCK_NOT_AVAILABLE.error("canceling statement due to lock timeout");
+          }
+        };
+    return new Waiter(ticker, check, usedNanos);
+  }
+
+  /** Notes that the connection is not idle. */
+  void onUse() {
+    usedNanos.set(ticker.nanos());
+  }
+
   /** How long the connection has asked the node for nothing. Thread-safe. */
   public Duration idleFor() {
     return Duration.ofNanos(ticker.nanos() - usedNanos.get());
@@ -62,12 +79,12 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
   }
 
   public <T> T await(CompletableFuture<T> future) {
-    usedNanos.set(ticker.nanos());
+    onUse();
     if (!future.isDone()) {
       CountDownLatch done = new CountDownLatch(1);
       var unused = future.whenComplete((result, failure) -> done.countDown());
       while (!awaitOnePoll(done, POLL_MILLIS)) {
-        usedNanos.set(ticker.nanos());
+        onUse();
         checkCancelled.run();
       }
     }

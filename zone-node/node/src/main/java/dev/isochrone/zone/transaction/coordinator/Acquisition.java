@@ -114,7 +114,12 @@ final class Acquisition {
         .acquire(batches.get(replies.size()), request, limit(patience), deadline)
         .orElse(
             refusal -> {
-              if (refusal.code() == RefusalCode.LOCKED) {
+              if (Refusals.isClosed(refusal)) {
+                return statements
+                    .calls()
+                    .pauseAfter(refusal)
+                    .map(any -> new Reply.Waiting(List.of()));
+              } else if (refusal.code() == RefusalCode.LOCKED) {
                 return Step.done(new Reply.Waiting(List.of())); // The holder is committing.
               }
               waits.end();

@@ -15,6 +15,7 @@ import dev.isochrone.model.request.SessionSequence;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
@@ -61,6 +62,7 @@ import java.util.stream.Stream;
  * tokens hold.
  *
  * @param id names this attempt. If it differs from the owner of the locks, an abort keeps them
+ * @param waitsForTables whether it waits for closed tables, instead of leaving that to its caller
  */
 record Commit(
     TransactionId id,
@@ -69,6 +71,7 @@ record Commit(
     HeldLocks locks,
     WriteSessions sessions,
     boolean waivesStandbys,
+    boolean waitsForTables,
     TimeLimit deadline) {
   /**
    * How long a refused prepare is repeated. The other prepares hold locks meanwhile, and may hold
@@ -88,7 +91,8 @@ record Commit(
       Reads reads, WriteBuffer writes, TransactionMemory memory, WriteConcern concern) {
     return calls
         .repeat(
-            Refusals::isTransient,
+            refusal ->
+                Refusals.isTransient(refusal) && (waitsForTables || !Refusals.isClosed(refusal)),
             deadline,
             () -> memory.committing(reads, writes, () -> attempt(reads, writes, concern)))
         .mapRefusal(refusal -> isOutdated(refusal) ? Refusals.CHANGED : refusal)
@@ -100,7 +104,10 @@ record Commit(
       throws RefusedException {
     Routes routes = calls.routes();
     writes.schemas().check(routes);
-    reads.parents().checkHomes(routes);
+    for (TableSpec closed : writes.closedTables(routes.directory())) {
+      Step.require(closed.checkWritable());
+    }
+    reads.parents().checkChildren(routes);
     CommitPlan plan =
         CommitPlan.of(
             routes,

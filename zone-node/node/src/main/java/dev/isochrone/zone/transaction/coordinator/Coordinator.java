@@ -2,7 +2,6 @@ package dev.isochrone.zone.transaction.coordinator;
 
 import static dev.isochrone.model.request.TransactionLimits.OPEN_MAX;
 
-import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.AtomicLongMap;
 import dev.isochrone.hlc.ClockReading;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -10,13 +9,13 @@ import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.hlc.TickResult;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.partition.replica.ClockRefusal;
 import dev.isochrone.zone.routing.LocalNode;
@@ -142,39 +141,45 @@ public final class Coordinator {
   }
 
   /**
-   * Adds rows to the hidden table of a load, with one transaction for each batch of a partition.
-   * After a refusal, any of the batches may be written.
-   *
-   * @return the keys of the batches that were not written, because the table has one of them
+   * Reads a page of a hidden or closed table at its leaders. It skips the homes whose rows must not
+   * pass through this region.
    */
-  public CompletableFuture<Outcome<List<StoredKey>>> load(
-      SortedMap<StoredKey, Transaction.Write> rows, TimeLimit deadline) {
-    return Step.run(
-            () ->
-                Step.all(
-                    calls
-                        .routes()
-                        .batches(Maps.transformValues(rows, Transaction.Write::key))
-                        .stream()
-                        .map(batch -> Step.run(() -> load(batch.keys(), rows, deadline)))))
-        .map(batches -> batches.stream().flatMap(List::stream).toList())
-        .future();
-  }
-
-  private Step<List<StoredKey>> load(
-      List<StoredKey> keys, Map<StoredKey, Transaction.Write> rows, TimeLimit deadline)
-      throws RefusedException {
-    Transaction transaction =
-        begin(new Transaction.Options(Optional.empty(), /* locksAll= */ false)).orThrow();
-    return Step.run(
+  public CompletableFuture<Outcome<Transaction.Page>> scanClosed(
+      int tableId, Bytes resume, int rowsMax, TimeLimit deadline) {
+    return calls
+        .repeat(
+            Refusals::isTransient,
+            deadline,
             () -> {
-              transaction.insertAll(keys.stream().map(rows::get).toList());
-              return new Step<>(transaction.commit(WriteConcern.HOME, deadline));
+              Routes routes = calls.routes();
+              TableSpec table = routes.table(tableId);
+              ScanCursor cursor = ScanCursor.of(routes, table, ScanRange.ALL, resume);
+              if (!routes
+                  .directory()
+                  .mayHold(table, cursor.home().region(), gateway.localRegion())) {
+                return Step.done(new Transaction.Page(List.of(), cursor.afterSegment()));
+              }
+              Reads reads = Reads.untracked(calls, new RoundTrips(calls));
+              var decoder =
+                  new Statements(
+                      gateway,
+                      sealer(),
+                      gateway.localRegion(),
+                      calls,
+                      reads,
+                      newWriteBuffer(),
+                      WriteBuffer.NEWEST);
+              return reads
+                  .scan(
+                      cursor.partition(),
+                      cursor.slot(),
+                      cursor.range(),
+                      rowsMax,
+                      HlcTimestamp.MIN,
+                      deadline)
+                  .then(scanned -> Step.done(decoder.page(cursor, scanned, rowsMax)));
             })
-        .always(transaction::rollBack)
-        .handle(
-            committed -> Step.done(List.of()),
-            refusal -> refusal.equals(Refusals.CHANGED) ? Step.done(keys) : Step.refused(refusal));
+        .future();
   }
 
   /** Answers a {@link Call.Status}. */

@@ -94,6 +94,7 @@ final class Reads {
   private HlcTimestamp latest = HlcTimestamp.MIN;
   private long count;
   private long bytes;
+  private boolean isTracked = true;
   private Predicate<Refusal> isFinal = any -> false;
 
   /**
@@ -106,6 +107,19 @@ final class Reads {
     this.calls = calls;
     this.trips = trips;
     this.snapshot = notBefore;
+  }
+
+  /**
+   * Reads of tables that can't change. They are not remembered, and their snapshot moves freely.
+   */
+  static Reads untracked(Calls calls, RoundTrips trips) {
+    Reads reads = new Reads(calls, trips, HlcTimestamp.MIN, Set.of());
+    reads.isTracked = false;
+    return reads;
+  }
+
+  boolean isTracked() {
+    return isTracked;
   }
 
   SortedMap<StoredKey, Optional<Version>> rows() {
@@ -146,11 +160,6 @@ final class Reads {
   /** Lets each partition name its time again, so that the next reads see the present. */
   void renew() {
     firstTimes.clear();
-  }
-
-  /** Notes a row that must not exist at the commit, without reading it. */
-  void expectAbsent(StoredKey key) {
-    rows.put(key, Optional.empty());
   }
 
   /** Notes a row that must exist at the commit. Another view has found this version of it. */
@@ -352,7 +361,9 @@ final class Reads {
 
   private RoundTrips.Request request(Routes.Batch batch, HlcTimestamp at) {
     return new RoundTrips.Request(
-        batch.partition(), new Call.Get(batch.keys(), moment(batch.partition(), at)));
+        batch.partition(),
+        new Call.Get(
+            batch.keys(), moment(batch.partition(), at), calls.routes().lastPatch(batch.keys())));
   }
 
   Call.Moment moment(OriginPartition partition, HlcTimestamp at) {
@@ -428,8 +439,8 @@ final class Reads {
   }
 
   private boolean hasRoomFor(long more) {
-    count += more;
-    return count <= TransactionLimits.ROWS_MAX;
+    count += isTracked ? more : 0;
+    return isTracked && count <= TransactionLimits.ROWS_MAX;
   }
 
   private Step<Map<StoredKey, StoredRow>> remember(
@@ -492,12 +503,32 @@ final class Reads {
             : calls.repeat(
                 Refusals::isTransient,
                 deadline,
-                () -> followSplits(deadline).then(any -> trips.sendAll(rechecks(), deadline)));
+                () ->
+                    followSplits(deadline)
+                        .then(any -> trips.sendAll(rechecks(unlocked), deadline)));
     return checked.mapRefusal(
         refusal -> {
           contended.addAll(regions());
           return Refusals.conflict(refusal.message());
         });
+  }
+
+  /** Moves the snapshot to the present. Refused unless all rows are as they were read. */
+  Step<?> validate(TimeLimit deadline) {
+    SortedSet<StoredKey> keys = new TreeSet<>(rows.keySet());
+    renew();
+    return followSplits(deadline)
+        .then(
+            any ->
+                read(
+                    RegionSurvey.toLogs(
+                        rechecks(keys).stream().map(RoundTrips.Request::to), calls.routes()),
+                    deadline))
+        .then(
+            times -> {
+              snapshot = times.stream().map(Reply.Rows::at).reduce(snapshot, HlcTimestamp::max);
+              return trips.sendAll(rechecks(keys), deadline);
+            });
   }
 
   /** Divides its ranges, so that each lies in one partition again. */
@@ -509,10 +540,10 @@ final class Reads {
     return ranges.stream().anyMatch(range -> range.isCut(calls.routes()));
   }
 
-  private List<RoundTrips.Request> rechecks() throws RefusedException {
+  private List<RoundTrips.Request> rechecks(SortedSet<StoredKey> keys) throws RefusedException {
     Routes routes = calls.routes();
     List<RoundTrips.Request> rechecks = new ArrayList<>();
-    for (Routes.Batch batch : routes.batches(unlocked)) {
+    for (Routes.Batch batch : routes.batches(keys)) {
       List<Mutation> checks = new ArrayList<>();
       for (StoredKey key : batch.keys()) {
         checks.add(Mutation.check(key, condition(key), Routes.routedBy(routes.locate(key))));

@@ -25,7 +25,7 @@ record RegionSurvey(Calls calls, RoundTrips trips) {
   private static final Duration TIME_MAX = Duration.ofSeconds(3);
 
   private static final Call NO_ROWS =
-      new Call.Get(List.of(), new Call.Moment(HlcTimestamp.MIN, Covers.NOTHING));
+      new Call.Get(List.of(), new Call.Moment(HlcTimestamp.MIN, Covers.NOTHING), HlcTimestamp.MIN);
 
   /** The replies for all slots of each region, in this order; none if some are missing. */
   Step<List<List<Reply.Rows>>> ask(List<Origin> regions) {

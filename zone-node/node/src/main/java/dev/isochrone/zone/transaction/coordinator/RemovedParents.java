@@ -19,8 +19,11 @@ import java.util.TreeSet;
  * The children of other parents may come and go. Not thread-safe.
  */
 final class RemovedParents {
+  /** The state of a table of children. A patch adds children without a check of their parents. */
+  private record Searched(HomesVersion homes, HlcTimestamp lastPatch) {}
+
   private final Map<StoredKey, HlcTimestamp> searchedAt = new HashMap<>();
-  private final Map<Integer, HomesVersion> childTables = new HashMap<>();
+  private final Map<Integer, Searched> childTables = new HashMap<>();
   private final Set<Origin> regions = new TreeSet<>();
 
   /** The earliest search counts, because each foreign key has its own. */
@@ -33,7 +36,8 @@ final class RemovedParents {
   }
 
   void addChildren(TableSpec table, Routes routes) {
-    childTables.putIfAbsent(table.id(), routes.homes());
+    TableSpec current = routes.directory().table(table.id()).orElse(table);
+    childTables.putIfAbsent(table.id(), new Searched(routes.homes(), Routes.lastPatch(current)));
   }
 
   /** The regions that were searched. No failover may bring their deleted children back. */
@@ -51,9 +55,11 @@ final class RemovedParents {
     childTables.clear();
   }
 
-  void checkHomes(Routes routes) throws RefusedException {
-    for (Map.Entry<Integer, HomesVersion> table : childTables.entrySet()) {
-      if (routes.hasMoved(routes.table(table.getKey()), table.getValue())) {
+  void checkChildren(Routes routes) throws RefusedException {
+    for (Map.Entry<Integer, Searched> searched : childTables.entrySet()) {
+      TableSpec table = routes.table(searched.getKey());
+      if (routes.hasMoved(table, searched.getValue().homes())
+          || Routes.lastPatch(table).isAfter(searched.getValue().lastPatch())) {
         throw Refusals.CHECKED.asException();
       }
     }

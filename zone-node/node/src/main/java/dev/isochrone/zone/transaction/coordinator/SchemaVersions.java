@@ -7,6 +7,7 @@ import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The versions of the tables on which a transaction's writes depend. SQL enforces a definition on
@@ -21,6 +22,10 @@ final class SchemaVersions {
   /** The earliest version of a table counts. */
   void add(TableSpec table) {
     byTable.merge(table.id(), table.versions().schema(), Math::min);
+  }
+
+  Set<Integer> tableIds() {
+    return byTable.keySet();
   }
 
   int count() {

@@ -251,7 +251,7 @@ record Statements(
             scanned -> writes.payloads().reading(() -> Step.done(page(cursor, scanned, rowsMax))));
   }
 
-  private Transaction.Page page(ScanCursor cursor, Reads.Scanned scanned, int rowsMax)
+  Transaction.Page page(ScanCursor cursor, Reads.Scanned scanned, int rowsMax)
       throws RefusedException {
     Map<StoredKey, StoredRow> found = new HashMap<>();
     scanned.rows().forEach(row -> found.put(row.key(), row.row()));

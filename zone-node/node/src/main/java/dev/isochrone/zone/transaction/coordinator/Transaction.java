@@ -18,7 +18,6 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.StoredKey;
-import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -81,7 +80,7 @@ public final class Transaction {
    * @param isReadCommitted whether each get or scan without locks has a snapshot of its own, which
    *     the commit does not validate
    * @param failsAlone whether a statement leaves the transaction open after a deadlock, and with
-   *     READ COMMITTED also after a conflict
+   *     READ COMMITTED also after a conflict. So does a commit that meets a closed table
    */
   public record Options(
       Optional<Region> callerRegion,
@@ -136,7 +135,7 @@ public final class Transaction {
   public static final class View {
     final Statements statements;
 
-    private View(Statements statements) {
+    View(Statements statements) {
       this.statements = statements;
     }
 
@@ -304,7 +303,7 @@ public final class Transaction {
       return locking.read(keys, LockRequest.toWrite(deadline)).map(LockedRows::rows);
     }
     SortedMap<StoredKey, PlacedKey> distinct = PlacedKey.sort(keys);
-    requireRoom(distinct.size(), 0, /* willWrite= */ false);
+    requireRoomToRead(get, distinct.size());
     distinct.keySet().removeIf(key -> get.findOwn(key) != null);
     Step<Map<StoredKey, StoredRow>> found =
         distinct.isEmpty()
@@ -413,13 +412,13 @@ public final class Transaction {
     lastView = view;
     return statement(
         () -> {
-          requireRoom(1, 0, /* willWrite= */ false);
+          requireRoomToRead(view.statements, 1);
           return read.run().map(result -> seen(view.statements, result));
         });
   }
 
   public boolean hasWritten(TableSpec table) {
-    return !writes.within(StoredKeyRange.ofTable(table.id())).isEmpty();
+    return !writes.ofTable(table.id()).isEmpty();
   }
 
   /** Reports the replies from now on to this listener, or to none. */
@@ -480,6 +479,20 @@ public final class Transaction {
     return rowCount() + (writes.bytes() >> 10);
   }
 
+  /** The rows that count against its limit. */
+  public long limitedRows() {
+    return Longs.max(reads.count(), writes.keys().size(), locks.count());
+  }
+
+  public long writtenBytes() {
+    return writes.bytes();
+  }
+
+  /** The tables of loads and staged commits for which its commit must wait. */
+  public List<TableSpec> closedTables() {
+    return writes.closedTables(node.gateway().directory());
+  }
+
   public Region callerRegion() {
     return statements.caller();
   }
@@ -490,14 +503,6 @@ public final class Transaction {
 
   public boolean waivesStandbys() {
     return waivesStandbys;
-  }
-
-  /** Writes rows of a load's hidden table. The commit is a conflict if one of them exists. */
-  void insertAll(List<Write> rows) throws RefusedException {
-    for (Write row : rows) {
-      reads.expectAbsent(row.key().stored());
-      writes.put(statements.write(row.key(), row.document()), row.key().directory());
-    }
   }
 
   private Step<Key> buffer(PlacedKey placed, Optional<Document> document, TimeLimit deadline)
@@ -609,6 +614,7 @@ public final class Transaction {
                         locks,
                         node.sessions(),
                         waivesStandbys,
+                        /* waitsForTables= */ !failsAlone,
                         deadline)
                     .run(reads, writes, node.memory(), concern));
   }
@@ -617,6 +623,10 @@ public final class Transaction {
   private void afterCommit(@Nullable Outcome<Committed> outcome) {
     Ending ending = Ending.UNKNOWN;
     if (outcome instanceof Outcome.Refused<Committed> refused) {
+      if (failsAlone && Refusals.isClosed(refused.refusal())) {
+        state.set(State.OPEN);
+        return;
+      }
       ending = Ending.of(refused.refusal());
     } else if (outcome instanceof Outcome.Done<Committed> done) {
       ending = Ending.COMMITTED;
@@ -654,6 +664,10 @@ public final class Transaction {
 
   public Locking locking() {
     return locking;
+  }
+
+  public Staging staging() {
+    return new Staging(this, statements, trips);
   }
 
   HeldLocks locks() {
@@ -695,6 +709,12 @@ public final class Transaction {
     }
   }
 
+  private void requireRoomToRead(Statements read, int rows) throws RefusedException {
+    if (read.reads().isTracked()) {
+      requireRoom(rows, 0, /* willWrite= */ false);
+    }
+  }
+
   void requireRoom(int rows, long bytes, boolean willWrite) throws RefusedException {
     if (willWrite || !isReadOnly()) {
       requireLimits(rows, bytes);
@@ -730,8 +750,8 @@ public final class Transaction {
         + locks.count() * HeapSizes.LOCK;
   }
 
-  private void requireLimits(int moreRows, long moreBytes) throws RefusedException {
-    if (Longs.max(reads.count(), writes.keys().size(), locks.count()) + moreRows > ROWS_MAX) {
+  void requireLimits(int moreRows, long moreBytes) throws RefusedException {
+    if (limitedRows() + moreRows > ROWS_MAX) {
       throw Refusals.tooLarge(ROWS_MAX + " rows that it reads, and as many that it writes")
           .asException();
     } else if (writes.bytes() + moreBytes > BYTES_MAX) {

@@ -10,6 +10,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.TransactionLimits;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.routing.LocatedRow;
@@ -122,7 +123,7 @@ final class WriteBuffer {
 
   private NavigableSet<StoredKey> sortByTuple(int tableId) {
     NavigableSet<StoredKey> sorted = new TreeSet<>(Comparator.comparing(StoredKey::tuple));
-    sorted.addAll(within(StoredKeyRange.ofTable(tableId)));
+    sorted.addAll(ofTable(tableId));
     return sorted;
   }
 
@@ -132,6 +133,18 @@ final class WriteBuffer {
 
   boolean contains(StoredKey key) {
     return newest.containsKey(key);
+  }
+
+  NavigableSet<StoredKey> ofTable(int id) {
+    return within(StoredKeyRange.ofTable(id));
+  }
+
+  /** The tables that keep a commit waiting: sealed ones, and closed ones that it writes. */
+  List<TableSpec> closedTables(Directory directory) {
+    return schemas.tableIds().stream()
+        .flatMap(id -> directory.table(id).stream())
+        .filter(table -> table.isClosed() && (table.isSealed() || !ofTable(table.id()).isEmpty()))
+        .toList();
   }
 
   /** The last write of a row before the open mark with this number. */

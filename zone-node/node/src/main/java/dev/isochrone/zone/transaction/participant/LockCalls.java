@@ -13,6 +13,7 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.RowEvents;
@@ -28,7 +29,6 @@ import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
 import dev.isochrone.zone.write.LockQueue;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,7 +63,13 @@ record LockCalls(
 
   Step<Reply> acquire(PartitionReplica leader, Call.Acquire call, TimeLimit deadline)
       throws RefusedException {
-    admit(leader, call.keys());
+    for (StoredKey key : call.keys()) {
+      TableSpec table = homes.admit(key, leader).table();
+      // A patch may change the row, and its gateway may have lost its locks.
+      if (call.mode() != RowLockMode.KEY_SHARE && table.patchedSince().isPresent()) {
+        Step.require(table.checkWritable());
+      }
+    }
     Optional<TransactionId> largest = locks.reserve(call.id(), call.keys());
     if (largest.isPresent()) {
       Reply waiting = new Reply.Waiting(List.of(largest.get()));
@@ -177,7 +183,7 @@ record LockCalls(
     for (StoredKey key : keys) {
       latest = latest.max(leader.transactions().events().keyChangedAt(key));
     }
-    return latest;
+    return latest.max(homes.routes().lastPatch(keys));
   }
 
   /** Refuses prepared rows that another commit may have checked after these times. */
@@ -227,7 +233,9 @@ record LockCalls(
   /** After its deadline, the owner may have asked for these locks again. */
   Step<Step.Ok> weaken(PartitionReplica leader, Call.Weaken call, TimeLimit deadline)
       throws RefusedException {
-    admit(leader, call.kept().keySet());
+    for (StoredKey key : call.kept().keySet()) {
+      LocatedRow unused = homes.admit(key, leader);
+    }
     return recovery
         .await(leader)
         .always(() -> locks.weaken(call.id(), deadline.isExpired() ? Map.of() : call.kept()));
@@ -252,11 +260,5 @@ record LockCalls(
             mutations, row -> !row.isCheck() && named.isFenced(owner, row.key().tableId()))
         ? Step.refused(Refusals.SKIPPED)
         : Step.OK;
-  }
-
-  private void admit(PartitionReplica leader, Collection<StoredKey> keys) throws RefusedException {
-    for (StoredKey key : keys) {
-      LocatedRow unused = homes.admit(key, leader);
-    }
   }
 }

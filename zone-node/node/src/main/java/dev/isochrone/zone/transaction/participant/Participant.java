@@ -84,7 +84,13 @@ public final class Participant {
   private Step<Reply> serve(PartitionReplica leader, Call call, TimeLimit deadline)
       throws RefusedException {
     if (call instanceof Call.Get get) {
-      return reads.get(leader, get);
+      return reads
+          .get(leader, get)
+          .then(
+              rows ->
+                  homes.routes().lastPatch(get.keys()).isAfter(get.lastPatch())
+                      ? Step.refused(Refusals.OTHER_DIRECTORY)
+                      : Step.done(rows));
     } else if (call instanceof Call.Scan scan) {
       return reads.scan(leader, scan);
     } else if (call instanceof Call.Recheck recheck) {

@@ -114,8 +114,12 @@ public sealed interface Call {
   /** Stops the pages of a fragment on the leader's node, and lets it forget the fragment. */
   record Cancel(FragmentId id) implements Call {}
 
-  /** Reads rows without locks. Answers with {@link Reply.Rows}. */
-  record Get(List<StoredKey> keys, Moment moment) implements Call {}
+  /**
+   * Reads rows without locks. Answers with {@link Reply.Rows}.
+   *
+   * @param lastPatch as the caller knows it. The rows of a later one may need newer definitions
+   */
+  record Get(List<StoredKey> keys, Moment moment, HlcTimestamp lastPatch) implements Call {}
 
   /**
    * Reads the first rows of a range. Answers with {@link Reply.Rows}. Another direction or size

@@ -39,6 +39,7 @@ public final class CallCodec {
     ByteWriter out = new ByteWriter(256);
     if (call instanceof Call.Get get) {
       write(keys(out.u8(1), get.keys()), get.moment());
+      Optional.of(get.lastPatch()).filter(at -> at.isAfter(HlcTimestamp.MIN)).ifPresent(out::hlc);
     } else if (call instanceof Call.Scan scan) {
       write(out.u8(2), scan);
     } else if (call instanceof Call.Recheck recheck) {
@@ -95,7 +96,11 @@ public final class CallCodec {
     int kind = in.u8();
     Call call =
         switch (kind) {
-          case 1 -> new Call.Get(in.list(1, CallCodec::key), moment(in));
+          case 1 ->
+              new Call.Get(
+                  in.list(1, CallCodec::key),
+                  moment(in),
+                  last(in, ByteReader::hlc).orElse(HlcTimestamp.MIN));
           case 2 -> scan(in);
           case 3 ->
               new Call.Recheck(MutationCodec.read(in), in.list(1, CallCodec::rangeRead), in.hlc());

@@ -5,6 +5,7 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
@@ -111,20 +112,25 @@ public final class Calls {
         .orElseGet(() -> Step.refused(Refusals.OTHER_DIRECTORY));
   }
 
+  /** Ends when a refused call is worth another attempt. */
+  public Step<Step.Ok> pauseAfter(Refusal refusal) {
+    return new Step<>(
+        environment.after(pauseFor(refusal)).thenApply(any -> Outcome.done(Step.Ok.OK)));
+  }
+
+  private static Duration pauseFor(Refusal refusal) {
+    return Comparators.min(PAUSE_MAX, Comparators.max(PAUSE_MIN, refusal.retryAfter()));
+  }
+
   /** Runs an attempt again while its refusal is worth it, and there is time. */
   public <T> Step<T> repeat(
       Predicate<Refusal> isWorthIt, TimeLimit deadline, Step.Start<T> attempt) {
     return Step.run(attempt)
         .orElse(
-            refusal -> {
-              Duration pause =
-                  Comparators.min(PAUSE_MAX, Comparators.max(PAUSE_MIN, refusal.retryAfter()));
-              return isWorthIt.test(refusal) && deadline.remainingNanos() > 2 * pause.toNanos()
-                  ? new Step<>(
-                      environment
-                          .after(pause)
-                          .thenCompose(any -> repeat(isWorthIt, deadline, attempt).future()))
-                  : Step.refused(refusal);
-            });
+            refusal ->
+                isWorthIt.test(refusal)
+                        && deadline.remainingNanos() > 2 * pauseFor(refusal).toNanos()
+                    ? pauseAfter(refusal).then(any -> repeat(isWorthIt, deadline, attempt))
+                    : Step.refused(refusal));
   }
 }

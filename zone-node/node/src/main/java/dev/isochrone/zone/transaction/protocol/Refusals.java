@@ -53,6 +53,12 @@ public final class Refusals {
     return refusal.kind() == RefusalKind.LATER || refusal.kind() == RefusalKind.ELSEWHERE;
   }
 
+  /** Whether a load or staged commit has closed a table to the call, which had no effect. */
+  public static boolean isClosed(Refusal refusal) {
+    return refusal.code() == RefusalCode.LOCKED
+        && refusal.message().endsWith("; try again when it has ended");
+  }
+
   /** Whether only a node in the rows' residency domain can serve the caller. */
   public static boolean isForOtherDomain(Refusal refusal) {
     return refusal.code() == RefusalCode.NOT_HOME && refusal.endpoint().isPresent();

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.transaction.protocol;
 
 import com.google.common.collect.Lists;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
@@ -13,6 +14,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
@@ -175,6 +177,20 @@ public record Routes(Directory directory) {
             || versions().failovers().values().stream().anyMatch(failedAt -> failedAt > version)
             || (table.isRelocated() && table.versions().rule() > version)
             || (moved != null && moved.values().stream().anyMatch(home -> home.epoch() > version)));
+  }
+
+  /** When the last patch of these rows' tables was published; MIN if they have had none. */
+  public HlcTimestamp lastPatch(List<StoredKey> keys) {
+    HlcTimestamp last = HlcTimestamp.MIN;
+    for (StoredKey key : keys) {
+      last = directory.table(key.tableId()).map(Routes::lastPatch).orElse(last).max(last);
+    }
+    return last;
+  }
+
+  public static HlcTimestamp lastPatch(TableSpec table) {
+    List<LoadState.Span> patches = table.load().patches();
+    return patches.isEmpty() ? HlcTimestamp.MIN : patches.get(patches.size() - 1).to();
   }
 
   /** Whether rows of a table have ever moved to another home, or may be moving. */

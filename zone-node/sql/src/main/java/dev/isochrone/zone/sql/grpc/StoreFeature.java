@@ -19,6 +19,7 @@ import dev.isochrone.zone.sql.DefinedTables;
 import dev.isochrone.zone.sql.GatewayLocks;
 import dev.isochrone.zone.sql.NodeBackends;
 import dev.isochrone.zone.sql.NodeStores;
+import dev.isochrone.zone.sql.PatchRecovery;
 import dev.isochrone.zone.sql.SpilledWrites;
 import dev.isochrone.zone.sql.StoreContext;
 import dev.isochrone.zone.sql.Undrops;
@@ -39,6 +40,8 @@ final class StoreFeature implements NodeFeature {
   private final GrpcBackendCalls backends;
   private final GrpcLocks lockCalls;
   private final GatewayLocks locks;
+  private final GrpcDiskRoom room;
+  private final PatchRecovery recovery;
   private final NodeStores stores;
   private final Engine engine;
   private final DefinedTables defined;
@@ -78,7 +81,9 @@ final class StoreFeature implements NodeFeature {
             request -> ScanChunk.read(scans, scanForwarder, node.stats().clients(), request),
             parts.feeds()::read,
             () -> "sql-" + requests.incrementAndGet());
-    this.stores = new NodeStores(context, changes, parts.access().audit());
+    this.room = new GrpcDiskRoom(node);
+    this.recovery = new PatchRecovery(context, changes);
+    this.stores = new NodeStores(context, changes, room, parts.access().audit());
     context.coordinator().spillTo(() -> new SpilledWrites(spillSpace, node.random()));
     this.defined = new DefinedTables(stores, engine);
     this.undrops = new Undrops(stores, engine);
@@ -112,6 +117,7 @@ final class StoreFeature implements NodeFeature {
   @Override
   public void serve(Services clients, Services servers) {
     spread.serve(servers);
+    room.serve(servers);
     backends.serve(servers);
     lockCalls.serve(servers, locks.keeper());
   }
@@ -121,7 +127,7 @@ final class StoreFeature implements NodeFeature {
     tasks.every(LOAD_RENEWAL, changes::renewLoads);
     tasks.every(ENGINE_TICK, engine::tick);
     tasks.every(NodeTasks.TICK, views::tick, fragments::tick, locks.keeper()::tick);
-    tasks.every(LOCK_RENEWAL, locks::renew);
+    tasks.every(LOCK_RENEWAL, locks::renew, recovery::tick);
     tasks.now(locks.keeper()::tick);
   }
 
@@ -137,6 +143,7 @@ final class StoreFeature implements NodeFeature {
 
   @Override
   public void close() {
+    recovery.close();
     undrops.close();
     views.close();
     defined.close();
@@ -144,6 +151,7 @@ final class StoreFeature implements NodeFeature {
 
   @Override
   public void kill() {
+    recovery.close();
     undrops.close();
     views.close();
     defined.close();

@@ -1,0 +1,118 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import com.google.common.collect.Iterables;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a staged commit needs of the transaction whose writes it takes over: docs/adr/0142. The
+ * rules of {@link Transaction} for threads apply.
+ */
+public final class Staging {
+  private final Transaction transaction;
+  private final Statements statements;
+  private final RoundTrips trips;
+  private final Calls calls;
+
+  Staging(Transaction transaction, Statements statements, RoundTrips trips) {
+    this.transaction = transaction;
+    this.statements = statements;
+    this.trips = trips;
+    this.calls = statements.calls();
+  }
+
+  /** The present of closed tables, with the transaction's writes. Its reads count for no limit. */
+  public Transaction.View closedView() {
+    return new Transaction.View(statements.with(Reads.untracked(calls, trips)));
+  }
+
+  /** The last write of each row of a table. */
+  public CompletableFuture<Outcome<List<Transaction.Row>>> written(TableSpec table) {
+    return transaction.statement(
+        () ->
+            statements
+                .writes()
+                .payloads()
+                .reading(
+                    () -> {
+                      List<Transaction.Row> rows = new ArrayList<>();
+                      for (StoredKey key : statements.writes().ofTable(table.id())) {
+                        rows.add(statements.row(key, Routes.keyOf(key), Map.of()));
+                      }
+                      return Step.done(rows);
+                    }));
+  }
+
+  /**
+   * Checks the conditions of a commit, except for the children of removed rows. The result lasts
+   * only for closed tables.
+   */
+  public CompletableFuture<Outcome<Step.Ok>> validate(TimeLimit deadline) {
+    return transaction.statement(
+        () ->
+            calls.repeat(
+                refusal -> Refusals.isTransient(refusal) && !Refusals.isClosed(refusal),
+                deadline,
+                () -> {
+                  transaction.requireLimits(0, 0);
+                  statements.writes().schemas().check(calls.routes());
+                  return statements.reads().validate(deadline).then(any -> findNeeded(deadline));
+                }));
+  }
+
+  private Step<Step.Ok> findNeeded(TimeLimit deadline) {
+    Reads present = Reads.untracked(calls, trips);
+    Step<Step.Ok> previous = Step.OK;
+    for (List<StoredKey> some :
+        Iterables.partition(statements.reads().needed().keySet(), Routes.KEYS_PER_CALL)) {
+      previous = previous.then(any -> find(present, some, deadline));
+    }
+    return previous;
+  }
+
+  private Step<Step.Ok> find(Reads present, List<StoredKey> keys, TimeLimit deadline)
+      throws RefusedException {
+    SortedMap<StoredKey, PlacedKey> placed = new TreeMap<>();
+    for (StoredKey key : keys) {
+      placed.put(key, calls.routes().place(key));
+    }
+    int half = keys.size() / 2;
+    return present
+        .get(placed, deadline)
+        .handle(
+            found ->
+                placed.values().stream().allMatch(key -> isKept(key, found.get(key.stored())))
+                    ? Step.OK
+                    : Step.refused(Refusals.CHANGED),
+            refusal ->
+                refusal.code() == RefusalCode.TOO_LARGE && half > 0
+                    ? find(present, keys.subList(0, half), deadline)
+                        .then(any -> find(present, keys.subList(half, keys.size()), deadline))
+                    : Step.refused(refusal));
+  }
+
+  private boolean isKept(PlacedKey key, @Nullable StoredRow row) {
+    return row != null
+        && !RecordCodec.isTombstone(row.record())
+        && (!CommitPlan.isIndex(key.table())
+            || row.version().equals(statements.reads().needed().get(key.stored())));
+  }
+}

@@ -1,0 +1,48 @@
+package dev.isochrone.zone.sql;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.zone.transaction.coordinator.BulkWriter;
+import java.util.Iterator;
+import java.util.List;
+
+/** A {@link BulkWriter} that can be cancelled, and throws {@code SqlException}. Not thread-safe. */
+final class CommitWriter implements AutoCloseable {
+  private final BulkWriter rows;
+  private final Waiter waiter;
+
+  CommitWriter(StoreContext context, String commitId, Waiter waiter) {
+    this.rows = context.coordinator().bulk(commitId, waiter::await);
+    this.waiter = waiter;
+  }
+
+  void write(TableSpec table, Iterator<StoreTransaction.Write> writes) {
+    waiter.checkCancelled().run();
+    try {
+      while (writes.hasNext()) {
+        StoreTransaction.Write write = writes.next();
+        rows.write(table, write.key(), write.document());
+      }
+    } catch (RefusedException e) {
+      throw SqlErrors.of(e.refusal());
+    }
+  }
+
+  /** Returns the last version of each home, once the leaders have all rows. */
+  @CanIgnoreReturnValue
+  List<Version> finish() {
+    try {
+      return rows.finish();
+    } catch (RefusedException e) {
+      throw SqlErrors.of(e.refusal());
+    }
+  }
+
+  @Override
+  public void close() {
+    rows.close();
+  }
+}

@@ -1,0 +1,284 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.SessionToken;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.store.StagedCommit;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import dev.isochrone.sql.store.TableChange;
+import dev.isochrone.zone.routing.RowRouter;
+import dev.isochrone.zone.sql.SchemaGrants.Need;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A staged commit at its gateway: docs/adr/0142. It checks grants and moves the rows, and {@link
+ * DirectoryChanges.Commit} takes the steps. Whatever could refuse a patch is checked before the
+ * decision. Not thread-safe.
+ */
+final class NodeCommit implements StagedCommit {
+  /** The rows of one check of grants, and of its audit record, have about this size at most. */
+  private static final int BATCH_BYTES = 256 << 10;
+
+  /** Smaller patches fit into the space that a full disk keeps free. */
+  private static final long UNCHECKED_BYTES_MAX = 1 << 20;
+
+  /** A row is in the log, in the outbox and in its table, and its predecessor is in the history. */
+  private static final int COPIES_ON_DISK = 4;
+
+  private final StoreContext context;
+  private final TableGrants grants;
+  private final SchemaGrants schema;
+  private final TableWaits closed;
+  private final DirectoryChanges changes;
+  private final DiskRoom room;
+  private final Waiter waiter;
+  private final AtomicReference<SessionToken> seen;
+  private final List<Need> replacements = new ArrayList<>();
+  private final Map<PatchTable, Iterable<Write>> patches = new LinkedHashMap<>();
+  private DirectoryChanges.@Nullable Commit steps;
+  private boolean hasBegunToApply;
+
+  NodeCommit(
+      SchemaGrants schema,
+      TableWaits closed,
+      DirectoryChanges changes,
+      DiskRoom room,
+      Waiter waiter,
+      AtomicReference<SessionToken> seen) {
+    this.grants = schema.grants();
+    this.context = grants.context();
+    this.schema = schema;
+    this.closed = closed;
+    this.changes = changes;
+    this.room = room;
+    this.waiter = waiter;
+    this.seen = seen;
+  }
+
+  private DirectoryChanges.Commit steps() {
+    if (steps == null) {
+      steps = changes.begin(closed.newCommitId(), waiter);
+    }
+    return steps;
+  }
+
+  @Override
+  public void close(List<TableSpec> tables) {
+    tables.forEach(table -> grants.close(stored(table)));
+    closed.repeat(() -> closed.closedAmong(tables), waiter, () -> steps().close(tables));
+  }
+
+  @Override
+  public void reopen(List<TableSpec> tables) {
+    steps().reopen(tables);
+  }
+
+  @Override
+  public void upload(List<Upload> uploads) {
+    List<DirectoryChanges.Hidden> wanted = uploads.stream().map(this::admit).toList();
+    List<TableSpec> hidden =
+        closed.repeat(
+            () -> closed.closedAmong(Lists.transform(uploads, Upload::table)),
+            waiter,
+            () -> steps().create(wanted));
+    Map<TableSpec, Long> patchBytes = new HashMap<>();
+    try (CommitWriter writer = new CommitWriter(context, steps().id(), waiter)) {
+      Streams.forEachPair(
+          uploads.stream(),
+          hidden.stream(),
+          (upload, table) -> {
+            if (upload.role() == Role.PATCH) {
+              TableSpec target = stored(upload.table());
+              patches.put(new PatchTable(table, target), upload.writes());
+              patchBytes.put(
+                  target,
+                  send(
+                      target,
+                      upload.writes(),
+                      some -> writer.write(table, PatchTable.encode(some))));
+            } else {
+              send(table, upload.writes(), some -> writer.write(table, some));
+            }
+          });
+      finish(writer);
+    }
+    requireRoom(patchBytes);
+  }
+
+  private DirectoryChanges.Hidden admit(Upload upload) {
+    TableSpec table = upload.table();
+    return switch (upload.role()) {
+      case NEW -> new DirectoryChanges.Hidden(table, LoadState.Role.NEW);
+      case PATCH -> new DirectoryChanges.Hidden(stored(table), LoadState.Role.PATCH);
+      case REPLACEMENT -> {
+        List<Need> needs = schema.needsOf(stored(table), table);
+        if (schema.meets(needs) || !onlyAddsRows(stored(table), table)) {
+          schema.admit(needs);
+          replacements.addAll(needs);
+        }
+        yield new DirectoryChanges.Hidden(table, LoadState.Role.REPLACEMENT);
+      }
+    };
+  }
+
+  /** With residency by home, no node can tell that a table is empty. */
+  private boolean onlyAddsRows(TableSpec table, TableSpec successor) {
+    return successor.with(table.load()).equals(table)
+        && !table.placement().isResidentByHome()
+        && context.directory().mayHold(table, context.gateway().localRegion())
+        && !context.scanClosed(table, waiter).hasNext();
+  }
+
+  /** Passes on the writes that the caller may make to a table, and returns their size. */
+  @CanIgnoreReturnValue
+  private long send(TableSpec table, Iterable<Write> all, Consumer<Iterator<Write>> sink) {
+    long bytes = 0;
+    for (Iterator<Write> writes = all.iterator(); writes.hasNext(); ) {
+      List<Write> batch = new ArrayList<>();
+      for (long end = bytes + BATCH_BYTES; bytes < end && writes.hasNext(); ) {
+        Write write = writes.next();
+        batch.add(write);
+        bytes += write.estimateBytes();
+      }
+      steps().checkOpen();
+      admitRows(table, batch);
+      sink.accept(batch.iterator());
+    }
+    return bytes;
+  }
+
+  private void admitRows(TableSpec table, List<Write> writes) {
+    writes.stream()
+        .collect(
+            Collectors.groupingBy(
+                write -> write.document().isPresent(),
+                Collectors.mapping(Write::key, Collectors.toList())))
+        .forEach(
+            (isPut, keys) -> {
+              if (isPut) {
+                grants.put(table, keys);
+              } else {
+                grants.delete(table, keys);
+              }
+            });
+    if (table.isRelocated()) { // The row may have another domain than its patch.
+      for (Write write : writes) {
+        Region home = SqlErrors.valueOf(context.place(table, write.key())).place().home().region();
+        SqlErrors.throwIfRefused(
+            RowRouter.checkResidency(
+                context.directory(), table, Optional.of(home), context.gateway().localRegion()));
+      }
+    }
+  }
+
+  private void requireRoom(Map<TableSpec, Long> patchBytes) {
+    Directory directory = context.directory();
+    for (RegionEntry region : directory.regions().values()) {
+      long bytes =
+          patchBytes.entrySet().stream()
+              .filter(
+                  patch ->
+                      directory.mayHold(
+                          patch.getKey(), context.gateway().localRegion(), region.region()))
+              .mapToLong(Map.Entry::getValue)
+              .sum();
+      if (bytes > UNCHECKED_BYTES_MAX) {
+        SqlErrors.throwIfRefused(waiter.await(room.check(region, COPIES_ON_DISK * bytes)));
+      }
+    }
+  }
+
+  @Override
+  public boolean commit(TableChange change) {
+    try {
+      publish(change);
+      return true;
+    } catch (SqlException e) {
+      if (e.refusal().filter(refusal -> refusal.code() == RefusalCode.CONDITION_FAILED).isEmpty()) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /** The same, but an outdated basis is an error. */
+  void publish(TableChange change) {
+    List<Need> needs = ImmutableList.copyOf(Iterables.concat(schema.needsOf(change), replacements));
+    List<TableSpec> tables =
+        ImmutableList.copyOf(Iterables.concat(change.changed(), change.dropped()));
+    schema.audited(
+        needs,
+        waiter,
+        () -> {
+          if (!closed.repeat(() -> closed.closedAmong(tables), waiter, () -> decide(change))) {
+            throw SqlErrors.of(
+                Refusal.of(
+                    RefusalCode.CONDITION_FAILED,
+                    "another statement has changed tables meanwhile"));
+          }
+        });
+  }
+
+  private boolean decide(TableChange change) {
+    if (steps != null) {
+      return steps.commit(change, this::applyPatches);
+    }
+    changes.change(change, waiter.uncancellable());
+    return true;
+  }
+
+  /** Only the first attempt relies on the gateway's files, which may have made it fail. */
+  private void applyPatches() {
+    Waiter toEnd = waiter.uncancellable();
+    boolean isFirst = !hasBegunToApply;
+    hasBegunToApply = true;
+    try (CommitWriter writer = new CommitWriter(context, steps().id(), toEnd)) {
+      patches.forEach(
+          (patch, writes) ->
+              writer.write(
+                  patch.target(), isFirst ? writes.iterator() : patch.read(context, toEnd)));
+      finish(writer);
+    }
+  }
+
+  private void finish(CommitWriter writer) {
+    writer.finish().forEach(version -> seen.updateAndGet(token -> token.with(version)));
+  }
+
+  @Override
+  public void rollBack() {
+    if (steps != null) {
+      steps.rollBack();
+    }
+  }
+
+  private TableSpec stored(TableSpec table) {
+    return context
+        .directory()
+        .table(table.id())
+        .filter(found -> found.dropped().isEmpty())
+        .orElseThrow(() -> SqlErrors.of(Refusals.TABLE_GONE));
+  }
+}

@@ -1,0 +1,126 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.server.Stalls;
+import dev.isochrone.server.Threads;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Finishes the decided commits whose gateways are silent. Each node that may hold a commit's rows
+ * offers to take it over, and the controllers accept one. Thread-safe; never blocks.
+ */
+public final class PatchRecovery implements AutoCloseable {
+  private static final int THREADS_MAX = 4;
+  private static final int WAITING_MAX = 1_024;
+
+  private final StoreContext context;
+  private final DirectoryChanges changes;
+  private final ExecutorService threads;
+  private final Set<String> running = ConcurrentHashMap.newKeySet();
+
+  public PatchRecovery(StoreContext context, DirectoryChanges changes) {
+    this.context = context;
+    this.changes = changes;
+    this.threads =
+        Threads.workers("sql-patches-" + context.node().self().id(), THREADS_MAX, WAITING_MAX);
+  }
+
+  /** Call it about once a second. */
+  public void tick() {
+    Directory directory = context.directory();
+    Map<String, List<PatchTable>> decided = new HashMap<>();
+    for (TableSpec table : directory.sqlTables().inLoads()) {
+      table
+          .load()
+          .open()
+          .filter(open -> open.decidedAt().isPresent())
+          .map(open -> decided.computeIfAbsent(open.id(), any -> new ArrayList<>()))
+          .ifPresent(patches -> PatchTable.of(table, directory).ifPresent(patches::add));
+    }
+    decided.forEach(this::start);
+  }
+
+  private void start(String id, List<PatchTable> patches) {
+    if (running.add(id)) {
+      try {
+        threads.execute(() -> run(id, patches));
+      } catch (RejectedExecutionException e) {
+        running.remove(id);
+      }
+    }
+  }
+
+  private void run(String id, List<PatchTable> patches) {
+    String work =
+        "the recovery of a commit to " + Lists.transform(patches, patch -> patch.target().name());
+    Stalls stalls = context.node().stalls();
+    Waiter waiter = new Waiter(context.node().ticker(), this::checkOpen);
+    try {
+      if (patches.stream().allMatch(patch -> patch.target().isSealed() || canRead(patch, waiter))) {
+        changes.takeOver(id, waiter, () -> apply(id, patches, waiter));
+      }
+      stalls.clear(work);
+    } catch (SqlException e) {
+      stalls.onFailure(work, Stalls.Cause.waiting(SqlErrors.toRefusal(e).message()));
+    } catch (RuntimeException e) {
+      stalls.onFailure(work, e);
+    } finally {
+      running.remove(id);
+    }
+  }
+
+  /**
+   * All rows of a patch are in the domain of its gateway. If that region was removed, any of the
+   * rows tells the domain.
+   */
+  private boolean canRead(PatchTable patch, Waiter waiter) {
+    Directory directory = context.directory();
+    Region here = context.gateway().localRegion();
+    return TableWaits.ownerOf(patch.hidden())
+        .flatMap(owner -> directory.origin(owner.origin()))
+        .map(gateway -> directory.mayHold(patch.target(), gateway.region(), here))
+        .orElseGet(
+            () ->
+                patch.target().placement().isResidentByHome()
+                    ? patch.read(context, waiter).hasNext()
+                    : directory.mayHold(patch.target(), here));
+  }
+
+  private void apply(String id, List<PatchTable> patches, Waiter waiter) {
+    if (!patches.stream()
+        .allMatch(patch -> canRead(patch, waiter))) { // A failover has broken the seal.
+      throw SqlErrors.of(
+          Refusal.of(RefusalCode.NOT_RESIDENT, "a node in the rows' domain must apply them"));
+    }
+    try (CommitWriter writer = new CommitWriter(context, id, waiter)) {
+      patches.forEach(patch -> writer.write(patch.target(), patch.read(context, waiter)));
+      writer.finish();
+    }
+  }
+
+  private void checkOpen() {
+    if (threads.isShutdown()) {
+      throw SqlState.ADMIN_SHUTDOWN.error("the node is stopping");
+    }
+  }
+
+  /** Work that is under way ends at its next wait. */
+  @Override
+  public void close() {
+    threads.shutdown();
+  }
+}

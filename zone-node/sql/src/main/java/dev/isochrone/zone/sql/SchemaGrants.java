@@ -1,0 +1,117 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.access.Target;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.server.access.Demand;
+import dev.isochrone.server.audit.AuditEvent;
+import dev.isochrone.server.audit.AuditTrail;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.store.TableChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Checks and audits the changes that one connection makes to tables. Its calls block. */
+record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
+  private static final Refusal NOT_RECORDED =
+      Refusal.of(
+          RefusalCode.DISK_FULL, "this node can't write its audit log, so it starts no change");
+
+  /** What DDL needs on one table, under the name of the same call of gRPC. */
+  record Need(String call, Demand demand) {}
+
+  /** Refuses a history that the cluster does not allow. */
+  List<Need> needsOf(TableChange change) {
+    List<Need> needs = new ArrayList<>();
+    change.created().forEach(table -> needs.add(onNew("Tables/CreateTable", table)));
+    for (TableSpec table : change.changed()) {
+      Optional<TableSpec> before = change.before(table);
+      TableSpec old =
+          before.or(() -> grants.context().directory().table(table.id())).orElse(table).undropped();
+      String call = before.isPresent() ? "Tables/SetAttributes" : "Tables/UndropTable";
+      needs.add(need(call, old, grants.demands().table(old)));
+      if (!table.visibleName().equals(old.visibleName())) {
+        needs.add(onNew("Tables/CreateTable", table));
+      }
+    }
+    change
+        .dropped()
+        .forEach(
+            table -> needs.add(need("Tables/DropTable", table, grants.demands().table(table))));
+    Stream.concat(change.created().stream(), change.changed().stream()).forEach(this::checkHistory);
+    return needs;
+  }
+
+  /** The same for the replacement of all rows of a table. */
+  List<Need> needsOf(TableSpec table, TableSpec successor) {
+    checkHistory(successor);
+    Need load = need("Loads/Commit", table, grants.demands().table(table));
+    return successor.placement().equals(table.placement())
+        ? List.of(load)
+        : List.of(load, onNew("Tables/CreateTable", successor));
+  }
+
+  boolean meets(List<Need> needs) {
+    return needs.stream().allMatch(need -> grants.caller().meets(need.demand()));
+  }
+
+  void admit(List<Need> needs) {
+    needs.forEach(
+        need -> SqlErrors.throwIfRefused(grants.caller().admit(need.call(), need.demand())));
+  }
+
+  /** The directory has other homes under the id of such a table. */
+  private Need onNew(String call, TableSpec table) {
+    return need(
+        call,
+        table,
+        grants.demands().table(table.as(Integer.MAX_VALUE, table.name(), LoadState.NONE)));
+  }
+
+  private static Need need(String call, TableSpec table, Target target) {
+    String part = table.visibleName().equals(table.name()) ? "" : table.name().toString();
+    return new Need(call, Demand.toChange(Action.SCHEMA, "sql", part).on(target));
+  }
+
+  /** Runs a change if the caller may make it, once the audit log has it on the disk. */
+  void audited(List<Need> needs, Waiter waiter, Runnable change) {
+    locks.checkHeld();
+    admit(needs);
+    if (!waiter.await(record(needs, AuditEvent.STARTED))) {
+      throw SqlErrors.of(NOT_RECORDED);
+    }
+    String result = RefusalCode.OUTCOME_UNKNOWN.name();
+    try {
+      change.run();
+      result = AuditEvent.DONE;
+    } catch (SqlException e) {
+      result = e.refusal().map(refusal -> refusal.code().name()).orElse(result);
+      throw e;
+    } finally {
+      boolean unused =
+          waiter
+              .uncancellable()
+              .await(record(needs, result).completeOnTimeout(false, 500, TimeUnit.MILLISECONDS));
+    }
+  }
+
+  private CompletableFuture<Boolean> record(List<Need> needs, String result) {
+    return needs.stream()
+        .map(need -> audit.appendDurably(grants.caller().event(need.call(), need.demand(), result)))
+        .reduce(
+            CompletableFuture.completedFuture(true),
+            (all, next) -> all.thenCombine(next, Boolean::logicalAnd));
+  }
+
+  private void checkHistory(TableSpec table) {
+    SqlErrors.throwIfRefused(
+        grants.context().node().config().retention().checkHistory(table.attributes().history()));
+  }
+}

@@ -1,0 +1,157 @@
+package dev.isochrone.zone.sql;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Lets one connection wait for the tables that loads and staged commits have closed. The id of a
+ * commit names its connection, so these waits take part in the search for deadlocks. Not
+ * thread-safe.
+ */
+final class TableWaits {
+  private static final Duration POLL = Duration.ofMillis(10);
+  private static final Duration SEARCH_PERIOD = Duration.ofMillis(250);
+
+  /** The pause after a refusal that this node's directory does not explain. */
+  private static final Duration RETRY = Duration.ofMillis(50);
+
+  private final StoreContext context;
+  private final OwnerLocks locks;
+  private Duration timeout = Duration.ZERO;
+
+  TableWaits(StoreContext context, OwnerLocks locks) {
+    this.context = context;
+    this.locks = locks;
+  }
+
+  /** Limits each later wait. Zero means no limit. */
+  void setTimeout(Duration time) {
+    timeout = time;
+  }
+
+  String newCommitId() {
+    Bytes id =
+        locks.id().write(new ByteWriter()).u64(context.node().random().getAsLong()).toBytes();
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(id.shared());
+  }
+
+  /** The connection whose commit has closed or hidden a table. A load has none. */
+  static Optional<TransactionId> ownerOf(TableSpec table) {
+    try {
+      String id = table.load().open().orElseThrow().id();
+      return Optional.of(
+          TransactionId.read(new ByteReader(Bytes.wrap(Base64.getUrlDecoder().decode(id)))));
+    } catch (FormatException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** The present states of those of these tables that others have closed. */
+  List<TableSpec> closedAmong(List<TableSpec> tables) {
+    return tables.stream()
+        .flatMap(table -> context.directory().table(table.id()).stream())
+        .filter(table -> table.isClosed() && !ownerOf(table).equals(Optional.of(locks.id())))
+        .toList();
+  }
+
+  /**
+   * Waits before a lock or write, while the statement can still run again with a new definition.
+   */
+  void awaitOpen(TableSpec table, Waiter waiter) {
+    if (is(table, TableSpec::isClosed)) {
+      await(() -> closedAmong(List.of(table)), limited(waiter));
+      context.requireDefinition(table);
+    }
+  }
+
+  /** Runs a strong read once its table is not sealed. Fails if the plan no longer fits the rows. */
+  <T> T read(TableSpec table, Waiter waiter, Supplier<T> read) {
+    Supplier<List<TableSpec>> sealed =
+        () -> is(table, TableSpec::isSealed) ? closedAmong(List.of(table)) : List.of();
+    T rows =
+        repeat(
+            sealed,
+            waiter,
+            () -> {
+              context.requireCurrent(table);
+              return read.get();
+            });
+    context.requireCurrent(table);
+    return rows;
+  }
+
+  private boolean is(TableSpec table, Predicate<TableSpec> test) {
+    return context.directory().table(table.id()).filter(test).isPresent();
+  }
+
+  /** Runs work once no obstacles are left, and again whenever a closed table refuses it. */
+  @CanIgnoreReturnValue
+  <T> T repeat(Supplier<List<TableSpec>> obstacles, Waiter waiter, Supplier<T> work) {
+    Waiter limited = limited(waiter);
+    while (true) {
+      await(obstacles, limited);
+      try {
+        return work.get();
+      } catch (SqlException e) {
+        if (e.refusal().filter(Refusals::isClosed).isEmpty()) {
+          throw e;
+        }
+      }
+      limited.pause(RETRY);
+    }
+  }
+
+  /** Throws the refusal of a closed table, so that {@link #repeat} sees it. */
+  static <T> Outcome<T> unlessClosed(Outcome<T> outcome) {
+    if (outcome instanceof Outcome.Refused<T> refused && Refusals.isClosed(refused.refusal())) {
+      throw SqlErrors.of(refused.refusal());
+    }
+    return outcome;
+  }
+
+  private void await(Supplier<List<TableSpec>> obstacles, Waiter waiter) {
+    if (obstacles.get().isEmpty()) {
+      return;
+    }
+    locks.whileWaiting(
+        waits -> {
+          TimeLimit search = TimeLimit.in(POLL, waiter.ticker());
+          for (List<TableSpec> closed = obstacles.get();
+              !closed.isEmpty();
+              closed = obstacles.get()) {
+            if (search.isExpired()) {
+              List<TransactionId> owners =
+                  closed.stream().flatMap(table -> ownerOf(table).stream()).distinct().toList();
+              Step.Ok unused =
+                  SqlErrors.valueOf(
+                      waiter.await(waits.get().await(owners, waiter.deadline()).future()));
+              search = TimeLimit.in(SEARCH_PERIOD, waiter.ticker());
+            }
+            waiter.checkCancelled().run();
+            waiter.pause(POLL);
+          }
+        });
+  }
+
+  private Waiter limited(Waiter waiter) {
+    return timeout.isZero()
+        ? waiter
+        : waiter.withLockTimeout(TimeLimit.in(timeout, waiter.ticker()));
+  }
+}
