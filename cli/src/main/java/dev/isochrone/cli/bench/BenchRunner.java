@@ -24,7 +24,7 @@ import me.tongfei.progressbar.ProgressBar;
 
 /** Runs a benchmark plan on one thread and shows its progress. */
 final class BenchRunner implements AutoCloseable {
-  static final int PRELOAD_OUTSTANDING = 128;
+  static final int PRELOAD_OUTSTANDING = 1_024;
 
   /** The same seed in all benchmarks, so that they send the same requests. */
   private static final long SEED = 7;

@@ -2,7 +2,6 @@ package dev.isochrone.zone.store.memory;
 
 import com.google.common.primitives.Longs;
 import dev.isochrone.model.bytes.Bytes;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -23,14 +22,10 @@ final class SortedIndex {
     int firstAtOrAfter(long[] ascending, int from, Bytes key);
   }
 
-  /**
-   * Has the key's first bytes as a number, which decides most comparisons without reading the key.
-   */
-  private record KeyedAddress(long head, Bytes key, long row) {
-    KeyedAddress(Bytes key, long row) {
-      this(Longs.fromByteArray(Arrays.copyOf(key.shared(), Long.BYTES)), key, row);
-    }
-  }
+  /** A sort key has so many bytes of a row's key, followed by the row's position. */
+  private static final int DIGIT_BYTES = 4;
+
+  private static final int POSITION_BITS = 30;
 
   private final long[] longRun;
   private final long[] shortRun;
@@ -67,29 +62,62 @@ final class SortedIndex {
   }
 
   private static long[] merge(long[] ascending, long[] added, Keys keys, Runnable step) {
-    List<KeyedAddress> sorted = new ArrayList<>(added.length);
-    for (long row : added) {
-      sorted.add(new KeyedAddress(keys.keyOf(row), row));
-      step.run();
+    long[] sorted = added.clone();
+    sort(sorted, 0, sorted.length, keys, step);
+    if (ascending.length == 0) {
+      return sorted;
     }
-    sorted.sort(
-        (a, b) -> {
-          step.run();
-          return a.head() == b.head()
-              ? a.key().compareTo(b.key())
-              : Long.compareUnsigned(a.head(), b.head());
-        });
     long[] merged = new long[ascending.length + added.length];
     int taken = 0;
     int filled = 0;
-    for (KeyedAddress next : sorted) {
-      int smaller = keys.firstAtOrAfter(ascending, taken, next.key()) - taken;
+    for (long next : sorted) {
+      int smaller = keys.firstAtOrAfter(ascending, taken, keys.keyOf(next)) - taken;
       System.arraycopy(ascending, taken, merged, filled, smaller);
       taken += smaller;
       filled += smaller;
-      merged[filled++] = next.row();
+      merged[filled++] = next;
     }
     System.arraycopy(ascending, taken, merged, filled, ascending.length - taken);
     return merged;
+  }
+
+  /**
+   * Sorts rows with distinct keys by the first bytes in which their keys differ, and then each
+   * group of equal ones. It keeps only numbers, because the garbage collector would have to copy an
+   * object for each row.
+   */
+  private static void sort(long[] rows, int from, int to, Keys keys, Runnable step) {
+    if (to - from < 2) {
+      return;
+    }
+    long[] unsorted = Arrays.copyOfRange(rows, from, to);
+    byte[] first = keys.keyOf(unsorted[0]).shared();
+    int shared = first.length;
+    for (int i = 1; i < unsorted.length; i++) {
+      shared = Math.min(shared, Arrays.mismatch(first, keys.keyOf(unsorted[i]).shared()));
+      step.run();
+    }
+    long[] order = new long[unsorted.length];
+    for (int i = 0; i < order.length; i++) {
+      order[i] = (digit(keys.keyOf(unsorted[i]), shared) << POSITION_BITS) | i;
+      step.run();
+    }
+    Arrays.sort(order);
+    for (int i = 0, group = 0; i < order.length; i++) {
+      rows[from + i] = unsorted[(int) (order[i] % (1 << POSITION_BITS))];
+      if (i + 1 == order.length || (order[i + 1] >> POSITION_BITS) != (order[i] >> POSITION_BITS)) {
+        sort(rows, from + group, from + i + 1, keys, step);
+        group = i + 1;
+      }
+    }
+  }
+
+  /** Some bytes of a key as a number. The key's end is below every byte. */
+  private static long digit(Bytes key, int from) {
+    long digit = 0;
+    for (int at = from; at < from + DIGIT_BYTES; at++) {
+      digit = 257 * digit + (at < key.length() ? 1 + Byte.toUnsignedInt(key.shared()[at]) : 0);
+    }
+    return digit;
   }
 }

@@ -5,6 +5,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.server.encryption.DataKey;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -28,16 +29,17 @@ record BlockEnvelope(long run, Optional<DataKey> key) {
   }
 
   /** Verifies, decrypts and decompresses a block. The result may share its array. */
-  ByteBuffer open(long offset, Bytes block) throws FormatException {
-    int flag = block.at(0);
-    int end = block.length() - Integer.BYTES;
+  ByteBuffer open(long offset, ByteBuffer block) throws FormatException {
+    int flag = Byte.toUnsignedInt(block.get(0));
+    int end = block.limit() - Integer.BYTES;
     byte[] place = place(offset, flag);
-    ByteBuffer content = ByteBuffer.wrap(block.shared(), 1, end - 1);
-    if (ByteBuffer.wrap(block.shared()).getInt(end) != checksum(place, content)) {
+    ByteBuffer content = ByteBuffer.wrap(block.array(), 1, end - 1);
+    if (block.getInt(end) != checksum(place, content)) {
       throw new FormatException(FormatException.Problem.CHECKSUM, "block");
     }
     if (key.isPresent()) {
-      content = ByteBuffer.wrap(key.get().decrypt(block.slice(1, end).shared(), place, 0));
+      content =
+          ByteBuffer.wrap(key.get().decrypt(Arrays.copyOfRange(block.array(), 1, end), place, 0));
     }
     return flag == 0 ? content : BlockCompression.decompress(content);
   }

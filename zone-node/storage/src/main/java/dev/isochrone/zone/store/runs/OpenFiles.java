@@ -3,7 +3,6 @@ package dev.isochrone.zone.store.runs;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.server.Connections;
 import java.io.EOFException;
 import java.io.IOException;
@@ -30,9 +29,9 @@ public final class OpenFiles {
             .build();
   }
 
-  /** Reads a block, also in an interrupted thread. */
-  Bytes read(Path file, BlockHandle block) throws IOException {
-    ByteBuffer content = ByteBuffer.allocate(block.length());
+  /** Reads a block into the beginning of an array, also in an interrupted thread. */
+  ByteBuffer read(Path file, BlockHandle block, byte[] into) throws IOException {
+    ByteBuffer content = ByteBuffer.wrap(into, 0, block.length());
     boolean isInterrupted = false;
     try {
       while (content.hasRemaining()) {
@@ -47,7 +46,7 @@ public final class OpenFiles {
           channels.asMap().remove(file, channel);
         }
       }
-      return Bytes.wrap(content.array());
+      return content.flip();
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     } finally {

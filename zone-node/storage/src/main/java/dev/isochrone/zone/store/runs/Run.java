@@ -29,6 +29,10 @@ final class Run {
   /** A longer scan reads past the cache, so that it does not evict what gets need. */
   private static final int CACHED_BLOCKS_PER_SCAN = 8;
 
+  /** An overwrite reads a block for one row. New arrays for these would be most of its garbage. */
+  private static final ThreadLocal<byte[]> REUSED =
+      ThreadLocal.withInitial(() -> new byte[8 << 10]);
+
   /**
    * What the list of runs says about a run.
    *
@@ -132,7 +136,7 @@ final class Run {
     for (int section = 0; section < root.size(); section++) {
       Block index = readSection(section).index();
       for (int i = 0; i < index.size(); i++) {
-        found += read(childOf(index, i)).size();
+        found += peek(childOf(index, i)).size();
         step.run();
       }
     }
@@ -162,13 +166,16 @@ final class Run {
     return new Section(
         read(childOf(root, number)),
         files.read(
-            file, filter, stored -> new BloomFilter(envelope.open(filter.offset(), stored))));
+            file,
+            filter,
+            new byte[filter.length()],
+            stored -> new BloomFilter(envelope.open(filter.offset(), stored))));
   }
 
   private Block data(BlockHandle handle, boolean caches) {
     Block block = files.cache().find(number(), handle);
     if (block == null) {
-      block = read(handle);
+      block = caches ? read(handle) : peek(handle);
       if (caches) {
         files.cache().add(number(), handle, block);
       }
@@ -177,7 +184,18 @@ final class Run {
   }
 
   private Block read(BlockHandle handle) {
-    return files.read(file, handle, stored -> new Block(envelope.open(handle.offset(), stored)));
+    return read(handle, new byte[handle.length()]);
+  }
+
+  private Block read(BlockHandle handle, byte[] into) {
+    return files.read(
+        file, handle, into, stored -> new Block(envelope.open(handle.offset(), stored)));
+  }
+
+  /** Reads a block that is valid only until the thread's next call. */
+  private Block peek(BlockHandle handle) {
+    byte[] reused = REUSED.get();
+    return handle.length() <= reused.length ? read(handle, reused) : read(handle);
   }
 
   private static BlockHandle childOf(Block parent, int position) {

@@ -1,7 +1,6 @@
 package dev.isochrone.zone.store.runs;
 
 import com.google.common.io.MoreFiles;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.Keyring;
@@ -10,6 +9,7 @@ import dev.isochrone.zone.store.kv.FileEngine;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -95,7 +95,7 @@ final class RunFiles {
   /** Decodes the bytes of a block. */
   @FunctionalInterface
   interface Decoder<T> {
-    T decode(Bytes bytes) throws FormatException;
+    T decode(ByteBuffer stored) throws FormatException;
   }
 
   /** The cause of each failed read. */
@@ -107,9 +107,9 @@ final class RunFiles {
     }
   }
 
-  <T> T read(Path file, BlockHandle block, Decoder<T> decoder) {
+  <T> T read(Path file, BlockHandle block, byte[] into, Decoder<T> decoder) {
     try {
-      Bytes stored = open.read(file, block);
+      ByteBuffer stored = open.read(file, block, into);
       requireInUse(file);
       return decoder.decode(stored);
     } catch (FormatException | IOException e) {
