@@ -109,6 +109,39 @@ class SqlSnapshotsTest {
   }
 
   @Test
+  void select_indexIsNewerThanTheSnapshot_keepsTheSnapshot() throws Exception {
+    one.run(
+        "CREATE TABLE late (id int PRIMARY KEY, n int)",
+        "INSERT INTO late SELECT i, i FROM generate_series(1, 500) i");
+    other.run(EXPORT, "TABLE late");
+
+    one.run("UPDATE late SET n = 0 WHERE id = 7", "CREATE UNIQUE INDEX ON late (n)");
+
+    assertThat(other.rows("SELECT id FROM late WHERE n = 7")).containsExactly("7");
+    assertThat(other.rows("SELECT id FROM late ORDER BY n LIMIT 1")).containsExactly("1");
+  }
+
+  @Test
+  void get_asOfBeforeARewrite_hasTheOldColumnsUntilAnErasure() throws Exception {
+    one.run(
+        "CREATE TABLE aged (id int PRIMARY KEY, n int)",
+        "INSERT INTO aged VALUES (1, 5)",
+        "ALTER TABLE aged RENAME n TO age");
+    String then = " --as-of " + cluster.present();
+
+    one.run("ALTER TABLE aged ALTER age TYPE text USING 'old'", "ALTER TABLE aged DROP age");
+
+    assertThat(run("get aged 1" + then).output()).contains("\"age\":5");
+    assertThat(run("scan aged" + then).output()).contains("\"age\":5");
+    run("erase aged 1 --yes").requireDone();
+    assertThat(run("get aged 1" + then).output()).contains("HISTORY_GONE");
+  }
+
+  private Cluster.Result run(String command) {
+    return cluster.run(EU, command, any -> {});
+  }
+
+  @Test
   void commit_rowAppearedInSkippedRange_conflicts() throws Exception {
     one.run("INSERT INTO t SELECT generate_series(41, 200), 0", "DELETE FROM t", "TABLE t");
     one.run("BEGIN ISOLATION LEVEL SERIALIZABLE", "TABLE t", "INSERT INTO t VALUES (1, 0)");

@@ -102,7 +102,7 @@ class LoadCommandsTest {
     assertThat(stopped.out()).contains("is unchanged").doesNotContain("--from-line");
     assertThat(rows("cities")).containsExactlyInAnyOrder(new Row(EU, 2), new Row(US, 3));
     assertThat(done(run("scan cities -c snapshot"))).contains("2 rows");
-    assertThat(run("scan cities --as-of " + before).err()).contains("HISTORY_GONE");
+    assertThat(done(run("scan cities --as-of " + before))).contains("eu-west/1", "1 row");
     assertThat(run("table truncate cities").err()).contains("--yes");
     assertThat(run("table truncate cities carts --yes").err()).contains("multi-master");
     done(run("table truncate cities --yes"));

@@ -1,5 +1,6 @@
 package dev.isochrone.model.request;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import java.util.Optional;
@@ -25,6 +26,11 @@ public record ReadRequest(
   /** A copy with another header. */
   public ReadRequest withHeader(RequestHeader other) {
     return new ReadRequest(other, table, key, level);
+  }
+
+  /** The time as of which it reads, if it names one. */
+  public Optional<HlcTimestamp> moment() {
+    return level.flatMap(ReadLevel::moment);
   }
 
   /** The requested level, or the table's default. */

@@ -3,6 +3,7 @@ package dev.isochrone.region.tables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -105,7 +107,8 @@ record ClosedTables(GlobalDirectoryState state) {
   }
 
   /** Subjects find their rows by key, and their keys are in the regions of the table. */
-  Optional<Refusal> checkSuccessor(TableSpec old, TableSpec next) {
+  Optional<Refusal> checkSuccessor(
+      TableSpec old, TableSpec next, Predicate<MovedScope> isInherited) {
     if (state.subjects().covers(old)
         && !(next.key().equals(old.key()) && next.placement().equals(old.placement()))) {
       return Optional.of(
@@ -113,15 +116,15 @@ record ClosedTables(GlobalDirectoryState state) {
               RefusalCode.NOT_SUPPORTED,
               old.name() + " has subjects, so it keeps its key and its placement"));
     }
-    return checkRuleSuffices(old);
+    return checkRuleSuffices(old, isInherited);
   }
 
   /**
-   * A load ends all moves. That must not take rows back over a border, or leave them without a
-   * home.
+   * The other moves end. That must not take rows back over a border, or leave them without a home.
    */
-  private Optional<Refusal> checkRuleSuffices(TableSpec table) {
+  private Optional<Refusal> checkRuleSuffices(TableSpec table, Predicate<MovedScope> isInherited) {
     return state.homes().of(table.name()).values().stream()
+        .filter(isInherited.negate())
         .filter(
             moved -> table.isRelocated() && new HomeScopes(state).mayBeOutsideRule(table, moved))
         .findFirst()
@@ -159,10 +162,12 @@ record ClosedTables(GlobalDirectoryState state) {
 
   /** The same version with these hidden tables, which have the next ids. It closes their tables. */
   GlobalDirectoryState add(List<TableSpec> hidden) throws RefusedException {
+    List<MovedScope> moves = hidden.stream().flatMap(table -> movesOf(table).stream()).toList();
     return new NewTables(state)
         .add(hidden)
         .copy(
             next -> {
+              next.homes = moves.isEmpty() ? next.homes : next.homes.with(moves);
               for (TableSpec table : hidden) {
                 Open part = table.load().open().orElseThrow();
                 if (part.role() != Role.NEW) {
@@ -174,6 +179,13 @@ record ClosedTables(GlobalDirectoryState state) {
             });
   }
 
+  private List<MovedScope> movesOf(TableSpec hidden) {
+    Open part = hidden.load().open().orElseThrow();
+    return (part.role() == Role.REPLACEMENT || part.role() == Role.PATCH)
+        ? new InheritedMoves(state, get(state.tables(), part.table()), hidden).all()
+        : List.of();
+  }
+
   /** The same version, in which hidden tables have the names of their old ones. These are kept. */
   GlobalDirectoryState replace(List<Open> parts, HlcTimestamp at) {
     List<TableSpec> old = parts.stream().map(part -> get(state.tables(), part.table())).toList();
@@ -181,7 +193,6 @@ record ClosedTables(GlobalDirectoryState state) {
     return (drops.keepsAll() ? drops.keepAll(old, at) : state)
         .copy(
             next -> {
-              // The moved homes go with the old table, because their tokens depend on its id.
               old.forEach(table -> next.tables.remove(table.name()));
               next.forgetDroppedTables();
               next.homes =

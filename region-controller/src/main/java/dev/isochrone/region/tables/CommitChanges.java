@@ -186,7 +186,9 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
     if (wanted.role() == Role.PATCH) {
       next = old.redefined(old.name(), next.columns(), next.attributes());
     }
-    require(new ClosedTables(state).checkSuccessor(old, next));
+    require(
+        new ClosedTables(state)
+            .checkSuccessor(old, next, new InheritedMoves(state, old, next)::includes));
     return ClosedTables.successor(old, next);
   }
 

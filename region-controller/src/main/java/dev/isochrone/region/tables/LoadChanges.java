@@ -121,7 +121,7 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
         closed
             .checkClosable(table)
             .or(() -> checkDefinition(table))
-            .or(() -> closed.checkSuccessor(table, successor(table))));
+            .or(() -> closed.checkSuccessor(table, successor(table), moved -> false)));
     return table;
   }
 

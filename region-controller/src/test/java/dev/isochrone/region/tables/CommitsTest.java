@@ -11,6 +11,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.backup.TableHistory;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.HomeScope;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -26,6 +27,7 @@ import dev.isochrone.model.table.LoadState.Role;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.region.departures.RestoreLosses;
 import dev.isochrone.region.directory.DirectoryLimits;
@@ -120,6 +122,24 @@ class CommitsTest {
     assertThat(directory.state.history().changes())
         .map(TableHistory.Change::at)
         .containsOnly(PUBLISHED);
+  }
+
+  @Test
+  void replacement_keepsMovedValuesAndRegions_unlessItHasAnotherPlacement() throws Exception {
+    directory.apply(directory.move("a", HomeScope.value("NL"), ASIA));
+    directory.apply(directory.move("a", HomeScope.region(EU), US));
+    directory.apply(directory.move("b", HomeScope.region(EU), US));
+    hide(
+        new Hidden(directory.table("a"), Role.REPLACEMENT),
+        new Hidden(directory.table("b").with(pinned(EU)), Role.REPLACEMENT));
+    decide(change(ID, List.of(), List.of()));
+
+    finish();
+
+    HomeOverrides homes = directory.state.directory().overrides();
+    assertThat(homes.find(directory.table("a"), Key.of("NL")).orElseThrow().home()).isEqualTo(ASIA);
+    assertThat(homes.findRuleHome(directory.table("a"), EU).orElseThrow().home()).isEqualTo(US);
+    assertThat(homes.findRuleHome(directory.table("b"), EU)).isEmpty();
   }
 
   @Test

@@ -116,9 +116,9 @@ public final class TableReader {
             : transaction.scanInOrder(spec(lookup.index()), ranges, order, Guard.NONE));
   }
 
-  /** Entries agree with their rows only in a strong snapshot. */
+  /** Entries agree with their rows only in a strong snapshot from after their build. */
   public static boolean canUse(Index index, StoreTransaction transaction) {
-    return index.isKey() || transaction.isStrong();
+    return index.isKey() || (transaction.isStrong() && !transaction.isBeforeIndex(spec(index)));
   }
 
   /** Returns the rows in the order of the keys. */

@@ -94,6 +94,11 @@ public interface StoreTransaction {
     return true;
   }
 
+  /** Whether reads should avoid an index, because it is newer than the snapshot. */
+  default boolean isBeforeIndex(TableSpec entries) {
+    return false;
+  }
+
   /** Whether it reads a table from the copy in the store's region. */
   default boolean readsCopy(TableSpec table, Store store) {
     return !(isStrong() && table.placement().locality().isHomed()) && store.hasCopy(table);

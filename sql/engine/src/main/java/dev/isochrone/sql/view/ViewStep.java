@@ -89,18 +89,18 @@ public final class ViewStep {
       return Result.NEEDS_REFRESH;
     }
     Memory.Account memory = context.memory().open(this);
-    FeedPage page = null;
+    Progress reached = from;
+    FeedPage page;
+    boolean hasAdvanced;
     do {
-      page =
-          context
-              .store()
-              .changes(source, (page == null ? from : from.after(page)).next())
-              .orElse(null);
+      page = context.store().changes(source, reached.next()).orElse(null);
       if (page == null || after.size() > ROWS_MAX || memory.isFull()) {
         return Result.NEEDS_REFRESH;
       }
       page.changes().forEach(change -> collect(change, memory));
-    } while (!page.isResolved() && !page.changes().isEmpty());
+      hasAdvanced = !from.after(page).equals(reached);
+      reached = from.after(page);
+    } while (!page.isResolved() && hasAdvanced);
     boolean isDue =
         !after.isEmpty() || page.upTo().millis() - from.moment().millis() >= IDLE_MAX.toMillis();
     if (!page.isResolved()
@@ -110,7 +110,7 @@ public final class ViewStep {
     }
     transaction.nextStatement();
     apply();
-    transaction.put(view.state().spec(), from.after(page).toRow());
+    transaction.put(view.state().spec(), reached.toRow());
     return after.isEmpty() ? Result.IDLE : Result.APPLIED;
   }
 

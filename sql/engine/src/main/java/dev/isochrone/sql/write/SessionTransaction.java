@@ -341,6 +341,11 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   @Override
+  public boolean isBeforeIndex(TableSpec entries) {
+    return inner.isBeforeIndex(entries);
+  }
+
+  @Override
   public Iterator<Row> scanInOrder(
       TableSpec table, List<ScanRange> ranges, Order order, Guard guard) {
     return route(table, ranges, guard)

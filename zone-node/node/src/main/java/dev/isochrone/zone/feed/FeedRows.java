@@ -9,6 +9,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Visibility;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.Layout;
@@ -20,6 +21,7 @@ import dev.isochrone.placement.SlotRange;
 import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.routing.Moments;
 import dev.isochrone.zone.routing.RowRouter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,11 +39,20 @@ record FeedRows(
     RangeLocation place,
     List<Home> homes) {
 
+  private static final Refusal SEALED =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "a migration or large transaction is committing; retry in a moment",
+          Duration.ofMillis(50));
+
   static FeedRows locate(Directory directory, Region region, TableSpec table, FeedScope scope)
       throws RefusedException {
     Optional<Refusal> refusal = Moments.check(table);
     if (refusal.isPresent()) {
       throw refusal.get().asException();
+    }
+    if (table.sealedAt().isPresent()) {
+      throw SEALED.asException();
     }
     RangeLocation place = RangePlacement.place(directory, table, scope.range()).orThrow();
     List<Home> homes =
@@ -126,6 +137,14 @@ record FeedRows(
   boolean mayBeWrittenBy(Region other) {
     return homes.stream()
         .anyMatch(home -> home.region().equals(other) || home.former().containsKey(other));
+  }
+
+  Visibility visibility() {
+    return new Visibility(table);
+  }
+
+  FeedPatches patches() {
+    return new FeedPatches(visibility());
   }
 
   Layout layout() {

@@ -112,7 +112,12 @@ public record Feeds(
               .orThrow();
       Optional<ReplacedTable> replaced = ReplacedTable.find(directory, named, start);
       FeedRows rows = locate(request, directory, replaced.map(ReplacedTable::table).orElse(named));
-      var round = readParts(request, rows, FeedTokens.open(rows, start, clock.now()), closeUpTo);
+      var round =
+          readParts(
+              request,
+              rows,
+              rows.patches().open(FeedTokens.open(rows, start, clock.now())),
+              closeUpTo);
       return replaced.isEmpty() ? round : round.thenApply(read -> limit(read, replaced.get()));
     } catch (RefusedException e) {
       return completedFuture(Outcome.refused(e.refusal()));
@@ -221,7 +226,7 @@ public record Feeds(
     FeedMerge merged = FeedMerge.of(order, token.positions(), parts, limit);
     List<RowChange> changes = new ArrayList<>();
     for (StoredChange change : merged.changes()) {
-      open(change, rows.directory()).ifPresent(changes::add);
+      open(change, rows).ifPresent(changes::add);
     }
     boolean isResolved =
         order == FeedOrder.TRANSACTION
@@ -230,18 +235,18 @@ public record Feeds(
     FeedPage page =
         new FeedPage(
             changes,
-            token
-                .at(merged.positions())
+            rows.patches()
+                .hold(token.at(merged.positions()))
                 .after(rows.homeVersions().current(), merged.lastChange())
                 .encode(),
             merged.upTo().max(token.since()),
             isResolved,
             new AnswerHeader.Served(rows.region(), node.node()));
-    return new Round(page, merged.heldUpTo());
+    return new Round(rows.patches().date(page), merged.heldUpTo());
   }
 
   /** Of an erased row, only a deletion shows. */
-  private Optional<RowChange> open(StoredChange change, Directory directory)
+  private Optional<RowChange> open(StoredChange change, FeedRows rows)
       throws FormatException, RefusedException {
     StoredKey key = change.key();
     RowVersion after = RecordCodec.decode(key, change.after().record());
@@ -258,8 +263,8 @@ public record Feeds(
                 : node.sealer().document(key, RecordCodec.decode(key, before.get().record())),
             document,
             after.version(),
-            after.time(),
-            directory.regionName(change.origin()).orElseThrow()));
+            rows.visibility().shownAt(after.time()),
+            rows.directory().regionName(change.origin()).orElseThrow()));
   }
 
   private static Executor after(int millis) {

@@ -6,10 +6,9 @@ import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.table.TableIdentity;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.model.table.ViewState;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.zone.routing.Predecessors;
 import java.util.Optional;
 
 /**
@@ -25,33 +24,16 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
   /** The table of a token, if the successor's readers may have its changes. */
   static Optional<ReplacedTable> find(Directory directory, TableSpec successor, FeedStart start)
       throws RefusedException {
-    if (!(start instanceof FeedStart.Token given) || successor.dropped().isPresent()) {
+    if (!(start instanceof FeedStart.Token given)) {
       return Optional.empty();
     }
     return directory
         .table(FeedTokens.decode(given.token()).tableId())
-        .filter(kept -> kept.dropped().isPresent() && TableIdentity.of(successor).matches(kept))
-        .filter(kept -> isReadLike(kept, successor) && !isDerived(directory, successor))
-        .filter(kept -> !kept.attributes().ancestry().hasErasedRows())
+        .filter(new Predecessors(directory, successor)::isReadable)
         .map(
             kept ->
                 new ReplacedTable(
                     kept, kept.dropped().orElseThrow().at().max(successor.load().loadedAt())));
-  }
-
-  /** Grants and prefixes depend on names, homes and keys. */
-  private static boolean isReadLike(TableSpec kept, TableSpec successor) {
-    return kept.undropped().name().equals(successor.name())
-        && kept.key().equals(successor.key())
-        && kept.placement().equals(successor.placement())
-        && successor.attributes().hasHistory();
-  }
-
-  /** Earlier indexes and materialized views may have values of erased rows, but no mark for it. */
-  private static boolean isDerived(Directory directory, TableSpec table) {
-    return table.attributes().links().isInternal()
-        || directory.tables().values().stream()
-            .anyMatch(other -> ViewState.isStateOf(other, table));
   }
 
   /** Lets no page pass the end, and refuses the page after the last change. */

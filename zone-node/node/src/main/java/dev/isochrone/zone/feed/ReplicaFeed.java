@@ -214,6 +214,7 @@ final class ReplicaFeed {
     } else {
       last = bound.min(OriginFrontier.greatest(metadata, entry.origin()));
     }
+    last = last.min(rows.visibility().hiddenAfter());
     FeedPosition after = position(region);
     if (!FeedPosition.endOf(last).isAfter(after)) {
       return new Reach(FeedPosition.endOf(bound), frontier, after);

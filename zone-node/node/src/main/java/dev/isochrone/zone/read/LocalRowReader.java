@@ -1,6 +1,7 @@
 package dev.isochrone.zone.read;
 
 import dev.isochrone.conflict.merge.Elements;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
@@ -14,6 +15,7 @@ import dev.isochrone.model.request.ContextToken;
 import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.Sibling;
 import dev.isochrone.model.row.CausalContext;
+import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingSet;
 import dev.isochrone.model.table.TableSpec;
@@ -22,7 +24,9 @@ import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.routing.Moments;
 import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +59,11 @@ record LocalRowReader(RowSealer sealer) {
    * decoded, or if the table was dropped.
    */
   Outcome<RowContent> read(LocatedRow row, PartitionReplica replica) {
+    return read(row, replica, Optional.empty());
+  }
+
+  private Outcome<RowContent> read(
+      LocatedRow row, PartitionReplica replica, Optional<HlcTimestamp> at) {
     TableSpec table = row.table();
     StoredKey key = row.place().key();
     Optional<Refusal> refusal =
@@ -66,7 +75,7 @@ record LocalRowReader(RowSealer sealer) {
     try {
       RowContent content =
           table.placement().locality().isHomed()
-              ? homedContent(key, replica.records().row(key).orThrow())
+              ? homedContent(key, version(key, replica, at))
               : multiMasterContent(table, key, replica.records().siblings(key).orThrow());
       return OwnSlots.check(replica.metadata(), key)
           .<Outcome<RowContent>>map(Outcome::refused)
@@ -81,16 +90,39 @@ record LocalRowReader(RowSealer sealer) {
   /**
    * Reads for a strong read in the row's home, and refuses a version of a later home. A region that
    * was failed over can get such versions before its directory tells it.
+   *
+   * @param hiddenAfter later versions belong to a patch that the reader must not see
    */
-  Outcome<RowContent> readAtHome(LocatedRow row, PartitionReplica leader) {
-    Outcome<RowContent> read = read(row, leader);
+  Outcome<RowContent> readAtHome(
+      LocatedRow row, PartitionReplica leader, Optional<HlcTimestamp> hiddenAfter) {
+    Outcome<RowContent> read = read(row, leader, hiddenAfter);
+    if (hiddenAfter.isPresent() && read instanceof Outcome.Refused<RowContent> refused) {
+      return Outcome.refused(
+          Moments.checkPatchHidden(row.table(), leader).orElse(refused.refusal()));
+    }
+    // A freeze since the caller's check may have let a patch in.
+    boolean isOvertaken =
+        row.isHomed() && leader.metadata().parts().freeze().homeVersion() > row.homeVersion();
     boolean hasMoved =
         read instanceof Outcome.Done<RowContent> done
             && done.value()
                 .version()
                 .filter(found -> found.homeEpoch() > row.home().epoch())
                 .isPresent();
-    return hasMoved ? Outcome.refused(HomeRefusals.ROUTED_BEFORE_FREEZE) : read;
+    return (hasMoved || isOvertaken) ? Outcome.refused(HomeRefusals.ROUTED_BEFORE_FREEZE) : read;
+  }
+
+  private static Optional<RowVersion> version(
+      StoredKey key, PartitionReplica replica, Optional<HlcTimestamp> at)
+      throws FormatException, RefusedException {
+    if (at.isEmpty()) {
+      return replica.records().row(key).orThrow();
+    }
+    Optional<StoredRow> old =
+        replica.store().history().asOf(key, replica.store().newest(key), at.get()).orThrow();
+    return old.isEmpty()
+        ? Optional.empty()
+        : Optional.of(RecordCodec.decode(key, old.get().record()));
   }
 
   private RowContent homedContent(StoredKey key, Optional<RowVersion> version)

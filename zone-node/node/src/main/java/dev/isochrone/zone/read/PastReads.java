@@ -15,6 +15,7 @@ import dev.isochrone.model.request.VersionPage;
 import dev.isochrone.model.request.VersionsRequest;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.table.Visibility;
 import dev.isochrone.zone.partition.DroppedTable;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -73,8 +74,9 @@ record PastReads(
     require(
         DroppedTable.check(replica.metadata(), row.table().id())
             .or(() -> OwnSlots.checkCopied(replica, key)));
+    HlcTimestamp at = new Visibility(row.table()).storedAt(moment);
     Optional<StoredRow> then =
-        replica.store().history().asOf(key, replica.store().newest(key), moment).orThrow();
+        replica.store().history().asOf(key, replica.store().newest(key), at).orThrow();
     require(OwnSlots.check(replica.metadata(), key));
     AnswerHeader header =
         answers.header(
@@ -105,6 +107,7 @@ record PastReads(
     StoredKey key = row.place().key();
     int limit =
         request.limit() == 0 ? PAGE_VERSIONS_MAX : Math.min(request.limit(), PAGE_VERSIONS_MAX);
+    Visibility visibility = new Visibility(row.table());
     List<StoredRow> found =
         sealer.isErased(key)
             ? List.of()
@@ -115,15 +118,21 @@ record PastReads(
     Optional<Version> last = request.before();
     HlcTimestamp replacedAt = last.map(it -> it.stamp().at()).orElse(HlcTimestamp.MAX);
     long bytes = 0;
+    int passed = 0;
     for (StoredRow stored : found) {
       if (!replacedAt.isAfter(floor)) {
         break;
-      } else if (entries.size() == limit || bytes >= PAGE_BYTES_MAX) {
+      } else if (passed++ == limit || bytes >= PAGE_BYTES_MAX) {
         return new VersionPage(header, entries, last, floor);
       }
       RowVersion version = RecordCodec.decode(key, stored.record());
-      entries.add(
-          new VersionPage.Entry(version.version(), version.time(), sealer.document(key, version)));
+      if (!version.time().isAfter(visibility.hiddenAfter())) {
+        entries.add(
+            new VersionPage.Entry(
+                version.version(),
+                visibility.shownAt(version.time()),
+                sealer.document(key, version)));
+      }
       last = Optional.of(version.version());
       replacedAt = version.time();
       bytes += stored.record().length();

@@ -11,6 +11,7 @@ import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.VersionPage;
 import dev.isochrone.model.request.VersionsRequest;
+import dev.isochrone.model.table.Visibility;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.zone.health.traffic.TrafficMeter;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -104,8 +105,7 @@ public final class RowReads {
         withCompleteKey(router.directory(), new PendingRead(request.asStrongRead(), deadline))
             .request();
     try {
-      LocatedRow row =
-          router.locate(strong.table(), strong.key(), strong.header().routedBy()).orThrow();
+      LocatedRow row = router.locate(strong).orThrow();
       Optional<Refusal> refusal = Moments.check(row.table());
       if (refusal.isPresent()) {
         return refused(refusal.get());
@@ -151,8 +151,7 @@ public final class RowReads {
     for (int i = 0; i < pendingReads.size(); i++) {
       PendingRead pending = withCompleteKey(directory, pendingReads.get(i));
       ReadRequest request = pending.request();
-      Outcome<LocatedRow> located =
-          router.locate(request.table(), request.key(), request.header().routedBy());
+      Outcome<LocatedRow> located = router.locate(request);
       if (located instanceof Outcome.Refused<LocatedRow> refused) {
         callback.onResult(i, refused.as());
       } else {
@@ -204,6 +203,10 @@ public final class RowReads {
       return replica == other.replica && level() == other.level();
     }
 
+    boolean needsDisk() {
+      return row.table().patchedSince().isPresent() || replica.store().needsDisk(row.place().key());
+    }
+
     Consistency level() {
       return request.levelFor(row.table()).consistency();
     }
@@ -220,7 +223,7 @@ public final class RowReads {
   private void serveAll(List<LeaderRead> round, Optional<Refusal> refusal, ReadCallback callback) {
     DiskGets fromDisk = new DiskGets(disk, responseBatch, callback);
     for (LeaderRead read : round) {
-      if (refusal.isEmpty() && read.replica().store().needsDisk(read.row().place().key())) {
+      if (refusal.isEmpty() && read.needsDisk()) {
         fromDisk.add(read.index(), () -> serveDecided(read, refusal, callback));
       } else {
         serveDecided(read, refusal, callback);
@@ -441,7 +444,10 @@ public final class RowReads {
     // reported.
     Optional<Duration> staleness = replicaStaleness.staleness(row, replica, confirmed);
     Outcome<LocalRowReader.RowContent> read =
-        isAtHome ? rows.readAtHome(row, replica) : rows.read(row, replica);
+        isAtHome
+            ? rows.readAtHome(
+                row, replica, new Visibility(row.table()).hiddenFrom(request.levelFor(row.table())))
+            : rows.read(row, replica);
     return read.map(
         content ->
             content.toAnswer(answers.header(row, request.header(), content.version(), staleness)));

@@ -3,6 +3,7 @@ package dev.isochrone.zone.replicas;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Visibility;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.Threads;
@@ -26,11 +27,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Syncs and expires the history of this node's replicas, bounds its size, and closes its gaps. It
@@ -108,15 +107,24 @@ public final class HistoryUpkeep implements NodeFeature {
   }
 
   private static void expire(Collection<HistoryLog> logs, Directory directory, HlcTimestamp now) {
-    Set<Integer> transactional =
-        directory.tables().values().stream()
-            .filter(table -> table.attributes().isTransactional())
-            .map(TableSpec::id)
-            .collect(Collectors.toSet());
+
     for (HistoryLog log : logs) {
       HlcTimestamp end = transactionalWindowEnd(directory, log.applied(), now);
-      log.expire(table -> transactional.contains(table) ? end : now);
+      log.expire(
+          id ->
+              directory
+                  .table(id)
+                  .filter(table -> table.attributes().isTransactional())
+                  .map(table -> withWholePatches(table, end))
+                  .orElse(now));
     }
+  }
+
+  /** Moves the end of a window back until its start is within no patch, which history must hide. */
+  static HlcTimestamp withWholePatches(TableSpec table, HlcTimestamp end) {
+    long windowMillis = table.attributes().history().toMillis();
+    HlcTimestamp start = HlcTimestamp.of(Math.max(0, end.millis() - windowMillis), 0);
+    return HlcTimestamp.of(new Visibility(table).storedAt(start).millis() + windowMillis, 0);
   }
 
   /** A failover may come long after its region has stopped, and needs the history since then. */

@@ -4,10 +4,15 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.model.LastResult;
+import dev.isochrone.model.SharedMap;
+import dev.isochrone.model.Summary;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.Cut;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Visibility;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -21,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +43,22 @@ public final class Moments {
   private static final Duration RETRY_AFTER_MAX = Duration.ofHours(1);
   private static final Executor AFTER_POLL =
       CompletableFuture.delayedExecutor(POLL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+
+  private static final Refusal PATCH_WITHOUT_HISTORY =
+      Refusal.later(
+          RefusalCode.LOCKED,
+          "a large commit is writing the table, and this replica lacks the history of its rows; try again when it has ended",
+          Duration.ofMillis(200));
+
+  private static final Summary<TableSpec, SharedMap<Integer, TableSpec>> STAGED =
+      SqlTables.select(table -> new Visibility(table).lastStep().isAfter(HlcTimestamp.MIN));
+
+  private final Function<Directory, HlcTimestamp> lastStep =
+      new LastResult<>(
+          directory ->
+              STAGED.of(directory.tables().values()).values().stream()
+                  .map(table -> new Visibility(table).lastStep())
+                  .reduce(HlcTimestamp.MIN, HlcTimestamp::max));
 
   private final HybridClock clock;
   private final SafeTime safeTime;
@@ -135,14 +157,33 @@ public final class Moments {
     return start.isAfter(moment) ? Optional.of(gone(start)) : Optional.empty();
   }
 
-  /** The earliest moment of a table that a replica serves, even if its disk has earlier ones. */
+  /** Refuses a read of the present if history can't hide the patch that is being applied. */
+  public static Optional<Refusal> checkPatchHidden(TableSpec table, PartitionReplica replica) {
+    return table
+        .patchedSince()
+        .filter(since -> replica.store().history().floor(table.id()).isAfter(since))
+        .map(any -> PATCH_WITHOUT_HISTORY);
+  }
+
+  /** The latest {@link Visibility#lastStep} of all tables. */
+  public HlcTimestamp lastStep(Directory directory) {
+    return lastStep.apply(directory);
+  }
+
+  /** The earliest time of a table that a replica serves, even if its disk has earlier ones. */
   public HlcTimestamp floor(TableSpec table, PartitionReplica replica) {
-    return replica.store().history().floor(table.id()).max(windowStart(table));
+    return replica
+        .store()
+        .history()
+        .floor(table.id())
+        .max(new Visibility(table).storedAt(windowStart(table)));
   }
 
   private HlcTimestamp windowStart(TableSpec table) {
     long millis = clock.now().millis() - table.attributes().history().toMillis();
-    return HlcTimestamp.of(Math.max(0, millis), 0).max(table.load().loadedAt());
+    return HlcTimestamp.of(Math.max(0, millis), 0)
+        .max(table.load().loadedAt())
+        .max(new Visibility(table).floor());
   }
 
   /** The moments that a replica can serve now. Call it before reading the rows. */
@@ -150,8 +191,13 @@ public final class Moments {
     TableSpec table = rows.table();
     // Before the floor: a copy that ends in between must not make a high floor look final.
     boolean isCopying = replica.store().history().isCopying(table.id());
+    Visibility visibility = new Visibility(table);
+    HlcTimestamp safe =
+        checkPatchHidden(table, replica).isPresent()
+            ? HlcTimestamp.MIN
+            : safeTime.of(replica, rows).min(visibility.knownUpTo());
     return new Span(
-        floor(table, replica), safeTime.of(replica, rows), isCopying, Set.copyOf(rows.cuts()));
+        visibility.shownAt(floor(table, replica)), safe, isCopying, Set.copyOf(rows.cuts()));
   }
 
   /**

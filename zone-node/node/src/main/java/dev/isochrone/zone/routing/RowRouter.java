@@ -75,6 +75,15 @@ public final class RowRouter {
         .fold(table -> locate(current, table, form), Outcome::<LocatedRow>refused);
   }
 
+  /** The same for a read, which may ask for a moment before its table was replaced. */
+  public Outcome<LocatedRow> locate(ReadRequest read) {
+    Directory current = directory.get();
+    return TableLookup.find(current, localRegion.region(), read.table(), read.header().routedBy())
+        .flatMap(
+            named ->
+                locate(current, new Predecessors(current, named).at(read.moment()), read.key()));
+  }
+
   private Outcome<LocatedRow> locate(Directory current, TableSpec table, KeyForm form) {
     Region servingRegion = current.servingRegion(table, localRegion.region());
     return form.in(table)

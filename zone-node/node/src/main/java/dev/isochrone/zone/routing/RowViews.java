@@ -1,5 +1,6 @@
 package dev.isochrone.zone.routing;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.LastResult;
 import dev.isochrone.model.table.ColumnView;
@@ -38,7 +39,16 @@ public final class RowViews {
 
   /** Call it before the request reads its rows. */
   public ShownRows open(TableName table, boolean isByColumn) {
-    return new ShownRows(this, directory(), known -> known.table(table), isByColumn);
+    return open(table, Optional.empty(), isByColumn);
+  }
+
+  /** The same for a read as of a moment. The rows of a predecessor have its last columns. */
+  public ShownRows open(TableName table, Optional<HlcTimestamp> moment, boolean isByColumn) {
+    return new ShownRows(
+        this,
+        directory(),
+        known -> known.table(table).map(named -> new Predecessors(known, named).at(moment)),
+        isByColumn);
   }
 
   /** The same for a request that names its table by id. */

@@ -14,6 +14,7 @@ import dev.isochrone.zone.store.memory.Tombstones;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,17 +33,23 @@ public final class RowCursor {
   /**
    * What cursors read, while the snapshot is open.
    *
-   * @param at the snapshot must have all versions up to this time; MAX for the newest versions
+   * @param times by the id of a table. The snapshot must have all versions up to that time; MAX for
+   *     the newest versions
    * @param showsTombstones whether tombstones count as rows, as transactions of 0.3.0 expect
    */
   public record Source(
-      StoreSnapshot snapshot, RowHistory history, HlcTimestamp at, boolean showsTombstones) {
+      StoreSnapshot snapshot,
+      RowHistory history,
+      IntFunction<HlcTimestamp> times,
+      boolean showsTombstones) {
     public Source(StoreSnapshot snapshot, RowHistory history, HlcTimestamp at) {
-      this(snapshot, history, at, /* showsTombstones= */ false);
+      this(snapshot, history, table -> at, /* showsTombstones= */ false);
     }
   }
 
   private final Source source;
+  private final HlcTimestamp at;
+  private final RowHistory.Reader history;
   private final Filter filter;
   private final SkippingRows stored;
   private Tombstones hidden = Tombstones.NONE;
@@ -54,8 +61,10 @@ public final class RowCursor {
 
   public RowCursor(Source source, StoredKeyRange range, ScanDirection direction, Filter filter) {
     this.source = source;
+    this.at = source.times().apply(range.tableId());
+    this.history = source.history().reader(at);
     this.filter = filter;
-    HlcTimestamp skippedUpTo = source.showsTombstones() ? HlcTimestamp.MIN : source.at();
+    HlcTimestamp skippedUpTo = source.showsTombstones() ? HlcTimestamp.MIN : at;
     this.stored = source.snapshot().skippingRows(range, direction, skippedUpTo);
   }
 
@@ -84,13 +93,13 @@ public final class RowCursor {
   private @Nullable KeyedRow version() throws RefusedException {
     KeyedRow newest = newest();
     StoredKey key = newest.key();
-    HlcTimestamp at = source.at();
+
     if (!filter.test(key)) {
       return null;
     } else if (at.equals(HlcTimestamp.MAX) || !newest.row().time().isAfter(at)) {
       return newest;
     }
-    Optional<StoredRow> old = source.history().asOf(key, Optional.of(newest.row()), at).orThrow();
+    Optional<StoredRow> old = history.findOld(key, newest.row()).orThrow();
     return old.map(row -> new KeyedRow(key, row)).orElse(null);
   }
 

@@ -65,6 +65,7 @@ public final class Scan implements AutoCloseable {
    * A segment that is being read.
    *
    * @param snapshot must be closed by the owner of this segment
+   * @param storedAt the time as of which to read the snapshot; MAX for the newest versions
    * @param freshUntil expires when the rows become staler than requested; empty if the request does
    *     not limit their staleness
    */
@@ -73,6 +74,7 @@ public final class Scan implements AutoCloseable {
       ScanHeader header,
       StoreSnapshot snapshot,
       RowHistory history,
+      HlcTimestamp storedAt,
       Optional<TimeLimit> freshUntil) {}
 
   /** Opens the next segment of a scan. */
@@ -255,9 +257,9 @@ public final class Scan implements AutoCloseable {
   }
 
   private static RowCursor cursor(Params params, OpenSegment open) {
-    HlcTimestamp at = params.moment().filter(any -> params.isHomed()).orElse(HlcTimestamp.MAX);
+
     return new RowCursor(
-        new RowCursor.Source(open.snapshot(), open.history(), at),
+        new RowCursor.Source(open.snapshot(), open.history(), open.storedAt()),
         open.segment().keys(),
         params.direction(),
         key -> params.contains(key) && !params.isForeign().test(key));

@@ -4,6 +4,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.Visibility;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.Moments;
@@ -68,9 +69,20 @@ record ScanMoments(ScanManager.Context context, ScanStaleness staleness) {
    * is sent on to the home region or the leader, if there is one.
    */
   Optional<Refusal> check(LocatedScan scan, PartitionReplica replica) {
+    if (new Visibility(scan.table()).hiddenFrom(scan.level()).isPresent()) {
+      return Moments.checkPatchHidden(scan.table(), replica);
+    }
     return scan.moment()
         .flatMap(moment -> span(scan, replica).check(moment))
         .map(own -> staleness.redirectHome(scan).or(() -> toLeader(scan, replica)).orElse(own));
+  }
+
+  /** The time as of which a scan reads the store. Call it after {@link #check}. */
+  HlcTimestamp storedAt(LocatedScan scan) {
+    return scan.moment()
+        .map(moment -> new Visibility(staleness.rows(scan).table()).storedAt(moment))
+        .or(() -> new Visibility(scan.table()).hiddenFrom(scan.level()))
+        .orElse(HlcTimestamp.MAX);
   }
 
   private Optional<Refusal> toLeader(LocatedScan scan, PartitionReplica replica) {

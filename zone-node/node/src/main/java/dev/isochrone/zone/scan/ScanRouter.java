@@ -28,6 +28,7 @@ import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.DepartingHomes;
+import dev.isochrone.zone.routing.Predecessors;
 import dev.isochrone.zone.routing.TableLookup;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
@@ -60,6 +61,7 @@ final class ScanRouter {
   Outcome<LocatedScan> locate(ScanRequest request) {
     Directory directory = context.gateway().directory();
     return TableLookup.find(directory, localRegion(), request.table(), request.header().routedBy())
+        .map(named -> new Predecessors(directory, named).at(request.moment()))
         .fold(table -> locate(directory, table, request), Outcome::<LocatedScan>refused);
   }
 
@@ -354,6 +356,9 @@ final class ScanRouter {
    * Refuses a scan that was routed by another version of the home rule or by another home epoch.
    */
   private static Optional<Refusal> checkRouting(LocatedScan scan) {
+    if (!scan.table().name().equals(scan.request().table())) {
+      return Optional.empty(); // The caller knows only the homes of the successor.
+    }
     int rule = scan.table().versions().rule();
     return scan.request()
         .header()
@@ -451,6 +456,7 @@ final class ScanRouter {
             header(scan, snapshot.metadata(), staleness),
             snapshot,
             serving.replica().store().history(),
+            moments.storedAt(scan),
             freshUntil));
   }
 

@@ -200,7 +200,8 @@ record ScanStaleness(ScanManager.Context context) {
   /** The homes of the scanned rows, for reads of the past. */
   Moments.Rows rows(LocatedScan scan) {
     Directory directory = directoryOf(scan);
-    return new Moments.Rows(directory, scan.table(), homes(scan, directory));
+    TableSpec table = directory.table(scan.table().id()).orElse(scan.table());
+    return new Moments.Rows(directory, table, homes(scan, directory));
   }
 
   private static List<Home> homes(LocatedScan scan, Directory directory) {

@@ -1,6 +1,9 @@
 package dev.isochrone.zone.write;
 
+import dev.isochrone.hlc.ClockReading;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.StoredKey;
@@ -12,6 +15,7 @@ import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Visibility;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RowPlace;
@@ -47,6 +51,12 @@ public final class WriteAdmission {
       Refusal.later(
           RefusalCode.NOT_READY,
           "SQL has just defined the table, and the caller's node does not know that yet",
+          Duration.ofMillis(100));
+
+  private static final Refusal BEFORE_COMMIT =
+      Refusal.later(
+          RefusalCode.CLOCK_BEHIND,
+          "the leader's clock is behind the last migration or load of the table; check the servers' clocks",
           Duration.ofMillis(100));
 
   private final RowRouter router;
@@ -149,7 +159,17 @@ public final class WriteAdmission {
     return firstCopy
         .checkWrite(row, leader)
         .or(() -> row.checkOwned(leader))
-        .or(() -> fenced.check(row));
+        .or(() -> fenced.check(row))
+        .or(() -> advanceClock(row.table()));
+  }
+
+  /** Other clocks have dated the steps of a staged commit, and no later write may precede them. */
+  private Optional<Refusal> advanceClock(TableSpec table) {
+    HlcTimestamp step = new Visibility(table).lastStep();
+    return (step.isAfter(clock.latest())
+            && clock.observe(new ClockReading(step)) instanceof ObserveResult.TooFarAhead)
+        ? Optional.of(BEFORE_COMMIT)
+        : Optional.empty();
   }
 
   /**

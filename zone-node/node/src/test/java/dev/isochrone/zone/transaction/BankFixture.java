@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -63,6 +64,16 @@ abstract class BankFixture {
     put(transfer, from, before.get(0) - 1);
     put(transfer, to, before.get(1) + 1);
     return transfer;
+  }
+
+  Transaction pinned() {
+    Transaction reader = banks.eu.begin();
+    done(
+        reader.pin(
+            reader.newView(),
+            Set.of(banks.eu.region.origin(), banks.asia.region.origin()),
+            banks.deadline()));
+    return reader;
   }
 
   List<Long> balances(String... accounts) {

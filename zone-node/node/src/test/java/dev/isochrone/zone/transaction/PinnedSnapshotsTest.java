@@ -8,7 +8,6 @@ import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.time.Duration;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,15 +89,5 @@ class PinnedSnapshotsTest extends BankFixture {
 
     assertThat(banks.await(get(reader, false, chen))).isInstanceOf(Outcome.Refused.class);
     assertThat(banks.sent).filteredOn(Call.Get.class::isInstance).hasSize(1);
-  }
-
-  private Transaction pinned() {
-    Transaction reader = banks.eu.begin();
-    done(
-        reader.pin(
-            reader.newView(),
-            Set.of(banks.eu.region.origin(), banks.asia.region.origin()),
-            banks.deadline()));
-    return reader;
   }
 }

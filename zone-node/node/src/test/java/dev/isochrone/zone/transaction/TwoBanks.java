@@ -33,6 +33,7 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
@@ -143,6 +144,8 @@ final class TwoBanks implements AutoCloseable {
     final RegionEntry region;
     final List<PartitionReplica> replicas = new ArrayList<>();
     final HybridClock clock;
+    final LocalNode self;
+    final LocalReplicas local = partition -> Optional.of(replicas.get(partition));
     final Gateway gateway;
     final Transactions transactions;
     final MemoryFiles files = new MemoryFiles();
@@ -158,8 +161,7 @@ final class TwoBanks implements AutoCloseable {
       PartitionReplica.Context context =
           new PartitionReplica.Context(
               clock, ticker(), new ResponseBatch(), Keyring.of(), TimeGaps.now(clock));
-      LocalNode self =
-          new LocalNode(region.nodes().firstKey(), () -> region, HomeFence.NONE, RowSealer.NONE);
+      self = new LocalNode(region.nodes().firstKey(), () -> region, HomeFence.NONE, RowSealer.NONE);
       for (int partition = 0; partition < 2; partition++) {
         replicas.add(
             open(
@@ -168,7 +170,6 @@ final class TwoBanks implements AutoCloseable {
                 new Preambles(region, () -> region, Optional.empty()).of(partition, directory)));
       }
       replicas.forEach(PartitionReplica::tick);
-      LocalReplicas local = partition -> Optional.of(replicas.get(partition));
       AtomicLong ids = new AtomicLong(region.origin().number() * 1_000_000L);
       gateway =
           new Gateway(
@@ -431,6 +432,20 @@ final class TwoBanks implements AutoCloseable {
   void raiseHomeVersion() {
     HomeOverrides before = directory.overrides();
     publish(new HomeOverrides(before.secret(), before.byTable(), before.versions().next()));
+  }
+
+  /** Gives the nodes a directory in which the accounts have this state. */
+  void setLoad(LoadState load) {
+    SortedMap<TableName, TableSpec> tables = new TreeMap<>(directory.tables());
+    tables.computeIfPresent(ACCOUNTS, (name, table) -> table.with(load));
+    directory =
+        new Directory(
+            directory.version() + 1,
+            directory.cluster(),
+            directory.regions(),
+            tables,
+            directory.domains(),
+            directory.overrides());
   }
 
   private void publish(HomeOverrides homes) {

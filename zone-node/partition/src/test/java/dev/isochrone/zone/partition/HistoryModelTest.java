@@ -274,6 +274,9 @@ class HistoryModelTest {
       }
     }
     if (random.nextInt(8) == 0) {
+      checkReader(randomTime(key(0)));
+    }
+    if (random.nextInt(8) == 0) {
       checkVersions(key(random.nextInt(FIRST_REMOTE_ROW, ROWS)));
       checkChangedKeys(randomTime(key(0)));
     }
@@ -354,6 +357,20 @@ class HistoryModelTest {
   }
 
   /** Often the time of a version, or a tick beside it. */
+  private void checkReader(HlcTimestamp time) {
+    RowHistory history = faulty.store.history();
+    RowHistory.Reader reader = history.reader(time);
+    for (int row = 0; row < ROWS; row++) {
+      Optional<StoredRow> newest = faulty.store.newest(key(row));
+      if (newest.isPresent()
+          && newest.get().time().isAfter(time)
+          && history.asOf(key(row), newest, time)
+              instanceof Outcome.Done<Optional<StoredRow>> single) {
+        assertThat(reader.findOld(key(row), newest.get())).isEqualTo(single);
+      }
+    }
+  }
+
   private HlcTimestamp randomTime(StoredKey key) {
     List<StoredRow> rows = List.copyOf(versions(key).values());
     int recent = random.nextInt(1 + random.nextInt(1 + rows.size()));

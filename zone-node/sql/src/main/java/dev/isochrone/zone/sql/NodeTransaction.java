@@ -433,6 +433,17 @@ final class NodeTransaction implements StoreTransaction {
     return guard == Guard.PRESENCE ? transaction.newView() : begun().view();
   }
 
+  /**
+   * A writer takes the index and moves its snapshot, since its commit validates its reads anyway.
+   */
+  @Override
+  public boolean isBeforeIndex(TableSpec entries) {
+    return isValidated()
+        && moment().isPresent()
+        && begun().transaction().rowCount() == 0
+        && context.directory().table(entries.id()).filter(this::isNewIndex).isPresent();
+  }
+
   /** An index lacks entries at moments before it was built. */
   private boolean isNewIndex(TableSpec table) {
     return table.attributes().links().kind() == Links.Kind.INDEX

@@ -11,6 +11,8 @@ import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.Consistency;
@@ -111,7 +113,11 @@ final class PlainRows {
                   copied.stream()
                       .map(table -> safeTime(table, ScanRange.ALL))
                       .reduce(HlcTimestamp::min)
-                      .orElseThrow());
+                      .orElseThrow()
+                      .max(
+                          tables.stream()
+                              .map(table -> table.load().loadedAt())
+                              .reduce(HlcTimestamp.MIN, HlcTimestamp::max)));
     }
   }
 
@@ -179,6 +185,7 @@ final class PlainRows {
   }
 
   private List<ReadAnswer> readAll(TableSpec table, List<Key> keys, Optional<ReadLevel> level) {
+    level.ifPresent(known -> requireLoaded(table, known));
     RequestHeader header = header(level);
     long start = waiter.ticker().nanos();
     List<ReadAnswer> answers =
@@ -283,6 +290,7 @@ final class PlainRows {
       Bytes resume,
       int rowsMax) {
     context.requireCurrent(table);
+    requireLoaded(table, level);
     ScanRequest request =
         new ScanRequest(
                 header(Optional.of(level)),
@@ -302,6 +310,17 @@ final class PlainRows {
         page.rows().stream().flatMap(row -> row.document().stream()),
         start);
     return page;
+  }
+
+  /** The rows of an earlier moment are those of a predecessor, which may have other types. */
+  private static void requireLoaded(TableSpec table, ReadLevel level) {
+    if (level.moment().filter(table.load().loadedAt()::isAfter).isPresent()) {
+      throw SqlErrors.of(
+          Refusal.of(
+              RefusalCode.HISTORY_GONE,
+              table.visibleName()
+                  + " was created, truncated or rewritten after the moment of the read; read as of a later time"));
+    }
   }
 
   private static Optional<ResumeToken> token(Bytes resume) {

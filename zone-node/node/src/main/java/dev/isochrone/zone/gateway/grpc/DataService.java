@@ -204,7 +204,7 @@ public final class DataService extends DataGrpc.DataImplBase {
   }
 
   private CompletableFuture<Outcome<ReadAnswer>> read(ReadRequest request, boolean isByColumn) {
-    ShownRows rows = streams.context().views().open(request.table(), isByColumn);
+    ShownRows rows = streams.context().views().open(request.table(), request.moment(), isByColumn);
     return gateway
         .read(request, CallDeadlines.of(gateway.ticker()))
         .thenApply(outcome -> gateway.redirects().complete(rows.show(outcome), request));

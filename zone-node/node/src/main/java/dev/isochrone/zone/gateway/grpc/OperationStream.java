@@ -206,7 +206,10 @@ final class OperationStream {
           Outcome<ReadRequest> read = RequestWire.fromProto(operation.getGet(), this::requestId);
           if (read instanceof Outcome.Done<ReadRequest> done) {
             reads.add(operation);
-            shown.add(context.views().open(done.value().table(), isByColumn(operation)));
+            shown.add(
+                context
+                    .views()
+                    .open(done.value().table(), done.value().moment(), isByColumn(operation)));
             pendingReads.add(pendingRead(operation, done.value(), arrivalNanos));
           } else {
             addRefusal(operation, ((Outcome.Refused<ReadRequest>) read).refusal(), arrivalNanos);

@@ -11,6 +11,9 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Visibility;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.partition.OwnSlots;
@@ -20,6 +23,7 @@ import dev.isochrone.zone.partition.state.RowArrivals;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.routing.Moments;
 import dev.isochrone.zone.scan.RowCursor;
 import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
@@ -40,6 +44,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
 
 /**
  * Reads the rows of a partition as of a time, on its leader. Thread-safe; never blocks.
@@ -64,7 +69,6 @@ public record SnapshotReads(
    * @param floor the least time for which history can answer
    */
   public record View(HlcTimestamp at, HlcTimestamp floor, Confirmed confirmed) {
-    static final View NEWEST = new View(HlcTimestamp.MAX, HlcTimestamp.MIN, Confirmed.NONE);
 
     Reply reply(List<KeyedRow> rows) {
       return reply(new Page(rows, Optional.empty(), HlcTimestamp.MIN));
@@ -100,7 +104,11 @@ public record SnapshotReads(
 
   /** The newest versions of rows that no prepare has locked. */
   Step<Reply> newest(PartitionReplica leader, List<StoredKey> keys) throws RefusedException {
-    return get(leader, keys, View.NEWEST);
+    HlcTimestamp floor = HlcTimestamp.MIN;
+    for (int id : keys.stream().map(StoredKey::tableId).distinct().toList()) {
+      floor = floor.max(visibility(leader, id).lastPatchUpTo(HlcTimestamp.MAX));
+    }
+    return get(leader, keys, new View(HlcTimestamp.MAX, floor, Confirmed.NONE));
   }
 
   public Step<Reply> scan(PartitionReplica leader, Call.Scan scan) {
@@ -137,7 +145,10 @@ public record SnapshotReads(
 
   /** One confirmation holds for all partitions that share the log. */
   private View lastWriteOfLog(PartitionReplica leader, HlcTimestamp atLeast) {
-    HlcTimestamp at = atLeast.max(leader.lastChange());
+    HlcTimestamp at =
+        atLeast
+            .max(leader.lastChange())
+            .max(homes.gateway().moments().lastStep(homes.gateway().directory()));
     List<Integer> confirmed = new ArrayList<>();
     List<SlotRange> slots = new ArrayList<>();
     for (PartitionEntry partition : homes.self().region().layout().partitions()) {
@@ -198,13 +209,57 @@ public record SnapshotReads(
       floor = floor.max(floor(leader, table, at));
     }
     floor = floor.min(leader.metadata().time().closed());
-    View view = new View(at.max(floor), floor, closed.confirmed());
+    at = at.max(floor);
+    for (int table : tables) {
+      Visibility visibility = visibility(leader, table);
+      HlcTimestamp readable = afterPatch(leader, visibility, at);
+      if (readable.isAfter(at)) {
+        View later = new View(readable, readable, closed.confirmed());
+        return close(leader, readable)
+            .then(any -> awaitReadable(leader, later, covers, keys, ranges));
+      }
+      floor = floor.max(visibility.lastPatchUpTo(at));
+    }
+    View view = new View(at, floor, closed.confirmed());
     OpenTransactions open = leader.transactions();
     List<OpenTransactions.Prepared> writers = new ArrayList<>();
     keys.forEach(key -> writers.addAll(open.writing(key)));
     ranges.forEach(range -> writers.addAll(open.writing(range.keys())));
     writers.removeIf(writer -> writer.at().isAfter(view.at()));
     return Step.unless(leader.awaitDecided(writers)).map(any -> view);
+  }
+
+  private Visibility visibility(PartitionReplica leader, int tableId) throws RefusedException {
+    TableSpec table = homes.routes().table(tableId);
+    Step.require(Moments.checkPatchHidden(table, leader));
+    return new Visibility(table);
+  }
+
+  /**
+   * Raises a time within a patch to its publication if history lacks the old rows, or if the time
+   * is after the seal. A leader may have named such a time after the commit was acknowledged.
+   */
+  private static HlcTimestamp afterPatch(
+      PartitionReplica leader, Visibility visibility, HlcTimestamp at) {
+    return visibility
+        .spanAround(at)
+        .filter(
+            span ->
+                at.isAfter(span.sealedAt())
+                    || leader.store().history().floor(visibility.table().id()).isAfter(span.from()))
+        .map(LoadState.Span::to)
+        .orElse(at.max(visibility.floor()));
+  }
+
+  /** By the id of a table, the time as of which the store has its rows of a moment. */
+  private IntFunction<HlcTimestamp> storedAt(HlcTimestamp moment) {
+    return id ->
+        homes
+            .gateway()
+            .directory()
+            .table(id)
+            .map(table -> new Visibility(table).storedAt(moment))
+            .orElse(moment);
   }
 
   /**
@@ -249,16 +304,19 @@ public record SnapshotReads(
    */
   private Step<Reply> get(PartitionReplica leader, List<StoredKey> keys, View view)
       throws RefusedException {
+    IntFunction<HlcTimestamp> times = storedAt(view.at());
     if (keys.size() <= KEYS_AT_ONCE_MAX && keys.stream().noneMatch(leader.store()::needsDisk)) {
-      List<KeyedRow> newest = rows(leader, keys, HlcTimestamp.MAX);
-      if (newest.stream().noneMatch(each -> each.row().time().isAfter(view.at()))) {
+      List<KeyedRow> newest = rows(leader, keys, table -> HlcTimestamp.MAX);
+      if (newest.stream()
+          .noneMatch(each -> each.row().time().isAfter(times.apply(each.key().tableId())))) {
         return Step.done(view.reply(newest));
       }
     }
-    return onDiskThread(() -> Step.done(view.reply(rows(leader, keys, view.at()))));
+    return onDiskThread(() -> Step.done(view.reply(rows(leader, keys, times))));
   }
 
-  private List<KeyedRow> rows(PartitionReplica leader, List<StoredKey> keys, HlcTimestamp at)
+  private List<KeyedRow> rows(
+      PartitionReplica leader, List<StoredKey> keys, IntFunction<HlcTimestamp> times)
       throws RefusedException {
     Routes routes = homes.routes();
     List<KeyedRow> rows = new ArrayList<>(keys.size());
@@ -267,7 +325,7 @@ public record SnapshotReads(
       if (bytes > TransactionLimits.ANSWER_BYTES_MAX) {
         throw Refusals.TOO_MUCH.asException();
       }
-      Optional<StoredRow> row = asOf(leader, key, at);
+      Optional<StoredRow> row = asOf(leader, key, times);
       row.ifPresent(found -> rows.add(new KeyedRow(key, found)));
       bytes += row.map(found -> sizeOf(key, found)).orElse(0);
     }
@@ -284,7 +342,7 @@ public record SnapshotReads(
   private Step<Reply> compare(PartitionReplica leader, Call.Recheck recheck, HlcTimestamp at)
       throws RefusedException {
     for (Mutation check : recheck.rows()) {
-      if (!Condition.on(asOf(leader, check.key(), at).map(StoredRow::version))
+      if (!Condition.on(asOf(leader, check.key(), storedAt(at)).map(StoredRow::version))
           .equals(check.condition())) {
         throw Refusals.CHANGED.asException();
       }
@@ -297,11 +355,16 @@ public record SnapshotReads(
     return Step.done(new Reply.Done(at));
   }
 
-  private static Optional<StoredRow> asOf(PartitionReplica leader, StoredKey key, HlcTimestamp at)
+  private static Optional<StoredRow> asOf(
+      PartitionReplica leader, StoredKey key, IntFunction<HlcTimestamp> times)
       throws RefusedException {
     try {
       Optional<StoredRow> row =
-          leader.store().history().asOf(key, leader.store().newest(key), at).orThrow();
+          leader
+              .store()
+              .history()
+              .asOf(key, leader.store().newest(key), times.apply(key.tableId()))
+              .orThrow();
       Step.require(OwnSlots.check(leader.metadata(), key));
       return row;
     } catch (RefusedException e) {
@@ -334,7 +397,8 @@ public record SnapshotReads(
           !FormatFeature.RANGES_WITHOUT_TOMBSTONES.isOn(environment.formatLevel());
       T result =
           reader.read(
-              new RowCursor.Source(snapshot, leader.store().history(), at, showsTombstones),
+              new RowCursor.Source(
+                  snapshot, leader.store().history(), storedAt(at), showsTombstones),
               atHome);
       Step.require(homes.checkFence(routes));
       return result;

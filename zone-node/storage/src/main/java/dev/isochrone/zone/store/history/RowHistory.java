@@ -14,6 +14,7 @@ import dev.isochrone.zone.store.record.StoredRow;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -74,10 +75,43 @@ public final class RowHistory {
     if (!newest.get().time().isAfter(at)) {
       return Outcome.done(newest);
     }
-    return search(() -> findOld(key, newest.get(), at));
+    return search(() -> findOld(key, newest.get(), at, block -> {}));
   }
 
-  private Outcome<Optional<StoredRow>> findOld(StoredKey key, StoredRow newest, HlcTimestamp at) {
+  /** A reader for many rows as of one time. */
+  public Reader reader(HlcTimestamp at) {
+    return new Reader(at);
+  }
+
+  /**
+   * Keeps the block that it has read last. A large commit changes rows in the order of their keys,
+   * so a scan finds its next rows there. Not thread-safe.
+   */
+  public final class Reader {
+    private final HlcTimestamp at;
+    private List<OldVersion> block = List.of();
+
+    private Reader(HlcTimestamp at) {
+      this.at = at;
+    }
+
+    /** Like {@link #asOf}, for a row whose newest version is after the time. */
+    public Outcome<Optional<StoredRow>> findOld(StoredKey key, StoredRow newest) {
+      // In a block of another order, this search only misses.
+      int index = Collections.binarySearch(Lists.transform(block, OldVersion::key), key);
+      OldVersion near = index < 0 ? null : block.get(index);
+      return (near != null
+              && near.covers(at)
+              && near.greater().equals(newest.version())
+              && !near.isErased())
+          ? Outcome.done(near.row())
+          : search(() -> RowHistory.this.findOld(key, newest, at, read -> block = read));
+    }
+  }
+
+  /** Passes on the blocks that it reads, unless several entries of a row may cover the time. */
+  private Outcome<Optional<StoredRow>> findOld(
+      StoredKey key, StoredRow newest, HlcTimestamp at, Consumer<List<OldVersion>> onBlock) {
     Predicate<OldVersion> isMatch = entry -> entry.covers(at) && entry.key().equals(key);
     HistoryLog.View view = log.view(key.tableId(), entry -> entry.key().equals(key));
     Stream<OldVersion> buffered = view.buffered().stream().filter(isMatch);
@@ -85,11 +119,18 @@ public final class RowHistory {
     if (view.floor().isAfter(at)) {
       return refuse(key.tableId(), at, view.floor());
     }
+    boolean isDisordered = series.disorderedUpTo().isAfter(at);
     Function<Predicate<Span>, Stream<OldVersion>> written =
-        spans -> entries(series.segments(), spans, index -> index.blocksOf(key)).filter(isMatch);
+        spans ->
+            entries(
+                    series.segments(),
+                    spans,
+                    index -> index.blocksOf(key),
+                    isDisordered ? block -> {} : onBlock)
+                .filter(isMatch);
     Predicate<Span> later = span -> span.endsAfter(at);
     Optional<OldVersion> found =
-        series.disorderedUpTo().isAfter(at)
+        isDisordered
             ? Stream.concat(buffered, written.apply(later)).max(OldVersion.BY_VERSION)
             // Any match is the answer. Most rows changed either only once, or soon after the time.
             : buffered
@@ -259,6 +300,14 @@ public final class RowHistory {
       List<Segment> all,
       Predicate<Span> spans,
       Function<SegmentIndex, List<SegmentIndex.Block>> blocks) {
+    return entries(all, spans, blocks, block -> {});
+  }
+
+  private Stream<OldVersion> entries(
+      List<Segment> all,
+      Predicate<Span> spans,
+      Function<SegmentIndex, List<SegmentIndex.Block>> blocks,
+      Consumer<List<OldVersion>> onBlock) {
     return Streams.stream(
         FluentIterable.from(all)
             .filter(segment -> spans.test(segment.span()))
@@ -266,7 +315,12 @@ public final class RowHistory {
                 segment ->
                     FluentIterable.from(blocks.apply(segments.index(segment)))
                         .filter(block -> spans.test(block.span()))
-                        .transformAndConcat(block -> segments.read(segment, block))));
+                        .transformAndConcat(
+                            block -> {
+                              List<OldVersion> read = segments.read(segment, block);
+                              onBlock.accept(read);
+                              return read;
+                            })));
   }
 
   /** Runs a search, and repeats it without each segment that turns out to be damaged or deleted. */
