@@ -103,6 +103,13 @@ public record IndexPath(
     return new IndexPath(index, keys, equalities, from, to, covers);
   }
 
+  /** The path by its equalities alone; empty if it has none. */
+  Optional<IndexPath> withoutRange() {
+    return equalities.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new IndexPath(index, keys, equalities, List.of(), List.of(), isCovered));
+  }
+
   /** The lookup for the current row. It has no prefix if a value is null. */
   public Lookup evaluate(Execution run) {
     List<List<Object>> choices = new ArrayList<>();

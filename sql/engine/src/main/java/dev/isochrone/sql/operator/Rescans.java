@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * rejected, it goes into a hash table by the equalities among the conditions. That attempt stops
  * after twice as many rows as were rejected, because the query may need only the first ones of a
  * large group.
+ *
+ * <p>A range that depends on the outer row does not divide groups. Either the range or the
+ * equalities may be the narrower way then, so each outer row takes the way that has rejected fewer
+ * rows so far.
  */
 final class Rescans {
   /** Rejected rows count in steps of so many, so a narrow group costs nothing. */
@@ -42,10 +46,14 @@ final class Rescans {
   /**
    * How to hash the rows, and the outer values that tell their groups apart.
    *
+   * @param wider reads the group, if the input reads only a range of it
    * @param list a further key, which must equal any element of an outer array
    */
   private record Hashing(
-      JoinConditions conditions, Optional<Quantified> list, List<Scalar> groupValues) {
+      Optional<Node> wider,
+      JoinConditions conditions,
+      Optional<Quantified> list,
+      List<Scalar> groupValues) {
     List<Scalar> keys() {
       return Cursors.concat(conditions.keys(), list.stream().map(Quantified::left).toList());
     }
@@ -67,6 +75,7 @@ final class Rescans {
 
   private static final class Group {
     long rejected;
+    long rejectedFromTable;
     long triedRows;
     @Nullable HashTable table;
   }
@@ -101,8 +110,18 @@ final class Rescans {
       group.triedRows = 2 * group.rejected;
       group.table = build(group, by);
     }
-    return Optional.ofNullable(group.table)
-        .map(table -> Cursors.where(by.find(table, run), () -> run.holds(by.conditions().rest())));
+    if (group.table == null
+        || (by.wider().isPresent() && group.rejectedFromTable > group.rejected)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Cursors.where(
+            by.find(group.table, run),
+            () -> {
+              boolean holds = run.holds(by.conditions().rest());
+              group.rejectedFromTable += holds ? 0 : 1;
+              return holds;
+            }));
   }
 
   /** Those of the input's rows that meet the conditions. */
@@ -153,7 +172,7 @@ final class Rescans {
             new RowIndex.Builder(memory, canSpill ? room : Long.MAX_VALUE),
             input.outputs(),
             by.keys());
-    Cursor rows = input.open(run);
+    Cursor rows = by.wider().orElse(input).open(run);
     for (long count = 0; rows.next(); count++) {
       if (count == group.triedRows || (!canSpill && memory.bytes() > room) || !tryAdd(table, by)) {
         memory.clear();
@@ -193,11 +212,26 @@ final class Rescans {
         || !isRepeatable(input)) {
       return Optional.empty();
     }
+    Optional<Node> wider = findWider();
     List<Scalar> values =
-        input instanceof TableScan scan ? scan.scalars() : List.copyOf(input.outerSlots());
+        wider.orElse(input) instanceof TableScan scan
+            ? scan.scalars()
+            : List.copyOf(input.outerSlots());
     return Optional.of(
         new Hashing(
-            divided, list, values.stream().filter(value -> !Scalars.isFixed(value)).toList()));
+            wider,
+            divided,
+            list,
+            values.stream().filter(value -> !Scalars.isFixed(value)).toList()));
+  }
+
+  /** A group must not widen what a commit validates. */
+  private Optional<Node> findWider() {
+    return input instanceof TableScan scan
+        ? scan.withoutOuterRange()
+            .filter(any -> !run.context().transaction().isValidated())
+            .map(Node.class::cast)
+        : Optional.empty();
   }
 
   /** Whether equal outer values give equal rows, and reading more of them has no effect. */

@@ -7,6 +7,7 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.LookupRanges;
@@ -176,6 +177,12 @@ public record TableScan(
             .map(union -> union.size() == 1 ? List.of(union.get(0).reading(positions)) : union)
             .toList(),
         homeValues);
+  }
+
+  /** The scan without its range, if that depends on outer rows. */
+  Optional<TableScan> withoutOuterRange() {
+    return path.filter(own -> !own.boundValues().allMatch(Scalars::isFixed))
+        .map(own -> new TableScan(table, outputs, own.withoutRange(), List.of(), homeValues));
   }
 
   /** Its path, and those of its trials. */

@@ -34,9 +34,12 @@ enum JoinLink {
     this.penalty = penalty;
   }
 
-  /** An order of joins with a smaller sum is better, whatever its cost. */
+  /**
+   * An order of joins with a smaller sum is better, whatever its cost. A loop outweighs all
+   * penalties of {@link JoinWidth}.
+   */
   int penalty() {
-    return penalty;
+    return penalty * JoinWidth.INPUTS_MAX;
   }
 
   /**

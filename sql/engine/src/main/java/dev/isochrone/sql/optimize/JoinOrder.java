@@ -1,6 +1,7 @@
 package dev.isochrone.sql.optimize;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Sets;
 import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.optimize.IndexChoice.Reach;
@@ -20,8 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Orders the inputs of inner joins by rules, without statistics: of the inputs with the best {@link
- * JoinLink}, next comes the one that the rows so far narrow most. Among equals, it prefers the one
- * that the others could narrow least, and then the written order.
+ * JoinLink} and {@link JoinWidth}, next comes the one that the rows so far narrow most. Among
+ * equals, it prefers the one that the others could narrow least, and then the written order.
  */
 final class JoinOrder {
   /** How many inputs it tries as the first one. */
@@ -45,6 +46,7 @@ final class JoinOrder {
   private final Set<ValueSlot> joined = new HashSet<>();
   private boolean isOneRow = true;
   private int penalty;
+  private JoinWidth width = JoinWidth.UNKNOWN;
 
   JoinOrder(IndexChoice indexes, Environment environment, List<Node> nodes, List<Scalar> scalars) {
     this.indexes = indexes;
@@ -55,14 +57,16 @@ final class JoinOrder {
     inputs.forEach(input -> missing.addAll(input.outputs()));
   }
 
-  /** If the best first input leads to a loop or a product, it tries the next best ones. */
+  /** If the best first input leads to a penalty, it tries the next best ones. */
   static List<Step> best(
       IndexChoice indexes, Environment environment, List<Node> nodes, List<Scalar> scalars) {
+    JoinWidth width = JoinWidth.of(nodes, scalars, indexes);
     List<Step> best = List.of();
     int least = Integer.MAX_VALUE;
     int starts = nodes.size() > 2 ? Math.min(nodes.size(), STARTS_MAX) : 1;
     for (int start = 0; start < starts && least > 0; start++) {
       JoinOrder order = new JoinOrder(indexes, environment, nodes, scalars);
+      order.width = width;
       List<Step> steps = order.steps(start);
       if (order.penalty < least) {
         least = order.penalty;
@@ -112,7 +116,7 @@ final class JoinOrder {
   private Step join(Input next) {
     List<Condition> ready = readyWith(next);
     boolean isByKey = reach(next.node(), ready).compareTo(Reach.INDEX_PREFIX) >= 0;
-    penalty += link(next).penalty();
+    penalty += penaltyOf(next);
     isOneRow = isOneRow && JoinLink.isOneRow(next.node(), scalarsOf(ready), indexes);
     inputs.remove(next);
     conditions.removeAll(new HashSet<>(ready));
@@ -125,15 +129,16 @@ final class JoinOrder {
     return some.stream().map(Condition::scalar).toList();
   }
 
-  private JoinLink link(Input input) {
+  private int penaltyOf(Input input) {
     return isOneRow
-        ? JoinLink.DIRECT
-        : JoinLink.of(input.node(), scalarsOf(readyWith(input)), joined, indexes);
+        ? 0
+        : JoinLink.of(input.node(), scalarsOf(readyWith(input)), joined, indexes).penalty()
+            + width.penalty(Sets.union(joined, input.outputs()));
   }
 
   /** An input that depends on outer rows can't be hashed, so it comes as early as possible. */
   private Comparator<Input> worth() {
-    return Comparator.<Input, JoinLink>comparing(this::link)
+    return Comparator.comparingInt(this::penaltyOf)
         .reversed()
         .thenComparing(input -> !input.needs().isEmpty())
         .thenComparing(input -> !multipliesRows(input))

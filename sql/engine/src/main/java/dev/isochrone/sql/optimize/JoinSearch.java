@@ -27,8 +27,8 @@ import java.util.function.BinaryOperator;
 
 /**
  * Searches for the cheapest order of inner joins, by {@link Costs}, among those with the best
- * {@link JoinLink}s. The first input is streamed, and each other one is hashed or looked up. After
- * each step it keeps only the cheapest beginnings.
+ * {@link JoinLink}s and {@link JoinWidth}. The first input is streamed, and each other one is
+ * hashed or looked up. After each step it keeps only the cheapest beginnings.
  */
 final class JoinSearch {
   private static final int INPUTS_MAX = 12;
@@ -79,6 +79,8 @@ final class JoinSearch {
                         && estimates.tableRows(scan.table()) >= TABLE_ROWS_MIN)) {
       return Optional.empty();
     }
+    JoinWidth width =
+        JoinWidth.of(inputs, conditions.stream().map(Condition::scalar).toList(), indexes);
     List<Order> orders = List.of(new Order(List.of(), List.of(), 0, 0, /* isOneRow= */ true));
     for (int step = 0; step < inputs.size(); step++) {
       context.checkCancelled();
@@ -86,7 +88,7 @@ final class JoinSearch {
       for (Order order : orders) {
         BitSet joined = signature(order, inputs);
         for (int i = joined.nextClearBit(0); i < inputs.size(); i = joined.nextClearBit(i + 1)) {
-          Order next = extend(order, inputs.get(i));
+          Order next = extend(order, inputs.get(i), width);
           longer.merge(signature(next, inputs), next, BinaryOperator.minBy(BEST_FIRST));
         }
       }
@@ -106,7 +108,7 @@ final class JoinSearch {
     return bits;
   }
 
-  private Order extend(Order order, Node input) {
+  private Order extend(Order order, Node input, JoinWidth width) {
     Set<ValueSlot> own = Set.copyOf(input.outputs());
     Set<ValueSlot> all = new HashSet<>(own);
     order.inputs().forEach(each -> all.addAll(each.outputs()));
@@ -118,10 +120,11 @@ final class JoinSearch {
       }
     }
     List<Scalar> usable = Cursors.concat(local, joining);
-    JoinLink link =
+    int penalty =
         order.isOneRow()
-            ? JoinLink.DIRECT
-            : JoinLink.of(input, usable, Sets.difference(all, own), indexes);
+            ? 0
+            : JoinLink.of(input, usable, Sets.difference(all, own), indexes).penalty()
+                + width.penalty(all);
     double outer = order.lastRows();
     double filtered = estimates.rows(input) * estimates.selectivity(local);
     double candidates =
@@ -143,7 +146,7 @@ final class JoinSearch {
         Cursors.concat(order.inputs(), List.of(input)),
         Cursors.concat(order.rows(), List.of(rows)),
         order.cost() + cost + candidates * Costs.PROBE,
-        order.penalty() + link.penalty(),
+        order.penalty() + penalty,
         order.isOneRow() && JoinLink.isOneRow(input, usable, indexes));
   }
 

@@ -60,6 +60,11 @@ class JoinWorkTest {
 1000 | t a JOIN t b ON b.tenant = a.tenant AND b.k = a.k
 500 | t a JOIN t b ON b.tenant = a.id % 2 AND b.k = a.k AND b.k + a.k > 1000
 1000 | t a LEFT JOIN t b ON b.at >= a.at AND b.k = a.k
+          1000 | t a LEFT JOIN t b ON b.at BETWEEN a.at - 500 AND a.at + 500 AND b.k = a.k
+          500 | t a WHERE EXISTS (SELECT FROM t b WHERE b.at BETWEEN a.at - 900 AND a.at + 500 AND b.k = 2 * a.k)
+          2494 | t a LEFT JOIN t b ON b.at BETWEEN a.at AND a.at + CASE WHEN a.id IN (1, 2, 3) THEN 997 ELSE 0 END AND b.k % 2 = a.k % 2
+          1000 | t a, t b, t c WHERE a.tenant = b.tenant AND a.id = c.k AND b.id = c.k AND a.k + a.k = a.id * (SELECT 2) AND b.k + b.k = b.id * (SELECT 2)
+          500 | t a, t b, t c WHERE a.tenant = 0 AND b.tenant = a.tenant AND a.id = c.k AND b.id = c.k AND b.k > 0
 990 | t a WHERE EXISTS (SELECT FROM t b WHERE b.tenant = a.tenant AND b.k = a.k AND b.k > 10)
 3 | t a WHERE NOT EXISTS (SELECT FROM t b WHERE b.tenant = a.tenant AND b.k = nullif(a.k, 900) + 2)
 1000 | t a WHERE k IN (SELECT k FROM t b WHERE b.tenant = a.tenant)
