@@ -4,11 +4,9 @@ import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.cli.command.PrintingCommand;
+import dev.isochrone.cli.node.DiskKeysOption;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.TableColumns;
-import dev.isochrone.server.config.EnvironmentOverrides;
-import dev.isochrone.server.encryption.EncryptionConfig;
-import dev.isochrone.zone.config.NodeFile;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.offline.LoggedEntry;
 import dev.isochrone.zone.offline.OfflineReplica;
@@ -18,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -75,25 +74,13 @@ final class OfflineLogCommand extends PrintingCommand {
       description = "Maximum number of entries (default: ${DEFAULT-VALUE}).")
   private int limit;
 
-  @Option(
-      names = "--config",
-      paramLabel = "FILE",
-      description =
-          "The node's configuration, if its settings are needed to unwrap the disk's keys.")
-  private @Nullable Path config;
+  @Mixin private final DiskKeysOption keys = new DiskKeysOption();
 
   @Override
   protected ExitCode run() throws Exception {
     Inputs.requirePositive("--limit", limit);
-    EncryptionConfig encryption =
-        config == null
-            ? EncryptionConfig.DEFAULT
-            : NodeFile.read(config, EnvironmentOverrides.of(System.getenv()))
-                .config()
-                .security()
-                .encryption();
     OfflineReplica replica =
-        selectReplica(OfflineReplica.of(DataDirectory.openOffline(dir), encryption));
+        selectReplica(OfflineReplica.of(DataDirectory.openOffline(dir), keys.encryption()));
     try {
       print(replica, replica.log(from).limit(limit + 1L).toList());
     } catch (UncheckedIOException e) {

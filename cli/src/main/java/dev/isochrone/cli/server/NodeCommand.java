@@ -7,6 +7,7 @@ import dev.isochrone.cli.node.ListCommand;
 import dev.isochrone.cli.node.RebuildCommand;
 import dev.isochrone.cli.node.RemoveCommand;
 import dev.isochrone.cli.node.ReplaceCommand;
+import dev.isochrone.cli.node.SalvageCommand;
 import dev.isochrone.console.Console;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
@@ -48,6 +49,7 @@ import picocli.CommandLine.Option;
       DrainCommand.class,
       RemoveCommand.class,
       RebuildCommand.class,
+      SalvageCommand.class,
       AcceptDamageCommand.class
     },
     footer = "  isochrone node --config docs/examples/eu-west-a.yaml")

@@ -61,16 +61,7 @@ public final class OfflineState implements AutoCloseable {
     copy(replica, copy);
     CheckpointManager files =
         CheckpointManager.open(
-            new ReplicaFiles(
-                copy,
-                DISK,
-                new RunEngines(
-                    ENGINES,
-                    DISK,
-                    OpenFiles.OF_PROCESS,
-                    keys,
-                    () -> false,
-                    MaintenanceBudget.offline())),
+            filesOf(copy, keys, /* mayHaveRuns= */ false),
             new CheckpointManager.Config(Long.MAX_VALUE, BootId.ofThisMachine()),
             OfflineState::ignoreFailure);
     try {
@@ -80,6 +71,20 @@ public final class OfflineState implements AutoCloseable {
       files.onClosed(/* cleanly= */ false);
       throw new IOException("could not open the state in " + replica, e);
     }
+  }
+
+  /** The files of a replica, for a process other than its node. */
+  static ReplicaFiles filesOf(Path replica, Keyring keys, boolean mayHaveRuns) {
+    return new ReplicaFiles(
+        replica,
+        DISK,
+        new RunEngines(
+            ENGINES,
+            DISK,
+            OpenFiles.OF_PROCESS,
+            keys,
+            () -> mayHaveRuns,
+            MaintenanceBudget.offline()));
   }
 
   private static PartitionStore store(CheckpointManager files) {

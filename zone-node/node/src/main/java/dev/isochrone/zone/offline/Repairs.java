@@ -31,9 +31,8 @@ public record Repairs(DataDirectory data) {
       throw new IOException(data.root() + " has the partitions " + stored);
     }
     for (OfflineLog log : OfflineLog.list(data.raft())) {
-      if (log.isSoleMember()) { // With a damaged checkpoint, the node would not start again.
-        throw new IOException(
-            data.root() + " has the only replica. Save its readable rows with 'isochrone export'");
+      if (log.isSoleMember()) {
+        throw new IOException(data.root() + " has the only replica; see 'isochrone node salvage'");
       }
     }
     List<Integer> chosen = partitions.isEmpty() ? stored : partitions;

@@ -311,7 +311,7 @@ public final class Scan implements AutoCloseable {
   /** Converts a failed read of the store to a refusal that lets the client try another replica. */
   public static Refusal refusal(StoreException exception) {
     return switch (exception.problem()) {
-      case DAMAGED, NEWER_FORMAT, IO -> corrupt();
+      case DAMAGED, MISMATCH, NEWER_FORMAT, IO -> corrupt();
       case SETTING, CLOSED, INSTALLING, BUSY ->
           Refusal.later(
               RefusalCode.NOT_READY, "this replica's store is " + exception.problem(), RETRY_AFTER);

@@ -64,6 +64,14 @@ public final class StoreVerifier {
         shouldContinue);
   }
 
+  /** The metadata with the digest and the counts of what {@link KvSnapshot#salvage} finds. */
+  public static PartitionMetadata recount(KvSnapshot snapshot) {
+    PartitionMetadata metadata = verifyOutsideRuns(snapshot, () -> true);
+    StoreVerifier verifier = new StoreVerifier(() -> true, metadata.outbox().trimmed());
+    Keyspaces.ALL.forEach(each -> verifier.verifyEntries(each, snapshot.salvage(each.family())));
+    return metadata.withContent(verifier.digest, verifier.rowCounts);
+  }
+
   private static PartitionMetadata check(
       KvSnapshot snapshot, List<Keyspace> keyspaces, BooleanSupplier shouldContinue) {
     if (PartitionMetadataCodec.isInstalling(snapshot)) {
@@ -71,7 +79,8 @@ public final class StoreVerifier {
     }
     PartitionMetadata metadata = PartitionMetadataCodec.read(snapshot);
     StoreVerifier verifier = new StoreVerifier(shouldContinue, metadata.outbox().trimmed());
-    keyspaces.forEach(keyspace -> verifier.verifyEntries(snapshot, keyspace));
+    keyspaces.forEach(
+        each -> verifier.verifyEntries(each, snapshot.from(each.family(), Bytes.EMPTY)));
     if (verifier.lastChange != metadata.outbox().last()) {
       throw StoreException.damaged(ColumnFamily.OUTBOX, "it does not end where the metadata says");
     }
@@ -89,8 +98,7 @@ public final class StoreVerifier {
     return metadata;
   }
 
-  private void verifyEntries(KvSnapshot snapshot, Keyspace keyspace) {
-    Iterator<KvEntry> entries = snapshot.from(keyspace.family(), Bytes.EMPTY);
+  private void verifyEntries(Keyspace keyspace, Iterator<KvEntry> entries) {
     try {
       while (entries.hasNext()) {
         checkCancelled();

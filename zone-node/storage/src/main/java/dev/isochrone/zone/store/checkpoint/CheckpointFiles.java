@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.checkpoint;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.FormatException;
@@ -43,7 +44,11 @@ final class CheckpointFiles {
   enum Depth {
     /** Leaves out the runs, which were read back when they were written. */
     RECORDS,
-    EVERYTHING
+    EVERYTHING;
+
+    private Map<String, Long> select(Map<String, Long> files) {
+      return Maps.filterKeys(files, name -> this == EVERYTHING || name.endsWith(XODUS_SUFFIX));
+    }
   }
 
   private final Path directory;
@@ -123,10 +128,25 @@ final class CheckpointFiles {
     return new TreeMap<>();
   }
 
-  /** Whether any checkpoint has a file of the live store. Needs no lock. */
+  /** Whether any checkpoint shares a file with the live store. Needs no lock. */
   boolean links(Path file) throws IOException {
-    return Files.exists(directory.resolve(NEW).resolve(file.getFileName()))
-        || newestFirst().stream().anyMatch(each -> Files.exists(each.resolve(file.getFileName())));
+    if (isLinkedIn(directory.resolve(NEW), file)) {
+      return true;
+    }
+    for (Path checkpoint : newestFirst()) {
+      if (isLinkedIn(checkpoint, file)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isLinkedIn(Path checkpoint, Path file) throws IOException {
+    try {
+      return Files.isSameFile(checkpoint.resolve(file.getFileName()), file);
+    } catch (NoSuchFileException e) {
+      return false;
+    }
   }
 
   /** Deletes an unfinished checkpoint. */
@@ -199,7 +219,7 @@ final class CheckpointFiles {
   CheckpointManifest verify(Path checkpoint, Depth depth, BooleanSupplier shouldContinue)
       throws IOException {
     CheckpointManifest manifest = readManifest(checkpoint);
-    if (!manifest.files().equals(fileLengths(checkpoint))) {
+    if (!depth.select(manifest.files()).equals(depth.select(fileLengths(checkpoint)))) {
       throw new StoreException(
           Problem.DAMAGED, checkpoint + " does not have the files that its manifest lists");
     }

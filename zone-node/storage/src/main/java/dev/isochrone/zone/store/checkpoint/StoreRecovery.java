@@ -10,7 +10,6 @@ import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SessionCodec;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -33,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * durable. Engine files without a marker are moved or deleted, never read.
  *
  * <p>An error of the disk ends the start, and the next one tries the same files again. Only files
- * whose content is wrong are given up, and they are set aside. So is an unreadable run, if another
- * replica can replace it.
+ * whose content is wrong are given up, and they are set aside. A damaged run counts only if another
+ * replica can replace it. Otherwise its reads fail, until a {@link StoreSalvage}.
  */
 public final class StoreRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRecovery.class);
@@ -117,15 +116,16 @@ public final class StoreRecovery {
         PartitionMetadata metadata = StoreLoader.loadMetadata(engine);
         requireNotBehindCheckpoint(metadata);
         verifySessions(engine, metadata);
+        if (isReplaceable.getAsBoolean()) {
+          engine.verifyRoots();
+        }
         return Optional.of(new RecoveredStore(engine, metadata));
       } catch (IOException | RuntimeException e) {
         engine.close();
         throw e;
       }
     } catch (StoreException e) {
-      if (!e.isDamage()) {
-        throw e;
-      }
+      e.throwUnlessDamage();
       LOG.warn("{}: store is damaged; rebuilding it from checkpoint and log", replica.root(), e);
       return Optional.empty();
     }
@@ -155,9 +155,9 @@ public final class StoreRecovery {
     disk.makeDirectory(replica.checkpoints());
     disk.delete(replica.shutdownMarker());
     disk.sync(replica.root());
-    disk.delete(replica.rebuildRequest());
     boolean hadStore = moveStoreAside();
     Optional<Path> checkpoint = findValidCheckpoint();
+    disk.delete(replica.rebuildRequest());
     if (checkpoint.isPresent()) {
       checkpointFiles.restore(checkpoint.get(), replica.liveStore());
     }
@@ -198,14 +198,10 @@ public final class StoreRecovery {
   private Optional<Path> findValidCheckpoint() throws IOException {
     for (Path checkpoint : checkpointFiles.newestFirst()) {
       try {
-        checkpointFiles.verify(checkpoint, CheckpointFiles.Depth.EVERYTHING, () -> true);
+        verify(checkpoint);
         return Optional.of(checkpoint);
       } catch (StoreException e) {
-        if (!e.isDamage()) {
-          throw e;
-        } else if (!isReplaceable.getAsBoolean() && mayBeReadLater(e)) {
-          throw new StoreException(Problem.IO, "cannot read " + checkpoint, e);
-        }
+        e.throwUnlessDamage();
         LOG.warn("{} is damaged; moving it to {}", checkpoint, replica.damagedCheckpoint(), e);
         disk.delete(replica.damagedCheckpoint());
         disk.move(checkpoint, replica.damagedCheckpoint());
@@ -214,9 +210,18 @@ public final class StoreRecovery {
     return Optional.empty();
   }
 
-  private static boolean mayBeReadLater(StoreException damage) {
-    Throwable cause = Throwables.getRootCause(damage);
-    return cause instanceof IOException
-        && !(cause instanceof EOFException || cause instanceof NoSuchFileException);
+  private void verify(Path checkpoint) throws IOException {
+    if (isReplaceable.getAsBoolean()) {
+      try {
+        checkpointFiles.verify(checkpoint, CheckpointFiles.Depth.EVERYTHING, () -> true);
+        return;
+      } catch (StoreException e) {
+        if (e.problem() != Problem.MISMATCH || Files.exists(replica.rebuildRequest())) {
+          throw e;
+        }
+        LOG.error("{} is kept, because all replicas may have its wrong digest", checkpoint, e);
+      }
+    }
+    checkpointFiles.verify(checkpoint, CheckpointFiles.Depth.RECORDS, () -> true);
   }
 }

@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 
 /**
  * Replaces all files of a closed replica by new ones with the same content, so that no byte stays
@@ -30,6 +32,15 @@ public final class StoreRewrite {
 
   /** Rewrites the store and its checkpoint. Takes the replica's lock. */
   public static void run(ReplicaFiles replica, BootId boot) throws IOException {
+    run(
+        replica,
+        boot,
+        (from, to) -> copy(from, to, (all, family) -> all.from(family, Bytes.EMPTY)));
+  }
+
+  /** The same with a copier that fills the new engine from the old one. */
+  static void run(ReplicaFiles replica, BootId boot, BiConsumer<KvEngine, KvEngine> copier)
+      throws IOException {
     FileOperations disk = replica.disk();
     CheckpointFiles checkpoints = new CheckpointFiles(replica);
     ReplicaLock lock = ReplicaLock.acquire(replica.lock());
@@ -39,7 +50,7 @@ public final class StoreRewrite {
       LogPosition position = store.metadata().applied();
       try (FileEngine engine = store.engine()) {
         if (position.isAfter(LogPosition.START)) {
-          checkpoints.build(position, target -> copy(engine, target));
+          checkpoints.build(position, target -> copier.accept(engine, target));
           checkpoints.publish(checkpoints.verifyCopy(CheckpointFiles.Depth.EVERYTHING, () -> true));
           disk.sync(replica.checkpoints());
         } else if (Files.exists(replica.untrustedStore())
@@ -66,10 +77,11 @@ public final class StoreRewrite {
     }
   }
 
-  private static void copy(KvEngine from, KvEngine to) {
+  static void copy(
+      KvEngine from, KvEngine to, BiFunction<KvSnapshot, ColumnFamily, Iterator<KvEntry>> reader) {
     try (KvSnapshot snapshot = from.snapshot()) {
       for (ColumnFamily family : ColumnFamily.values()) {
-        Iterator<KvEntry> entries = snapshot.from(family, Bytes.EMPTY);
+        Iterator<KvEntry> entries = reader.apply(snapshot, family);
         while (entries.hasNext()) {
           List<KvChange> chunk = new ArrayList<>();
           for (long bytes = 0; bytes < CHUNK_BYTES && entries.hasNext(); ) {

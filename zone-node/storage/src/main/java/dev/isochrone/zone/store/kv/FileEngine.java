@@ -31,6 +31,9 @@ public interface FileEngine extends KvEngine {
    */
   void withFrozenFiles(FilesCopy copier) throws IOException;
 
+  /** Checks the root block of each run, and so finds missing and truncated files. */
+  default void verifyRoots() {}
+
   /**
    * Sets what happens when any thread meets a damaged run, before that thread gets its exception.
    *

@@ -58,6 +58,11 @@ public interface KvSnapshot extends AutoCloseable {
    */
   Iterator<KvEntry> from(ColumnFamily family, Bytes key);
 
+  /** All entries of a family, except those that a damaged run has lost or may have replaced. */
+  default Iterator<KvEntry> salvage(ColumnFamily family) {
+    return from(family, Bytes.EMPTY);
+  }
+
   /**
    * Whether the family is in files that have checksums, and were verified when they were written.
    */

@@ -17,6 +17,8 @@ public final class StoreException extends RuntimeException {
   public enum Problem {
     /** The content is not what was written. */
     DAMAGED,
+    /** All blocks of the runs are intact, but they do not match the digest. */
+    MISMATCH,
     /** Written by a newer release. */
     NEWER_FORMAT,
     /** A read failed, or a write could not be made durable. */
@@ -73,6 +75,14 @@ public final class StoreException extends RuntimeException {
 
   /** Whether the content is wrong: it fails a check, or the engine can't make sense of it. */
   public boolean isDamage() {
-    return problem == Problem.DAMAGED || (problem == Problem.IO && !isDiskError());
+    return problem == Problem.DAMAGED
+        || problem == Problem.MISMATCH
+        || (problem == Problem.IO && !isDiskError());
+  }
+
+  public void throwUnlessDamage() {
+    if (!isDamage()) {
+      throw this;
+    }
   }
 }

@@ -55,6 +55,12 @@ public record PartitionMetadata(
             .allMatch(rule -> rule.isDropped() || parts.rules().containsKey(rule.tableId()));
   }
 
+  /** Returns a copy with another digest and other counts of rows. */
+  public PartitionMetadata withContent(Digest sum, SortedMap<RowCountKey, Long> counts) {
+    return new PartitionMetadata(
+        applied, identity, time, outbox, lineage, sum, sessionDigest, parts.withRowCounts(counts));
+  }
+
   /** Returns a copy with another {@code sessionDigest}. */
   public PartitionMetadata withSessionDigest(long other) {
     return new PartitionMetadata(applied, identity, time, outbox, lineage, digest, other, parts);
@@ -142,6 +148,10 @@ public record PartitionMetadata(
 
     public Parts withRules(SortedMap<Integer, ActiveRule> next) {
       return new Parts(cursors, peers, next, rowCounts, departures, forgotten, freeze, split);
+    }
+
+    private Parts withRowCounts(SortedMap<RowCountKey, Long> next) {
+      return new Parts(cursors, peers, rules, next, departures, forgotten, freeze, split);
     }
 
     public Parts withPeers(SortedMap<Origin, PeerProgress> next) {

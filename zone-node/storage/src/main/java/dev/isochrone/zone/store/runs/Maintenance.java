@@ -2,7 +2,6 @@ package dev.isochrone.zone.store.runs;
 
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.zone.store.StoreVerifier;
-import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEngine;
@@ -279,7 +278,8 @@ final class Maintenance {
     RunList list = commits.list();
     Digest sum = Scrub.endedAt(0).advance(list, RunKeys.END, config.digest(), step).sum();
     if (list.isComplete() && !isExpected(sum)) {
-      throw StoreException.damaged(ColumnFamily.ROWS, "the runs do not match the digest");
+      throw new StoreException(
+          StoreException.Problem.MISMATCH, files + " does not match its digest");
     }
   }
 

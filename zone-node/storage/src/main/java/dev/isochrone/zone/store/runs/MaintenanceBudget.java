@@ -52,9 +52,14 @@ public final class MaintenanceBudget {
     return Math.abs(millis() - sinceMillis) >= time.toMillis();
   }
 
-  /** Reserves the space of a merge until {@link #release}; false if the disk lacks it. */
+  /**
+   * Reserves the space of a merge until {@link #release}; false if the disk lacks it. Beyond the
+   * spare space, merges take turns: the node keeps room there for one merge, and the rest is for
+   * flushes.
+   */
   synchronized boolean reserve(long bytes) {
-    boolean fits = reservedBytes + bytes + FREE_BYTES_MIN <= freeBytes.getAsLong();
+    long room = reservedBytes == 0 ? freeBytes.getAsLong() : spareBytes();
+    boolean fits = reservedBytes + bytes + FREE_BYTES_MIN <= room;
     reservedBytes += fits ? bytes : 0;
     return fits;
   }

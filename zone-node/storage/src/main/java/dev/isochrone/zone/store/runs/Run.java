@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.runs;
 
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.FluentIterable;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -11,7 +12,9 @@ import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,22 +53,22 @@ final class Run {
 
   private record Section(Block index, BloomFilter filter) {}
 
+  /** Has null for the sections that the cache does not hold. */
+  private record Root(Block index, AtomicReferenceArray<@Nullable Section> sections) {}
+
   private final RunFiles files;
   private final Description description;
   private final BlockEnvelope envelope;
   private final Path file;
-  private final Block root;
 
-  /** Null for those that the cache does not hold. */
-  private final AtomicReferenceArray<@Nullable Section> sections;
+  /** Null until its first use, so that a damaged root fails only the reads of this run. */
+  private volatile @Nullable Root loadedRoot;
 
   Run(RunFiles files, Description description, BlockEnvelope envelope) {
     this.files = files;
     this.description = description;
     this.envelope = envelope;
     this.file = files.path(description.number());
-    this.root = read(description.root());
-    this.sections = new AtomicReferenceArray<>(root.size());
   }
 
   Description description() {
@@ -91,6 +94,7 @@ final class Run {
    * @param caches whether a block from the disk is kept
    */
   @Nullable Bytes get(Bytes key, long hash, boolean caches) {
+    Block root = root().index();
     int number = root.seek(key);
     Section section = number == root.size() ? null : section(number);
     if (section == null || !section.filter().mayContain(hash)) {
@@ -110,11 +114,15 @@ final class Run {
 
   /** Follows the path of {@link #get} as far as it is cached. */
   Location locate(Bytes key, long hash) {
-    int number = root.seek(key);
-    if (number == root.size()) {
+    Root root = loadedRoot;
+    if (root == null) {
+      return Location.FILE;
+    }
+    int number = root.index().seek(key);
+    if (number == root.index().size()) {
       return Location.ABSENT;
     }
-    Section section = sections.get(number);
+    Section section = root.sections().get(number);
     if (section == null) {
       return Location.FILE;
     } else if (!section.filter().mayContain(hash)) {
@@ -129,9 +137,43 @@ final class Run {
     return new Scan(bound, direction);
   }
 
+  /** The entries of all intact blocks, ascending. Lazy. */
+  Iterator<KvEntry> intactEntries() {
+    return FluentIterable.from(entriesIfIntact(description.root()))
+        .transformAndConcat(section -> entriesIfIntact(BlockHandle.decode(section.value(), 0)))
+        .transformAndConcat(data -> entriesIfIntact(BlockHandle.decode(data.value(), 0)))
+        .iterator();
+  }
+
+  private List<KvEntry> entriesIfIntact(BlockHandle handle) {
+    try {
+      Block block = read(handle);
+      return IntStream.range(0, block.size())
+          .mapToObj(i -> new KvEntry(block.key(i), block.value(i)))
+          .toList();
+    } catch (StoreException e) {
+      e.throwUnlessDamage();
+      return List.of();
+    }
+  }
+
+  /** Whether it has an entry for a key, or a damaged block may have had one. */
+  boolean mayHave(Bytes key) {
+    try {
+      return get(key, BloomFilter.hash(key), /* caches= */ true) != null;
+    } catch (StoreException e) {
+      e.throwUnlessDamage();
+      return true;
+    }
+  }
+
+  void verifyRoot() {
+    Root unused = root();
+  }
+
   /** Reads and checks all blocks. */
   void verify(Runnable step) {
-    Block unusedRoot = read(description.root());
+    Block root = read(description.root());
     long found = 0;
     for (int section = 0; section < root.size(); section++) {
       Block index = readSection(section).index();
@@ -148,7 +190,21 @@ final class Run {
     }
   }
 
+  private Root root() {
+    Root root = loadedRoot;
+    return root == null ? loadRoot() : root;
+  }
+
+  private synchronized Root loadRoot() {
+    if (loadedRoot == null) {
+      Block index = read(description.root());
+      loadedRoot = new Root(index, new AtomicReferenceArray<>(index.size()));
+    }
+    return loadedRoot;
+  }
+
   private Section section(int number) {
+    AtomicReferenceArray<@Nullable Section> sections = root().sections();
     Section held = sections.get(number);
     if (held != null) {
       return held;
@@ -156,12 +212,14 @@ final class Run {
     Section section = readSection(number);
     if (sections.compareAndSet(number, null, section)) {
       int bytes = section.index().memoryBytes() + section.filter().memoryBytes();
-      files.cache().hold(number(), childOf(root, number), bytes, () -> sections.set(number, null));
+      BlockHandle place = childOf(root().index(), number);
+      files.cache().hold(number(), place, bytes, () -> sections.set(number, null));
     }
     return section;
   }
 
   private Section readSection(int number) {
+    Block root = root().index();
     BlockHandle filter = BlockHandle.decode(root.value(number), 1);
     return new Section(
         read(childOf(root, number)),
@@ -218,7 +276,7 @@ final class Run {
     Scan(Bytes bound, ScanDirection direction) {
       this.bound = bound;
       this.stride = direction == ScanDirection.ASCENDING ? 1 : -1;
-      enter(root);
+      enter(root().index());
     }
 
     private void enter(Block block) {

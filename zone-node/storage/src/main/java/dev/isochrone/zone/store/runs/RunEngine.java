@@ -17,6 +17,7 @@ import dev.isochrone.zone.store.kv.RunStatus;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -188,6 +189,11 @@ final class RunEngine implements FileEngine {
   }
 
   @Override
+  public synchronized void verifyRoots() {
+    commits.list().runs().forEach(Run::verifyRoot);
+  }
+
+  @Override
   public RunStatus runStatus() {
     return maintenance.status();
   }
@@ -203,6 +209,9 @@ final class RunEngine implements FileEngine {
       throw new IllegalStateException("the engine's records have no files");
     }
     List<Path> runs = commits.list().runs().map(run -> files.path(run.number())).toList();
+    if (runs.stream().anyMatch(Files::notExists)) {
+      throw new StoreException(Problem.DAMAGED, files + " lacks a run");
+    }
     stored.withFrozenFiles(
         (closed, growing) ->
             copier.copy(Stream.concat(closed.stream(), runs.stream()).toList(), growing));

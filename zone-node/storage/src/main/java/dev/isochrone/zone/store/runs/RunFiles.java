@@ -21,9 +21,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The files of a store's runs. Any thread reads; one thread at a time creates and deletes. */
 final class RunFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(RunFiles.class);
+
   private final Path directory;
   private final FileOperations disk;
   private final OpenFiles open;
@@ -141,8 +145,10 @@ final class RunFiles {
   synchronized StoreException damaged(Path file, StoreException found) {
     if (damage != null || arrangeRepair.test(file)) {
       damage = found;
-    } else {
-      unrepairedDamage = Optional.of(file + " is damaged, and no other replica has its rows");
+    } else if (unrepairedDamage.isEmpty()) {
+      String message = file + " is damaged, and no other replica has its rows";
+      unrepairedDamage = Optional.of(message);
+      LOG.error("{}; 'isochrone node salvage' keeps the intact ones", message);
     }
     return found;
   }

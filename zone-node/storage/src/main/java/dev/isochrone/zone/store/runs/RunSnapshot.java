@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.runs;
 
+import com.google.common.collect.FluentIterable;
 import com.google.common.collect.Iterators;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.ScanDirection;
@@ -69,6 +70,22 @@ final class RunSnapshot implements KvSnapshot {
             RunKeys.endOf(family),
             ScanDirection.ASCENDING),
         entry -> entry.key().compareTo(key) >= 0);
+  }
+
+  @Override
+  public Iterator<KvEntry> salvage(ColumnFamily family) {
+    if (!isInRuns(family)) {
+      // The sum of an unfinished scrub may include what is lost.
+      return Iterators.filter(
+          from(family, Bytes.EMPTY),
+          entry -> family != ColumnFamily.DIGESTS || !entry.key().equals(Scrub.KEY));
+    }
+    return FluentIterable.from(list.stacks())
+        .skip(list.positionOf(RunKeys.of(family, Bytes.EMPTY)))
+        .<KvEntry>transformAndConcat(stack -> stack::intactEntries)
+        .filter(entry -> entry.key().at(0) == family.number() && list.isVisible(entry))
+        .transform(entry -> RunKeys.toEngine(entry.key(), entry.value()))
+        .iterator();
   }
 
   /** A bound can end within a version, which the keys of runs lack. This returns its row then. */

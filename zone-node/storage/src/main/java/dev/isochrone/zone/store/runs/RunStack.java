@@ -1,10 +1,12 @@
 package dev.isochrone.zone.store.runs;
 
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.MergingIterator;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +61,22 @@ record RunStack(Bytes from, List<Run> runs) {
       }
     }
     return false;
+  }
+
+  /**
+   * The entries that are certainly the newest of their keys, although blocks may be damaged.
+   * Ascending and lazy.
+   */
+  Iterator<KvEntry> intactEntries() {
+    List<Iterator<KvEntry>> parts = new ArrayList<>();
+    for (int i = 0; i < runs.size(); i++) {
+      List<Run> newer = runs.subList(0, i);
+      parts.add(
+          Iterators.filter(
+              runs.get(i).intactEntries(),
+              entry -> newer.stream().noneMatch(run -> run.mayHave(entry.key()))));
+    }
+    return MergingIterator.of(parts, KvEntry::key, ScanDirection.ASCENDING);
   }
 
   /** The newest entry of each key, including deletions; see {@link Run#scan}. */

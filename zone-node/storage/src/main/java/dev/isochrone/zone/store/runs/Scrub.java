@@ -34,7 +34,7 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
   private static final long CLEARED_BYTES_MAX = 16L << 20;
 
   private static final Bytes BELOW_ALL = Bytes.wrap(new byte[] {0});
-  private static final Bytes KEY = Bytes.wrap(new byte[] {1});
+  static final Bytes KEY = Bytes.wrap(new byte[] {1});
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("scrub", 1);
 
   static Scrub endedAt(long millis) {

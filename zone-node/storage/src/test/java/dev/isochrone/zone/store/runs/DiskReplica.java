@@ -15,6 +15,7 @@ import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.StoreVerifier;
 import dev.isochrone.zone.store.checkpoint.CheckpointManager;
 import dev.isochrone.zone.store.checkpoint.ReplicaFiles;
+import dev.isochrone.zone.store.checkpoint.StoreSalvage;
 import dev.isochrone.zone.store.kv.EngineOpener;
 import dev.isochrone.zone.store.kv.FileEngine;
 import dev.isochrone.zone.store.kv.KvEngine;
@@ -107,6 +108,12 @@ final class DiskReplica implements EngineOpener, AutoCloseable {
             engine(), StoreConfig.DEFAULT, () -> 0, checkpoints(), "disk", failures::add);
     engine().limitCache(0);
     metadata = store().openedMetadata();
+  }
+
+  /** Stops as a crash would, and reads the files. */
+  Optional<StoreSalvage> planSalvage() throws IOException {
+    close();
+    return StoreSalvage.plan(new ReplicaFiles(root, disk, this), () -> boot, hasOtherReplicas);
   }
 
   PartitionStore store() {

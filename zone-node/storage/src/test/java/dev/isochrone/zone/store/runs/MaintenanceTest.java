@@ -91,6 +91,16 @@ class MaintenanceTest {
   }
 
   @Test
+  void merges_beyondTheSpareSpace_takeTurns() {
+    var budget = new MaintenanceBudget(() -> 0, () -> 100 << 20, () -> 30 << 20);
+    assertThat(budget.reserve(10 << 20)).isTrue();
+    assertThat(budget.reserve(10 << 20)).isTrue();
+    assertThat(budget.reserve(40 << 20)).isFalse();
+    budget.release(20 << 20);
+    assertThat(budget.reserve(40 << 20)).isTrue();
+  }
+
+  @Test
   void merge_noRoom_waitsAndSaysWhy() throws IOException {
     replica.start();
     replica.freeBytes = 0;

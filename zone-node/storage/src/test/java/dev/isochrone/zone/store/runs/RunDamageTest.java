@@ -9,15 +9,20 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.store.Samples;
+import dev.isochrone.zone.store.StoreLoader;
 import dev.isochrone.zone.store.StoreVerifier;
 import dev.isochrone.zone.store.checkpoint.CheckpointManager;
+import dev.isochrone.zone.store.checkpoint.StoreSalvage;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.StoreException;
+import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.Keyspaces;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.PartitionMetadataCodec;
 import dev.isochrone.zone.store.record.StoredRecord;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.io.IOException;
@@ -26,7 +31,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -145,7 +152,9 @@ class RunDamageTest {
     replica.hasOtherReplicas = false;
     Files.createDirectory(directory.resolve(fill(20).getFileName()));
     replica.runsElsewhere = Optional.of(directory);
-    assertThatThrownBy(replica::start).hasMessageContaining("Its checkpoint is kept");
+    replica.boot = "second";
+    replica.start();
+    assertDamaged(() -> replica.store().newest(DiskReplica.key(0)));
 
     replica.runsElsewhere = Optional.empty();
     replica.start();
@@ -164,6 +173,69 @@ class RunDamageTest {
     replica.start();
     assertThat(replica.store().newest(DiskReplica.key(13))).isPresent();
     assertDamaged(() -> replica.store().newest(DiskReplica.key(0)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rows", "root", "file"})
+  void salvage_onlyReplicaAfterAPowerLoss_keepsTheIntactRowsAndNoOlderOnes(String lost)
+      throws IOException {
+    replica.hasOtherReplicas = false;
+    Path unused = fill(100);
+    replica.write(IntStream.of(0, 14), lock(1, 1));
+    replica.checkpoint();
+    Path run = Collections.max(replica.runs("checkpoints"));
+    if (lost.equals("file")) {
+      Files.delete(run);
+    } else {
+      flip(run, lost.equals("root") ? Files.size(run) - 5 : 9);
+    }
+    replica.boot = "second";
+    replica.start();
+    assertThat(replica.store().newest(DiskReplica.key(13))).isPresent();
+    assertDamaged(() -> replica.write(IntStream.of(0)));
+
+    StoreSalvage salvage = replica.planSalvage().orElseThrow();
+    salvage.run();
+
+    replica.start();
+    List<Integer> missing =
+        IntStream.range(0, 100)
+            .filter(n -> replica.store().newest(DiskReplica.key(n)).isEmpty())
+            .boxed()
+            .toList();
+    assertThat(missing).contains(0, 14).hasSizeLessThan(lost.equals("rows") ? 3 : 40);
+    assertThat(salvage.lostRows()).isEqualTo(Map.of(1, (long) missing.size()));
+    assertWritesAndScrubs();
+  }
+
+  @Test
+  void salvage_damageThatTheCheckpointLacks_leavesItToTheLog() throws IOException {
+    replica.hasOtherReplicas = false;
+    Path unused = fill(20);
+    replica.write(IntStream.of(0));
+    flip(Collections.max(replica.runs("store")), 9);
+
+    assertThat(replica.planSalvage()).isEmpty();
+
+    replica.start();
+    assertThat(replica.verifiedIndex()).isZero();
+  }
+
+  /** All replicas have such a digest after a damaged leader has summed a dropped table. */
+  @Test
+  void salvage_wrongDigestInTheLog_correctsIt() throws IOException {
+    Path unused = fill(20);
+    PartitionMetadata right = StoreLoader.loadMetadata(replica.engine());
+    PartitionMetadata wrong = right.withContent(new Digest(1, 2), right.parts().rowCounts());
+    replica.engine().write(KvBatch.of(PartitionMetadataCodec.changes(right, wrong)));
+
+    StoreSalvage salvage = replica.planSalvage().orElseThrow();
+    salvage.run();
+
+    assertThat(salvage.lostRows()).isEmpty();
+    replica.start();
+    assertThat(replica.verifiedIndex()).isZero();
+    assertWritesAndScrubs();
   }
 
   @Test
@@ -270,11 +342,20 @@ class RunDamageTest {
       replica.maintain();
       assertThat(replica.engine().runStatus().obstacle().orElseThrow()).contains("its digest");
       replica.write(IntStream.of(0));
+      replica.boot = start == 0 ? replica.boot : "after a power loss";
       replica.start();
       assertThat(replica.store().newest(DiskReplica.key(13))).isPresent();
     }
     CheckpointManager.requestRebuild(replica.root);
     assertStartsEmpty();
+  }
+
+  private void assertWritesAndScrubs() {
+    replica.write(IntStream.of(0));
+    replica.maintain();
+    replica.scrub();
+    assertThat(replica.engine().runStatus().obstacle()).isEmpty();
+    assertThat(replica.verifiedIndex()).isPositive();
   }
 
   private void assertStartsEmpty() throws IOException {
