@@ -8,7 +8,6 @@ import dev.isochrone.sql.session.Formats;
 import dev.isochrone.sql.session.Portal;
 import dev.isochrone.sql.session.Session;
 import dev.isochrone.sql.syntax.Parsed;
-import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.zone.sql.grpc.NodeSql;
 import java.util.ArrayList;
@@ -118,7 +117,7 @@ final class SqlRun implements Client {
   }
 
   private void runOnce(Session session, String text) {
-    List<Parsed> statements = Parser.split(text);
+    List<Parsed> statements = session.parse(text);
     for (int i = 0; i < statements.size(); i++) {
       Portal portal = session.open(statements.get(i), text);
       portal.columns().ifPresent(columns -> columns.forEach(column -> count(column.name())));

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
     name = "grant",
     description = {
       "Gives a role to a user, a role of the cluster, cert:NAME, oidc:NAME or group:NAME.",
-      "Built-in roles: reader, writer, schema, operator, admin. TABLES: a table or NAMESPACE.*. Conditions: action in, home in, residency in, caller in; each with a list of names."
+      "Built-in roles: reader, writer, schema, operator, admin. TABLES: a table, NAMESPACE.* or PREFIX*.*. Conditions: action in, home in, residency in, caller in; each with a list of names."
     },
     footer = {
       "  isochrone grant admin to cert:alice",

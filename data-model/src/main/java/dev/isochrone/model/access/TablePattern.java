@@ -3,10 +3,10 @@ package dev.isochrone.model.access;
 import dev.isochrone.model.table.TableName;
 
 /**
- * The tables of a grant: {@code *}, {@code namespace.*} or one table. A grant names tables, so it
- * also covers those that are created later.
+ * The tables of a grant: {@code *}, {@code prefix*.*}, {@code namespace.*} or one table. A grant
+ * names tables, so it also covers those that are created later.
  *
- * @param namespace {@code *} for all
+ * @param namespace {@code *} for all; it may follow a prefix
  * @param table {@code *} for all
  */
 public record TablePattern(String namespace, String table) {
@@ -16,7 +16,10 @@ public record TablePattern(String namespace, String table) {
 
   public TablePattern {
     if (!namespace.equals(ANY) || !table.equals(ANY)) {
-      TableName unused = new TableName(namespace, table.equals(ANY) ? "any" : table);
+      TableName unused =
+          table.equals(ANY)
+              ? new TableName(withoutStar(namespace), "any")
+              : new TableName(namespace, table);
     }
   }
 
@@ -33,7 +36,20 @@ public record TablePattern(String namespace, String table) {
     return namespace.equals(ANY);
   }
 
+  public boolean hasPrefix() {
+    return !isAll() && namespace.endsWith(ANY);
+  }
+
+  private static String withoutStar(String namespace) {
+    return namespace.endsWith(ANY) ? namespace.substring(0, namespace.length() - 1) : namespace;
+  }
+
   public boolean matches(TableName name) {
+    if (hasPrefix()) {
+      // The cluster's own namespaces have the dropped and hidden tables of all others.
+      return name.namespace().startsWith(withoutStar(namespace))
+          && !name.namespace().startsWith("isochrone_");
+    }
     return isAll()
         || (namespace.equals(name.namespace())
             && (table.equals(ANY) || table.equals(name.table())));

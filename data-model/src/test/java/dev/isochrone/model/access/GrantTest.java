@@ -3,6 +3,8 @@ package dev.isochrone.model.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.isochrone.model.table.Dropped;
+import dev.isochrone.model.table.TableName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,5 +51,13 @@ class GrantTest {
   @Test
   void principal_withLineBreak_isInvalid() {
     assertThat(Principal.ifValid(Principal.Kind.OIDC, "ann\nadmin")).isEmpty();
+  }
+
+  @Test
+  void prefix_ofNamespaces_coversNoneOfTheClustersOwn() {
+    TablePattern tables = Grant.parse("reader on i*.* to ci").conditions().tables();
+    assertThat(tables.matches(TableName.parse("inn__public.t"))).isTrue();
+    assertThat(tables.matches(TableName.parse("shop.i"))).isFalse();
+    assertThat(tables.matches(new TableName(Dropped.NAMESPACE, "t"))).isFalse();
   }
 }

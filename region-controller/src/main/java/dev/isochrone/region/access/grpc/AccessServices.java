@@ -68,6 +68,12 @@ public record AccessServices(ControlPlane controlPlane, RegionNodes nodes) {
       throws RefusedException {
     ClusterId own = requireFeature(FormatFeature.ACCESS_CONTROL, "have no access control");
     AccessChange change = decode("change", request.getChange(), AccessCodec::decodeChange);
+    if (hasPrefix(change) && !FormatFeature.DATABASES.isOn(controlPlane.global().formatLevel())) {
+      throw Refusal.of(
+              RefusalCode.NOT_SUPPORTED,
+              "a grant on a prefix of namespaces needs 'isochrone upgrade finalize'")
+          .asException();
+    }
     Optional<ClusterId> named = DirectoriesWire.optionalCluster(request.getClusterId());
     if (named.isEmpty()) {
       LOG.warn(
@@ -75,6 +81,13 @@ public record AccessServices(ControlPlane controlPlane, RegionNodes nodes) {
           change);
     }
     return controlPlane.change(named.orElse(own), new ChangeAccess(change));
+  }
+
+  private static boolean hasPrefix(AccessChange change) {
+    return (change instanceof AccessChange.AddGrant add
+            && add.grant().conditions().tables().hasPrefix())
+        || (change instanceof AccessChange.RemoveGrant remove
+            && remove.grant().conditions().tables().hasPrefix());
   }
 
   private CompletableFuture<Outcome<GlobalDirectoryState>> changeSubject(

@@ -11,12 +11,14 @@ import java.util.Optional;
  *
  * @param pid negative unless it is a session
  * @param type for the column {@code backend_type}
+ * @param database its OID; 0 unless it is a session
  */
 public record Backend(
     String node,
     int pid,
     String type,
     String user,
+    int database,
     Instant start,
     SessionActivity.Now now,
     LockState locks) {
@@ -29,7 +31,7 @@ public record Backend(
     Optional<Instant> begin = Optional.of(start).filter(any -> !type.equals(UNKNOWN));
     var now =
         new SessionActivity.Now("", "active", start, begin, Optional.empty(), "transaction " + id);
-    return new Backend(id.node().name(), -numberOf(id), type, "", start, now, locks);
+    return new Backend(id.node().name(), -numberOf(id), type, "", 0, start, now, locks);
   }
 
   /** A positive hash, in the place of PostgreSQL's number of a transaction. */

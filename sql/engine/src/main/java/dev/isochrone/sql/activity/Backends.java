@@ -23,6 +23,9 @@ public interface Backends {
   /** The sessions with a pid. Rarely, two nodes have one each. */
   Listing find(int pid);
 
+  /** The sessions in the database with this OID, at the nodes that answer. */
+  List<Backend> sessionsIn(int database);
+
   /**
    * Signals a session if the caller may. Returns false if the session has ended.
    *
@@ -49,6 +52,11 @@ public interface Backends {
     public Listing find(int pid) {
       return new Listing(
           activity.find(pid).map(session -> session.describe(node())).stream().toList(), List.of());
+    }
+
+    @Override
+    public List<Backend> sessionsIn(int database) {
+      return activity.describeIn(database, node());
     }
 
     @Override

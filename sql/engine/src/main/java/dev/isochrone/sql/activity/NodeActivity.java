@@ -83,6 +83,10 @@ public final class NodeActivity {
     return sessions.stream().map(session -> session.describe(node)).toList();
   }
 
+  public List<Backend> describeIn(int database, String node) {
+    return describe(node).stream().filter(session -> session.database() == database).toList();
+  }
+
   public Optional<SessionActivity> find(int pid) {
     return sessions.stream().filter(session -> session.pid() == pid).findAny();
   }

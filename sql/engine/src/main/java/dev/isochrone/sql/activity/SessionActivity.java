@@ -34,6 +34,7 @@ public final class SessionActivity {
   private final Consumer<SqlException> interrupt;
   private volatile Consumer<SqlException> disconnect = reason -> {};
   private volatile Now now;
+  private volatile int database;
 
   // Only for the session's thread.
   private boolean canSignal;
@@ -81,8 +82,12 @@ public final class SessionActivity {
     return now;
   }
 
+  public void setDatabase(int oid) {
+    database = oid;
+  }
+
   public Backend describe(String nodeName) {
-    return new Backend(nodeName, pid, "client backend", user, start, now, locks.get());
+    return new Backend(nodeName, pid, "client backend", user, database, start, now, locks.get());
   }
 
   public void signal(Signal signal) {

@@ -112,6 +112,11 @@ public record FromBinder(Binding binding, Scope outer) {
     } else if (relation instanceof View view) {
       Rows rows =
           new QueryBinder(binding, Scope.of(view)).bind((Query) Parser.parse(view.text()).get(0));
+      if (rows.values().size() < view.columns().size()) {
+        // Other sessions don't know a temporary view when they drop a column.
+        throw SqlState.INVALID_OBJECT_DEFINITION.error(
+            "the tables of the view %s have changed; create the view again", view.name());
+      }
       List<NamedValue> columns = new ArrayList<>();
       for (SqlColumn column : view.columns().subList(0, width(view, view.columns().size()))) {
         columns.add(

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.catalog;
 
+import com.google.common.collect.Maps;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.bytes.Utf8;
@@ -11,8 +12,10 @@ import dev.isochrone.sql.activity.WaitGraph;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.type.SqlArray;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -46,6 +49,8 @@ final class ActivityRows {
     Context context = visible.context();
     WaitGraph graph = graph(context);
     String here = backends(context).node();
+    Map<Integer, Database> databases =
+        Maps.uniqueIndex(visible.schema().databases(), Database::oid);
     for (Backend backend : visibleBackends(context)) {
       SessionActivity.Now now = backend.now();
       Optional<LockState.Lock> awaited = backend.locks().awaited();
@@ -54,6 +59,10 @@ final class ActivityRows {
           || backend.locks().locks().stream().anyMatch(lock -> lock.kind().isAdvisory())) {
         rows.add()
             .set("pid", backend.pid())
+            .set("datid", ifSession(backend, backend.database()))
+            .set(
+                "datname",
+                Optional.ofNullable(databases.get(backend.database())).map(Database::name))
             .set("usename", ifSession(backend, backend.user()))
             .set("application_name", now.application())
             .set("backend_start", ifSession(backend, backend.start()))
@@ -73,7 +82,7 @@ final class ActivityRows {
     }
   }
 
-  private static <T> Optional<T> ifSession(Backend backend, T value) {
+  static <T> Optional<T> ifSession(Backend backend, T value) {
     return backend.isSession() ? Optional.of(value) : Optional.empty();
   }
 

@@ -27,6 +27,7 @@ public final class Catalog {
           .put("pg_type", TypeRows::types)
           .put("pg_enum", TypeRows::labels)
           .put("pg_description", Comments::rows)
+          .put("pg_database", DatabaseRows::databases)
           .put("pg_namespace", DatabaseRows::namespaces)
           .put("pg_roles", DatabaseRows::roles)
           .put("pg_user", DatabaseRows::users)
@@ -78,7 +79,7 @@ public final class Catalog {
         declared.name(),
         declared.columns().stream().map(each -> new Type.Field(each.name(), each.type())).toList(),
         context -> {
-          Rows rows = new Rows(declared);
+          Rows rows = new Rows(declared, context.schema().database().name());
           source.accept(new Visible(context), rows);
           return rows.all();
         });

@@ -2,13 +2,14 @@ package dev.isochrone.sql.catalog;
 
 import com.google.common.collect.ImmutableMap;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.syntax.QualifiedName;
 import java.util.Map;
 
 /**
- * The rows about schemas, roles and settings. Objects have no owners, so the catalog names one role
- * as the owner of all. The only other role that it lists is the session's user.
+ * The rows about databases, schemas, roles and settings. Objects have no owners, so the catalog
+ * names one role as the owner of all. The only other role that it lists is the session's user.
  */
 final class DatabaseRows {
   private static final String OWNER = QualifiedName.DATABASE;
@@ -16,6 +17,18 @@ final class DatabaseRows {
   private static final long USER_OID = SqlObject.FIRST_OID - 1;
 
   private DatabaseRows() {}
+
+  static void databases(Visible visible, Rows rows) {
+    for (Database database : visible.schema().databases()) {
+      if (database.exists()) {
+        rows.add()
+            .set("oid", database.oid())
+            .set("datname", database.name())
+            .set("datistemplate", database.state().isTemplate())
+            .set("datallowconn", database.state().allowsConnections());
+      }
+    }
+  }
 
   static void namespaces(Visible visible, Rows rows) {
     visible.namespaces().forEach((name, oid) -> rows.add().set("oid", oid).set("nspname", name));

@@ -16,7 +16,6 @@ import java.util.Optional;
  * holds a lock on its own number, and the wait for a row shows as a wait for that lock.
  */
 final class LockRows {
-  private static final int DATABASE_OID = 5;
 
   private final Rows rows;
 
@@ -48,7 +47,7 @@ final class LockRows {
         case TABLE -> addOnTable(backend, "relation", lock).set("granted", lock.isGranted());
         case ADVISORY, ADVISORY_PAIR ->
             add(backend, "advisory", lock.mode())
-                .set("database", DATABASE_OID)
+                .set("database", ActivityRows.ifSession(backend, backend.database()))
                 .set("classid", lock.object() >>> Integer.SIZE)
                 .set("objid", Integer.toUnsignedLong((int) lock.object()))
                 .set("objsubid", lock.kind() == LockState.Kind.ADVISORY ? 1 : 2)
@@ -69,7 +68,7 @@ final class LockRows {
   @CanIgnoreReturnValue
   private Rows.Row addOnTable(Backend backend, String type, LockState.Lock lock) {
     return add(backend, type, lock.mode())
-        .set("database", DATABASE_OID)
+        .set("database", ActivityRows.ifSession(backend, backend.database()))
         .set("relation", Optional.ofNullable(oids.get(lock.object())));
   }
 

@@ -7,6 +7,7 @@ import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -71,5 +72,9 @@ record RelationEntry(
 
   boolean isTableOrView() {
     return kind == 'r' || kind == 'v';
+  }
+
+  boolean isTemporary() {
+    return relation.map(Relation::spec).filter(Temporary::has).isPresent();
   }
 }

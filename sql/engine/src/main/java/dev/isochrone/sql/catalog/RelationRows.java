@@ -25,6 +25,7 @@ final class RelationRows {
               .set("relname", entry.name())
               .set("relnamespace", visible.namespace(entry.schema()))
               .set("relkind", kind)
+              .set("relpersistence", entry.isTemporary() ? 't' : 'p')
               .set("relam", kind == 'r' || kind == 'm' ? HEAP : kind == 'i' ? BTREE : 0)
               .set("relnatts", entry.columns().size())
               .set("relhasrules", kind == 'v' || kind == 'm')

@@ -5,6 +5,8 @@ import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Rows {
   /** A row that is being filled. */
   final class Row {
-    private final @Nullable Object[] values = table.defaults().toArray();
+    private final @Nullable Object[] values = defaults.clone();
 
     /** Takes a value of the column's class, or an int, char, list or optional that means one. */
     @CanIgnoreReturnValue
@@ -25,10 +27,13 @@ final class Rows {
   }
 
   private final Declaration table;
+  private final @Nullable Object[] defaults;
   private final List<@Nullable Object[]> all = new ArrayList<>();
 
-  Rows(Declaration table) {
+  Rows(Declaration table, String database) {
     this.table = table;
+    this.defaults = table.defaults().toArray();
+    Collections.replaceAll(Arrays.asList(defaults), "$database", database);
     table.constants().forEach(constant -> constant.forEach(add()::set));
   }
 

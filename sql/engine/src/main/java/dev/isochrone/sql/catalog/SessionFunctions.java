@@ -22,8 +22,8 @@ final class SessionFunctions {
     for (String name : List.of("current_user", "session_user", "current_role", "user")) {
       functions.scalar(name + "() name", call -> context(call).user());
     }
-    functions.scalar("current_database() name", call -> QualifiedName.DATABASE);
-    functions.scalar("current_catalog() name", call -> QualifiedName.DATABASE);
+    functions.scalar("current_database() name", call -> context(call).schema().database().name());
+    functions.scalar("current_catalog() name", call -> context(call).schema().database().name());
     functions.scalar("current_region() text", call -> context(call).store().region().toString());
     functions.scalar(
         "current_schema() name",
@@ -40,7 +40,9 @@ final class SessionFunctions {
                 : setting(call, call.text(0)));
     functions.scalar("set_config(text, text, bool) text nonstrict volatile", SessionFunctions::set);
     functions.scalar("pg_is_in_recovery() bool", call -> false);
-    functions.scalar("pg_my_temp_schema() oid", call -> 0L);
+    functions.scalar(
+        "pg_my_temp_schema() oid",
+        call -> (long) Visible.of(call).namespace(QualifiedName.TEMPORARY));
     functions.add("pg_is_other_temp_schema(oid) bool", (Long schema) -> false);
     functions.scalar("getdatabaseencoding() name", call -> "UTF8");
     functions.scalar("pg_client_encoding() name", call -> setting(call, "client_encoding"));

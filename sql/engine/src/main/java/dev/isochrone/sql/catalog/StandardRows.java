@@ -30,7 +30,11 @@ final class StandardRows {
         rows.add()
             .set("table_schema", entry.schema())
             .set("table_name", entry.name())
-            .set("table_type", entry.kind() == 'r' ? "BASE TABLE" : "VIEW")
+            .set(
+                "table_type",
+                entry.isTemporary()
+                    ? "LOCAL TEMPORARY"
+                    : (entry.kind() == 'r' ? "BASE TABLE" : "VIEW"))
             .set("is_insertable_into", entry.as(Table.class).isPresent());
       }
     }

@@ -11,6 +11,7 @@ import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
@@ -111,9 +112,12 @@ record Visible(Context context) {
 
   /** The schemas of the search path that exist. */
   List<String> path(boolean withImplicit) {
-    List<String> path = new ArrayList<>(context.searchPath());
+    List<String> path = new ArrayList<>(context.explicitSearchPath());
     if (withImplicit && !path.contains(CATALOG)) {
       path.add(0, CATALOG);
+    }
+    if (withImplicit && !path.contains(QualifiedName.TEMPORARY)) {
+      path.add(0, QualifiedName.TEMPORARY);
     }
     return path.stream().filter(name -> namespace(name) != 0).distinct().toList();
   }

@@ -2,6 +2,7 @@ package dev.isochrone.sql.ddl;
 
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.sql.bind.Resolver;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
@@ -14,11 +15,13 @@ import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.schema.View;
-import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Definition.Kind;
+import dev.isochrone.sql.syntax.QualifiedName;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Runs DDL. */
 public final class Definitions {
@@ -27,15 +30,25 @@ public final class Definitions {
   /**
    * Whether a statement belongs to the session's transaction. Otherwise it takes effect at once.
    */
-  public static boolean isTransactional(Definition statement, Store store) {
-    return store.isOn(FormatFeature.STAGED_COMMITS)
-        && !(statement instanceof Definition.CreateIndex index && index.isConcurrent())
-        && !(statement instanceof Definition.Reindex reindex && reindex.isConcurrent());
+  public static boolean isTransactional(Library library, Context context, Definition statement) {
+    Predicate<QualifiedName> isShared =
+        name ->
+            new Resolver(library, context)
+                .find(name)
+                .filter(found -> Temporary.has(found.spec()))
+                .isEmpty();
+    return context.store().isOn(FormatFeature.STAGED_COMMITS)
+        && !(statement instanceof Definition.CreateIndex index
+            && index.isConcurrent()
+            && isShared.test(index.table()))
+        && !(statement instanceof Definition.Reindex reindex
+            && reindex.isConcurrent()
+            && isShared.test(reindex.name()));
   }
 
   /** Readers can use the stored tables beside most statements, because their edits are private. */
-  private static Editor.Mode modeOf(Definition statement, Store store) {
-    if (!isTransactional(statement, store)) {
+  private static Editor.Mode modeOf(Library library, Context context, Definition statement) {
+    if (!isTransactional(library, context, statement)) {
       return Editor.Mode.AT_ONCE;
     } else if (statement instanceof Definition.Alter alter) {
       return Alterations.modeOf(alter);
@@ -55,7 +68,7 @@ public final class Definitions {
    */
   public static String run(
       Library library, Context context, Definition statement, Runnable onFilled) {
-    Editor editor = new Editor(library, context, modeOf(statement, context.store()));
+    Editor editor = new Editor(library, context, modeOf(library, context, statement));
     if (statement instanceof Definition.CreateTable create) {
       editor.run(edit -> NewTables.create(edit, create));
       return "CREATE TABLE";
@@ -114,10 +127,7 @@ public final class Definitions {
           SqlState.DUPLICATE_SCHEMA.error("schema \"%s\" already exists", name));
       return;
     }
-    List<String> used = edit.schema().namespaces().stream().map(Schema.Namespace::stored).toList();
-    // The cluster reserves the namespaces that begin like this.
-    String stored =
-        StoredNames.table(name.startsWith("isochrone_") ? "sql_" + name : name, used::contains);
+    String stored = StoredNames.namespace(name, edit.schema());
     edit.createWithoutRows(
         new TableName(stored, StoredNames.SCHEMA_TABLE), name, new ObjectDefinition.Namespace());
   }

@@ -122,19 +122,26 @@ final class Edit {
   }
 
   /** The schema in which an object of this name is created. */
+  @CanIgnoreReturnValue
   Schema.Namespace namespaceFor(QualifiedName name) {
     if (name.schema().equals(Optional.of("pg_catalog"))) {
       throw SqlState.INSUFFICIENT_PRIVILEGE.error("permission denied to create \"%s\"", name);
     }
-    return namespace(
+    String chosen =
         name.schema()
             .or(
                 () ->
-                    editor.context().searchPath().stream().filter(schema()::hasSchema).findFirst())
+                    editor.context().explicitSearchPath().stream()
+                        .filter(
+                            each ->
+                                schema().hasSchema(each) || each.equals(QualifiedName.TEMPORARY))
+                        .findFirst())
             .orElseThrow(
                 () ->
-                    SqlState.INVALID_SCHEMA_NAME.error(
-                        "no schema has been selected to create in")));
+                    SqlState.INVALID_SCHEMA_NAME.error("no schema has been selected to create in"));
+    return chosen.equals(QualifiedName.TEMPORARY)
+        ? TemporaryObjects.namespace(this)
+        : namespace(chosen);
   }
 
   /** Whether a new relation can have this name. If not, it throws, unless {@code maySkip}. */
@@ -174,7 +181,9 @@ final class Edit {
   SqlObject createWithoutRows(TableName stored, String name, ObjectDefinition.Body body) {
     TableSpec.Placement here = Layouts.pinned(store().region());
     return create(
-        Layouts.ofSingleRow(draft.newTableId(), stored, here, TableAttributes.DEFAULT), name, body);
+        Layouts.ofSingleRow(draft.newTableId(stored), stored, here, TableAttributes.DEFAULT),
+        name,
+        body);
   }
 
   /** Stores a definition. It gets an id of its own if it was derived from its table, or copied. */

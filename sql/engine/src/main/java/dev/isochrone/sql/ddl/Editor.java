@@ -12,7 +12,6 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.workspace.Workspace;
-import dev.isochrone.sql.write.IndexFormulas;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +94,7 @@ record Editor(Library library, Context context, Mode mode) {
       return;
     }
     try {
-      Draft.apply(context.store(), IndexFormulas::bind, () -> {}, draft -> edit(draft, step));
+      Draft.apply(context.store(), context.schema(), () -> {}, draft -> edit(draft, step));
     } catch (SqlException e) {
       context.notice(
           SqlState.WARNING.error(
@@ -137,7 +136,7 @@ record Editor(Library library, Context context, Mode mode) {
     try {
       return Draft.apply(
           context.store(),
-          IndexFormulas::bind,
+          context.schema(),
           context::checkCancelled,
           draft -> {
             Edit edit = attempt.apply(draft);

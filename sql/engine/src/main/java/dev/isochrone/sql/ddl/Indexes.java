@@ -208,7 +208,7 @@ final class Indexes {
         TableAttributes.DEFAULT.transactional().withHistory(table.spec().attributes().history());
     TableSpec spec =
         EntryCodec.newSpec(
-            edit.draft().newTableId(), stored, placement(edit, table, part), attributes);
+            edit.draft().newTableId(stored), stored, placement(edit, table, part), attributes);
     SqlObject entries =
         edit.create(
             spec,

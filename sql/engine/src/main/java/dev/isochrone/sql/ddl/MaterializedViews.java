@@ -37,9 +37,12 @@ final class MaterializedViews {
   static String create(
       Editor editor, Definition.CreateMaterializedView statement, Runnable onFilled) {
     Definition.CreateTableAs create = statement.table();
+
     Edit before = editor.view();
     String schema = before.namespaceFor(create.name()).name();
-    if (!before.isFree(schema, create.name().name(), create.ifNotExists())) {
+    if (schema.equals(QualifiedName.TEMPORARY)) {
+      throw SqlException.notSupported("a temporary materialized view");
+    } else if (!before.isFree(schema, create.name().name(), create.ifNotExists())) {
       before.notices().forEach(editor.context()::notice);
       return TAG;
     }
@@ -73,7 +76,7 @@ final class MaterializedViews {
             Names.truncate(StoredNames.VIEW_PREFIX + rows.spec().name().table(), Names.BYTES_MAX));
     edit.create(
         StateRows.newSpec(
-            edit.draft().newTableId(),
+            edit.draft().newTableId(stored),
             stored,
             rows.spec().placement(),
             TableAttributes.DEFAULT
@@ -84,7 +87,7 @@ final class MaterializedViews {
             rows.id(),
             new ObjectDefinition.Query(
                 statement.text(),
-                context.searchPath(),
+                Views.searchPath(edit, schema),
                 List.of(),
                 Views.uses(edit.schema(), query)),
             options.isContinuous() ? Optional.of(context.timeZone()) : Optional.empty(),

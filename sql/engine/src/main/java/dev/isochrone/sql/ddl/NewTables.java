@@ -3,6 +3,7 @@ package dev.isochrone.sql.ddl;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.bind.Queries;
@@ -45,6 +46,7 @@ final class NewTables {
     List<Constraint.Key> keys = keys(create);
     Optional<Constraint.Key> primary = keys.stream().filter(Constraint.Key::isPrimary).findFirst();
     Table table = begin(edit, schema, create.name().name(), fields, options);
+    edit.context().workspace().temporary().setAction(table, create.onCommit());
     List<Integer> key =
         primary
             .map(each -> Indexes.columnsOf(table, each))
@@ -109,10 +111,11 @@ final class NewTables {
       definition = definition.with(column);
     }
     TableAttributes attributes = options.applyTo(TableAttributes.DEFAULT.transactional());
+    TableName stored = edit.storedName(schema, name);
     TableSpec empty =
         Layouts.ofSingleRow(
-            edit.draft().newTableId(),
-            edit.storedName(schema, name),
+            edit.draft().newTableId(stored),
+            stored,
             Layouts.pinned(edit.store().region()),
             attributes);
     edit.create(empty, name, definition);
@@ -132,7 +135,8 @@ final class NewTables {
     PlannedQuery query = Queries.plan(editor.library(), session, create.query(), List.of());
     List<Type.Field> fields =
         Views.fields(query, create.columns(), "too many column names were specified");
-    Edit before = editor.view();
+    // This may create the temporary schema.
+    Edit before = editor.run(edit -> edit.namespaceFor(create.name()));
     String schema = before.namespaceFor(create.name()).name();
     if (!before.isFree(schema, create.name().name(), create.ifNotExists())) {
       before.notices().forEach(session::notice);
@@ -142,8 +146,9 @@ final class NewTables {
         edit -> {
           edit.checkFree(schema, create.name().name());
           TableOptions options = TableOptions.ofTable(create.options(), session);
-          Residency.requireKept(
-              query.reads(), begin(edit, schema, create.name().name(), fields, options));
+          Table empty = begin(edit, schema, create.name().name(), fields, options);
+          Residency.requireKept(query.reads(), empty);
+          session.workspace().temporary().setAction(empty, create.onCommit());
         });
     if (!create.hasData()) {
       return "CREATE TABLE AS";

@@ -16,6 +16,7 @@ import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Definition.Kind;
 import dev.isochrone.sql.syntax.QualifiedName;
@@ -103,7 +104,7 @@ final class Removal {
     }
   }
 
-  private void dropRelation(int oid) {
+  void dropRelation(int oid) {
     Relation relation = edit.schema().relation(oid).orElse(null);
     if (relation instanceof Index index) {
       if (index.isConstraint()) {
@@ -301,7 +302,7 @@ final class Removal {
   /** The schema {@code public} loses its objects, but stays. */
   private void dropSchema(String name, boolean ifExists) {
     Schema schema = edit.schema();
-    if (!schema.hasSchema(name)) {
+    if (!schema.hasSchema(name) || Temporary.namespaceIn(schema).equals(schema.namespace(name))) {
       edit.skipIf(
           ifExists, SqlState.INVALID_SCHEMA_NAME.error("schema \"%s\" does not exist", name));
       return;

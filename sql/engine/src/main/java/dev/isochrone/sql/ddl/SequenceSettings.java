@@ -61,7 +61,10 @@ final class SequenceSettings {
     TableName stored = edit.storedName(schema, name);
     edit.create(
         Layouts.ofSingleRow(
-            edit.draft().newTableId(), stored, placement, TableAttributes.DEFAULT.transactional()),
+            edit.draft().newTableId(stored),
+            stored,
+            placement,
+            TableAttributes.DEFAULT.transactional()),
         name,
         definition);
   }

@@ -43,7 +43,7 @@ final class Truncation {
       int lockCount = context.locks().savepoint();
       List<Table> tables = find(editor.view(), truncate);
       for (Table table : tables) {
-        if (context.workspace().definitions().isNew(table.spec())) {
+        if (context.workspace().isPrivate(table.spec())) {
           continue;
         }
         context

@@ -24,7 +24,6 @@ import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.view.Refresh;
-import dev.isochrone.sql.write.IndexFormulas;
 import dev.isochrone.sql.write.StoredContext;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -82,7 +81,7 @@ public final class Undrop {
     Editor editor = new Editor(library, context);
     return Draft.apply(
         context.store(),
-        IndexFormulas::bind,
+        context.schema(),
         context::checkCancelled,
         draft -> {
           Undrop undrop = new Undrop(new Edit(editor, draft), dropped);
@@ -225,7 +224,7 @@ public final class Undrop {
 
   /** The tables of a view may have other columns by now. */
   private void checkViews(Collection<TableSpec> tables) {
-    Schema after =
+    Schema all =
         edit.schema()
             .with(
                 new StoredTables(
@@ -233,6 +232,7 @@ public final class Undrop {
                     Stream.concat(edit.schema().stored().all().stream(), tables.stream())
                         .toList()));
     for (TableSpec table : tables) {
+      Schema after = all.around(table.name());
       Optional<View> view = after.object(table.name()).flatMap(after.dependencies()::queryOf);
       if (view.isPresent()
           && !(Views.isIntact(edit, after, view.get())

@@ -15,6 +15,7 @@ import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Parser;
@@ -36,9 +37,10 @@ final class Views {
   private Views() {}
 
   static void create(Edit edit, Definition.CreateView create) {
-    String schema = edit.namespaceFor(create.name()).name();
+
     String name = create.name().name();
     PlannedQuery query = Queries.plan(edit.library(), edit.context(), create.query(), List.of());
+    String schema = schemaFor(edit, create.name(), query);
     List<SqlColumn> columns = new ArrayList<>();
     for (Type.Field field :
         fields(query, create.columns(), "CREATE VIEW specifies more column names than columns")) {
@@ -51,7 +53,7 @@ final class Views {
 
     ObjectDefinition.Query body =
         new ObjectDefinition.Query(
-            create.text(), edit.context().searchPath(), columns, uses(edit.schema(), query));
+            create.text(), searchPath(edit, schema), columns, uses(edit.schema(), query));
     if (create.orReplace() && edit.schema().relation(schema, name).isPresent()) {
       View old =
           (View)
@@ -68,6 +70,31 @@ final class Views {
       edit.checkFree(schema, name);
       edit.createWithoutRows(edit.storedName(schema, name), name, body);
     }
+  }
+
+  /** A view that reads a temporary relation is temporary. */
+  private static String schemaFor(Edit edit, QualifiedName name, PlannedQuery query) {
+    if (name.isTemporary()
+        || query.widths().keySet().stream()
+            .flatMap(oid -> edit.schema().relation(oid).stream())
+            .noneMatch(used -> Temporary.has(used.spec()))) {
+      return edit.namespaceFor(name).name();
+    } else if (name.schema().isPresent()) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error(
+          "cannot create temporary relation in non-temporary schema");
+    }
+    edit.notice("view \"%s\" will be a temporary view".formatted(name.name()));
+    return QualifiedName.TEMPORARY;
+  }
+
+  /**
+   * The path that a new view stores. A permanent view must not find the temporary objects of its
+   * readers.
+   */
+  static List<String> searchPath(Edit edit, String schema) {
+    return schema.equals(QualifiedName.TEMPORARY)
+        ? edit.context().searchPath()
+        : edit.editor().context().explicitSearchPath();
   }
 
   static SortedMap<TableName, ObjectDefinition.Use> uses(Schema schema, PlannedQuery query) {

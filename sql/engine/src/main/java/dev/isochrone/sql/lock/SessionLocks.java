@@ -7,6 +7,7 @@ import com.google.common.collect.Multiset;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.StoreLocks;
@@ -77,6 +78,9 @@ public final class SessionLocks {
 
   /** Returns false if it would have to wait, and may not. */
   public boolean lockForTransaction(NamedLock lock, boolean waits) {
+    if (lock.name().isTable() && Temporary.hasId(lock.name().key())) {
+      return true;
+    }
     boolean isGranted = acquire(lock, waits);
     if (isGranted && ofTransaction.add(lock)) {
       inOrder.add(lock);

@@ -28,6 +28,11 @@ public interface Context extends Environment {
 
   List<String> searchPath();
 
+  /** The search path without {@code pg_temp}, unless the setting names that. */
+  default List<String> explicitSearchPath() {
+    return searchPath();
+  }
+
   String user();
 
   SessionActivity activity();

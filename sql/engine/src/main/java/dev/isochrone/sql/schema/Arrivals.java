@@ -93,8 +93,14 @@ public final class Arrivals {
 
   /** Whether the live schema has this very object, under any name. */
   public boolean isLive(SqlObject object) {
+    Database database = saved.databaseOf(object.spec().name());
+    if (object.definition().body() instanceof ObjectDefinition.DatabaseState state) {
+      return live.database(database.name())
+          .filter(found -> found.exists() || state.isDropped())
+          .isPresent();
+    }
     return object.definition().body() instanceof ObjectDefinition.Namespace
-        ? live.hasSchema(object.schema())
+        ? live.in(database).hasSchema(object.schema())
         : liveFormOf(object).isPresent();
   }
 
@@ -155,9 +161,19 @@ public final class Arrivals {
               .sorted(Comparator.comparing(Arrivals::canGiveWay).thenComparing(SqlObject::oid))
               .toList();
       live.stored().all().forEach(table -> storedNames.add(table.name()));
-      live.relations().forEach(relation -> names.add(List.of(relation.schema(), relation.name())));
+      live.relations()
+          .forEach(
+              relation ->
+                  names.add(fullName(live, relation.spec(), relation.schema(), relation.name())));
       live.enumerations()
-          .forEach(type -> names.add(List.of(type.object().schema(), type.object().name())));
+          .forEach(
+              type ->
+                  names.add(
+                      fullName(
+                          live,
+                          type.object().spec(),
+                          type.object().schema(),
+                          type.object().name())));
     }
 
     Fitted result() {
@@ -210,7 +226,7 @@ public final class Arrivals {
       String name =
           definedBefore(object)
               .map(SqlObject::name)
-              .orElseGet(() -> hasName ? freeName(object.schema(), object.name()) : object.name());
+              .orElseGet(() -> hasName ? freeName(object, object.name()) : object.name());
       if (!canGiveWay(object) && !name.equals(object.name())) {
         throw SqlState.DUPLICATE_TABLE.error(
             "another table is called %s now; rename or drop that first", old);
@@ -234,8 +250,10 @@ public final class Arrivals {
               wanted.table(), each -> !storedNames.add(new TableName(namespace, each))));
     }
 
-    private String freeName(String schema, String wanted) {
-      String name = StoredNames.unused(wanted, each -> !names.add(List.of(schema, each)));
+    private String freeName(SqlObject object, String wanted) {
+      String name =
+          StoredNames.unused(
+              wanted, each -> !names.add(fullName(saved, object.spec(), object.schema(), each)));
       if (!name.equals(wanted)) {
         notes.add("%s is now called %s, because its name is in use".formatted(wanted, name));
       }
@@ -312,7 +330,7 @@ public final class Arrivals {
       TableDefinition next = body;
       for (Part part : object.isCopy() ? List.<Part>of() : body.parts()) {
         if (part instanceof Part.Indexed) {
-          next = next.with(part.with(freeName(object.schema(), part.name()), part.isValid()));
+          next = next.with(part.with(freeName(object, part.name()), part.isValid()));
         } else if (part instanceof Part.ForeignKey key) {
           boolean isArriving = ids.containsKey(key.parent());
           Table child = saved.asTable(object).orElseThrow();
@@ -378,6 +396,10 @@ public final class Arrivals {
         }
       }
     }
+  }
+
+  private static List<String> fullName(Schema all, TableSpec table, String schema, String name) {
+    return List.of(all.databaseOf(table.name()).name(), schema, name);
   }
 
   private static boolean isBuiltIn(SqlObject object, Dependencies.Name name) {

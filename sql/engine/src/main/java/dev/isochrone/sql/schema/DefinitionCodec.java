@@ -42,6 +42,7 @@ final class DefinitionCodec {
   private static final int ENUM = 5;
   private static final int SCHEMA = 6;
   private static final int MATERIALIZED = 7;
+  private static final int DATABASE = 8;
 
   private static final int INDEX = 1;
   private static final int CHECK = 2;
@@ -178,6 +179,11 @@ final class DefinitionCodec {
       } else if (body instanceof ObjectDefinition.Labels labels) {
         list(labels.labels(), out::string);
         return ENUM;
+      } else if (body instanceof ObjectDefinition.DatabaseState state) {
+        flag(state.isDropped());
+        flag(state.isTemplate());
+        flag(state.allowsConnections());
+        return DATABASE;
       }
       return SCHEMA;
     }
@@ -303,6 +309,8 @@ final class DefinitionCodec {
                 in.u64(), view(), text().map(ZoneId::of), oneOf(FLAGS));
         case ENUM -> new ObjectDefinition.Labels(in.list(1, ByteReader::string));
         case SCHEMA -> new ObjectDefinition.Namespace();
+        case DATABASE ->
+            new ObjectDefinition.DatabaseState(oneOf(FLAGS), oneOf(FLAGS), oneOf(FLAGS));
         default -> throw unknown(kind);
       };
     }

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  * <p>All lists have schemas first, then enum types, then the other objects, each by their age.
  */
 record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
-  static final Definitions NONE = new Definitions(SharedMap.empty(), new Namespaces(List.of()));
+  static final Definitions NONE =
+      new Definitions(SharedMap.empty(), new Namespaces(List.of(), List.of()));
 
   private static final Grouping<Integer, Decoded> BY_OID = by(object -> List.of(object.oid()));
   private static final Grouping<Integer, Decoded> BY_FIRST_OID =
@@ -178,7 +179,7 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
             .sorted(Comparator.comparingLong(Decoded::rank))
             .map(Decoded::object)
             .toList();
-    Namespaces renamed = new Namespaces(founders);
+    Namespaces renamed = new Namespaces(founders, ofKind(ObjectDefinition.DatabaseState.class));
     SharedMap<Long, Decoded> next = byRank;
     for (SqlObject founder : founders) {
       String stored = founder.spec().name().namespace();

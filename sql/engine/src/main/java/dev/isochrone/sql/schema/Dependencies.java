@@ -106,13 +106,16 @@ public final class Dependencies {
     Edges add =
         (kind, number, target) ->
             target.ifPresent(found -> edges.add(new Dependency(object, kind, number, found)));
+    Schema own = schema.around(object.spec().name());
+    if (!(object.definition().body() instanceof ObjectDefinition.DatabaseState)) {
+      add.to(Kind.MEMBER, 0, own.database().object());
+    }
     add.to(
         Kind.MEMBER,
         0,
-        schema
-            .namespace(object.schema())
+        own.namespace(object.schema())
             .flatMap(Schema.Namespace::object)
-            .filter(own -> own.oid() != object.oid()));
+            .filter(holder -> holder.oid() != object.oid()));
     add.to(
         Kind.OWNED,
         0,
@@ -187,7 +190,7 @@ public final class Dependencies {
 
   /** The object that a mention in a default or check of a table means. */
   public Optional<SqlObject> meaningOf(SqlObject table, Mention mention) {
-    return meaningOf(table, name(Kind.CHECK, 0, mention, PUBLIC));
+    return meaningOf(table, name(table, Kind.CHECK, 0, mention, PUBLIC));
   }
 
   Optional<SqlObject> meaningOf(SqlObject object, Name name) {
@@ -212,17 +215,19 @@ public final class Dependencies {
       for (SqlColumn column : table.columns()) {
         column
             .defaultText()
-            .ifPresent(text -> names.addAll(namesIn(text, Kind.DEFAULT, column.number(), PUBLIC)));
+            .ifPresent(
+                text -> names.addAll(namesIn(object, text, Kind.DEFAULT, column.number(), PUBLIC)));
       }
       for (Part part : table.parts()) {
         Kind kind = part instanceof Part.Indexed ? Kind.INDEX : Kind.CHECK;
-        part.texts().forEach(text -> names.addAll(namesIn(text, kind, part.number(), PUBLIC)));
+        part.texts()
+            .forEach(text -> names.addAll(namesIn(object, text, kind, part.number(), PUBLIC)));
       }
     }
     queryOf(object)
         .ifPresent(
             query -> {
-              names.addAll(namesIn(query.text(), Kind.QUERY, 0, query.searchPath()));
+              names.addAll(namesIn(object, query.text(), Kind.QUERY, 0, query.searchPath()));
               for (TableName used : query.definition().uses().keySet()) {
                 names.add(new Name(Kind.QUERY, 0, "FROM " + used, schema.object(used)));
               }
@@ -230,25 +235,27 @@ public final class Dependencies {
     return names;
   }
 
-  private List<Name> namesIn(String text, Kind kind, int number, List<String> path) {
-    return objectsIn(text).map(mention -> name(kind, number, mention, path)).toList();
+  private List<Name> namesIn(
+      SqlObject user, String text, Kind kind, int number, List<String> path) {
+    return objectsIn(text).map(mention -> name(user, kind, number, mention, path)).toList();
   }
 
   private static Stream<Mention> objectsIn(String text) {
     return Mention.in(text).stream().filter(mention -> mention.kind() != Mention.Kind.COLUMN);
   }
 
-  private Name name(Kind kind, int number, Mention mention, List<String> path) {
+  private Name name(SqlObject user, Kind kind, int number, Mention mention, List<String> path) {
     QualifiedName name = mention.name();
     Optional<SqlObject> holder =
         name.schema().map(List::of).orElse(path).stream()
-            .flatMap(candidate -> oidOf(mention, candidate).stream())
+            .flatMap(
+                candidate -> oidOf(schema.around(user.spec().name()), mention, candidate).stream())
             .findFirst()
             .flatMap(schema::objectWithOid);
     return new Name(kind, number, mention.kind() + " " + name, holder);
   }
 
-  private Optional<Integer> oidOf(Mention mention, String inSchema) {
+  private static Optional<Integer> oidOf(Schema schema, Mention mention, String inSchema) {
     String name = mention.name().name();
     return switch (mention.kind()) {
       case TYPE, REGTYPE ->

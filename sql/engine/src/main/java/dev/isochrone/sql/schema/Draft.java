@@ -6,6 +6,7 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Grouping;
 import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.table.Ancestry;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableAttributes;
@@ -24,9 +25,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Collects changes of definitions, which {@link #apply} then stores at once. */
@@ -42,7 +44,7 @@ public final class Draft {
   private SharedMap<Integer, TableSpec> specs;
   private final Set<Integer> touched = new TreeSet<>();
   private final Set<Integer> created = new HashSet<>();
-  private final Optional<IntSupplier> ids;
+  private final Optional<ToIntFunction<TableName>> ids;
   private int lastId;
   private Schema schema;
   private boolean isSchemaOutdated;
@@ -55,11 +57,11 @@ public final class Draft {
   }
 
   /** A draft whose new tables take their ids from this source. */
-  public Draft(Schema basis, IntSupplier ids) {
+  public Draft(Schema basis, ToIntFunction<TableName> ids) {
     this(basis, Optional.of(ids));
   }
 
-  private Draft(Schema basis, Optional<IntSupplier> ids) {
+  private Draft(Schema basis, Optional<ToIntFunction<TableName>> ids) {
     this.ids = ids;
     this.basis = basis;
     this.schema = basis;
@@ -69,13 +71,17 @@ public final class Draft {
     this.lastId = specs.isEmpty() ? 0 : specs.lastKey();
   }
 
-  /** Edits the newest tables and stores the result. It edits again if they change meanwhile. */
+  /**
+   * Edits the newest tables and stores the result. It edits again if they change meanwhile.
+   *
+   * @param similar gives the drafts their binder and database
+   */
   @CanIgnoreReturnValue
   public static <T> T apply(
-      Store store, Formula.Binder binder, Runnable checkCancelled, Function<Draft, T> edit) {
+      Store store, Schema similar, Runnable checkCancelled, Function<Draft, T> edit) {
     for (int attempt = 1; ; attempt++) {
-      StoredTables before = store.tables();
-      Draft draft = new Draft(Schema.of(before, binder));
+
+      Draft draft = new Draft(similar.with(store.tables()));
       T result = edit.apply(draft);
       try {
         if (!draft.isEmpty()) {
@@ -104,8 +110,8 @@ public final class Draft {
   }
 
   /** An id for a new table. The store gives it another one. */
-  public int newTableId() {
-    int id = ids.isPresent() ? ids.get().getAsInt() : ++lastId;
+  public int newTableId(TableName name) {
+    int id = ids.isPresent() ? ids.get().applyAsInt(name) : ++lastId;
     created.add(id);
     return id;
   }
@@ -147,7 +153,34 @@ public final class Draft {
       Collection<TableSpec> tables, Predicate<TableSpec> keepsRows, int lastKeptId) {
     lastId = Math.max(lastId, lastKeptId);
     for (TableSpec table : tables) {
-      add(keepsRows.test(table) ? table : table.as(newTableId(), table.name(), LoadState.NONE));
+      add(
+          keepsRows.test(table)
+              ? table
+              : table.as(newTableId(table.name()), table.name(), LoadState.NONE));
+    }
+    types = schema();
+  }
+
+  /**
+   * Adds copies of objects, which refer to each other as the originals do.
+   *
+   * @param salt random; the ids of the copies follow from it
+   */
+  public void copy(List<SqlObject> originals, UnaryOperator<TableName> names, long salt) {
+    for (SqlObject original : originals) {
+      TableAttributes attributes = original.spec().attributes();
+      if (attributes.hasDefinition()) {
+        attributes =
+            attributes.withDefinition(
+                basis.encode(
+                    original.definition().copy(names), id -> id == 0 ? 0 : (id ^ (salt << 1))));
+      }
+      TableName name = names.apply(original.spec().name());
+      add(
+          original
+              .spec()
+              .as(newTableId(name), name, LoadState.NONE)
+              .with(attributes.with(attributes.links().renaming(names)).with(Ancestry.NONE)));
     }
     types = schema();
   }

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.schema.Schema.Namespace;
 import java.util.HashMap;
@@ -8,11 +9,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The SQL names of the stored namespaces. Immutable. */
+/** The databases, and the SQL names of the stored namespaces. Immutable. */
 final class Namespaces {
   private static final int PUBLIC_OID = 2200;
 
-  private final Map<String, Namespace> byName = new TreeMap<>();
+  // By the prefixes of databases.
+  private final Map<String, Database> databases = new TreeMap<>();
+  private final Map<String, Map<String, Namespace>> byName = new HashMap<>();
+
   private final Map<String, Namespace> byStored = new HashMap<>();
 
   /**
@@ -20,39 +24,64 @@ final class Namespaces {
    *
    * @param founders the first object of each. An earlier one wins a name that two of them want
    */
-  Namespaces(List<SqlObject> founders) {
-    add(PUBLIC_OID, Schema.PUBLIC, TableName.DEFAULT_NAMESPACE, Optional.empty());
+  Namespaces(List<SqlObject> founders, List<SqlObject> databaseObjects) {
+    databases.put("", Database.DEFAULT);
+    for (Database database : Lists.transform(databaseObjects, Database::of)) {
+      // An undrop or a restore puts a database beside the record of its drop.
+      databases.merge(
+          database.prefix(), database, (older, newer) -> older.exists() ? older : newer);
+    }
+    for (String prefix : databases.keySet()) {
+      add(
+          PUBLIC_OID,
+          Schema.PUBLIC,
+          prefix.isEmpty() ? TableName.DEFAULT_NAMESPACE : prefix + Schema.PUBLIC,
+          Optional.empty());
+    }
     for (SqlObject founder : founders) {
       String stored = founder.spec().name().namespace();
       if (founder.definition().body() instanceof ObjectDefinition.Namespace) {
         String name = founder.definition().name();
         add(founder.oid(), name, stored, Optional.of(founder.in(name)));
       } else {
-        add(founder.oid(), stored, stored, Optional.empty());
+        add(founder.oid(), stored.substring(prefixOf(stored).length()), stored, Optional.empty());
       }
     }
   }
 
   private void add(int oid, String wanted, String stored, Optional<SqlObject> object) {
     if (!byStored.containsKey(stored)) {
+      Map<String, Namespace> siblings =
+          byName.computeIfAbsent(prefixOf(stored), any -> new TreeMap<>());
       Namespace namespace =
-          new Namespace(oid, StoredNames.unused(wanted, byName::containsKey), stored, object);
-      byName.put(namespace.name(), namespace);
+          new Namespace(oid, StoredNames.unused(wanted, siblings::containsKey), stored, object);
+      siblings.put(namespace.name(), namespace);
       byStored.put(stored, namespace);
     }
   }
 
-  Optional<Namespace> named(String name) {
-    return Optional.ofNullable(byName.get(name));
+  /** The prefix of the database that has a stored namespace. */
+  String prefixOf(String stored) {
+    String prefix = StoredNames.prefixIn(stored);
+    return databases.containsKey(prefix) ? prefix : "";
+  }
+
+  Optional<Database> database(String prefix) {
+    return Optional.ofNullable(databases.get(prefix));
+  }
+
+  List<Database> databases() {
+    return List.copyOf(databases.values());
+  }
+
+  /** The schemas of a database, by their names. */
+  Map<String, Namespace> in(String prefix) {
+    return byName.getOrDefault(prefix, Map.of());
   }
 
   /** The SQL name of a stored namespace; its own name if it is unknown. */
   String nameOf(String stored) {
     Namespace namespace = byStored.get(stored);
     return namespace == null ? stored : namespace.name();
-  }
-
-  List<Namespace> all() {
-    return List.copyOf(byName.values());
   }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * What a stored table means to SQL. {@link DefinitionCodec} has its bytes.
@@ -51,7 +52,8 @@ public record ObjectDefinition(
           Query,
           Materialized,
           Labels,
-          Namespace {}
+          Namespace,
+          DatabaseState {}
 
   /**
    * The hidden table of an index.
@@ -69,7 +71,13 @@ public record ObjectDefinition(
    */
   public record Query(
       String text, List<String> searchPath, List<SqlColumn> columns, SortedMap<TableName, Use> uses)
-      implements Body {}
+      implements Body {
+    Query renaming(UnaryOperator<TableName> names) {
+      SortedMap<TableName, Use> renamed = new TreeMap<>();
+      uses.forEach((name, use) -> renamed.put(names.apply(name), use));
+      return new Query(text, searchPath, columns, renamed);
+    }
+  }
 
   /**
    * What a view uses of a relation.
@@ -103,6 +111,14 @@ public record ObjectDefinition(
   /** A schema. It gives its name to the namespace that holds it. */
   public record Namespace() implements Body {}
 
+  /**
+   * A {@link Database}.
+   *
+   * @param isDropped whether only its name is left, so that connections are refused
+   */
+  public record DatabaseState(boolean isDropped, boolean isTemplate, boolean allowsConnections)
+      implements Body {}
+
   public ObjectDefinition with(Body other) {
     return new ObjectDefinition(
         id, storedName, name, comments, other, namedIds, severed, droppedColumns);
@@ -129,7 +145,9 @@ public record ObjectDefinition(
 
   /** The lowest format level at which a cluster may store it. */
   public int formatLevel() {
-    if (body instanceof TableDefinition table
+    if (body instanceof DatabaseState) {
+      return FormatFeature.DATABASES.level();
+    } else if (body instanceof TableDefinition table
         && table.parts().stream().anyMatch(part -> part.deferral().isDeferrable())) {
       return FormatFeature.DEFERRABLE_CONSTRAINTS.level();
     } else if (body instanceof TableDefinition table
@@ -160,6 +178,17 @@ public record ObjectDefinition(
   public ObjectDefinition named(TableName otherStoredName, String otherName) {
     return new ObjectDefinition(
         id, otherStoredName, otherName, comments, body, namedIds, severed, droppedColumns);
+  }
+
+  /** The same with other stored names, and without what only an undrop needs. */
+  ObjectDefinition copy(UnaryOperator<TableName> names) {
+    Body renamed = body;
+    if (body instanceof Query query) {
+      renamed = query.renaming(names);
+    } else if (body instanceof Materialized view) {
+      renamed = view.with(view.query().renaming(names));
+    }
+    return new ObjectDefinition(id, names.apply(storedName), name, comments, renamed);
   }
 
   public ObjectDefinition withComment(int subject, Optional<String> text) {

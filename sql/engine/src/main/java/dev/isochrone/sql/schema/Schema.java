@@ -21,6 +21,10 @@ import java.util.stream.Stream;
 /**
  * All SQL objects at one moment. Immutable; callers cache it while the stored tables are the same.
  * It builds relations on demand from its {@link Definitions}.
+ *
+ * <p>SQL names are those of one {@link Database}: of the default one, unless {@link #in} has chosen
+ * it. Only that call also limits the lists of objects. Ids, OIDs and stored names are unique in the
+ * cluster.
  */
 public final class Schema {
   public static final String PUBLIC = "public";
@@ -39,6 +43,11 @@ public final class Schema {
   private final StoredTables stored;
   private final Formula.Binder binder;
   private final Definitions definitions;
+
+  /** The prefix of the chosen database. */
+  private final Optional<String> scope;
+
+  private final Map<String, Schema> byPrefix = new ConcurrentHashMap<>();
 
   // By the OIDs of objects. A table's defaults and checks are bound to one schema, so none is
   // shared.
@@ -59,24 +68,45 @@ public final class Schema {
 
   /** Never fails: it leaves out a table whose definition is damaged or from a newer release. */
   public static Schema of(StoredTables stored, Formula.Binder binder) {
-    return new Schema(stored, binder, Definitions.NONE.with(new Delta<>(List.of(), stored.all())));
+    return new Schema(
+        stored,
+        binder,
+        Definitions.NONE.with(new Delta<>(List.of(), stored.all())),
+        Optional.empty());
   }
 
   /**
    * The schema of other tables, with the same binder. It reuses the objects of unchanged tables.
    */
   public Schema with(StoredTables other) {
-    return new Schema(other, binder, definitions.with(Delta.between(stored.all(), other.all())));
+    return new Schema(
+        other, binder, definitions.with(Delta.between(stored.all(), other.all())), scope);
   }
 
-  private Schema(StoredTables stored, Formula.Binder binder, Definitions definitions) {
+  /** The same objects as a database sees them. Each call returns the same instance. */
+  public Schema in(Database database) {
+    return scope.filter(database.prefix()::equals).isPresent()
+        ? this
+        : byPrefix.computeIfAbsent(
+            database.prefix(),
+            prefix -> new Schema(stored, binder, definitions, Optional.of(prefix)));
+  }
+
+  /** The same for the database of a stored table. */
+  public Schema around(TableName table) {
+    return in(databaseOf(table));
+  }
+
+  private Schema(
+      StoredTables stored, Formula.Binder binder, Definitions definitions, Optional<String> scope) {
+    this.scope = scope;
     this.stored = stored;
     this.binder = binder;
     this.definitions = definitions;
   }
 
   private List<Relation> listRelations() {
-    return definitions.all().stream()
+    return objects().stream()
         .flatMap(this::relationsOf)
         .sorted(Comparator.comparingInt(Relation::oid))
         .toList();
@@ -95,7 +125,7 @@ public final class Schema {
               object,
               id -> object(id).filter(entries -> !object.isCopy()).map(SqlObject::spec),
               materialization(object),
-              (owner, text) -> binder.bind(this, owner, text));
+              (owner, text) -> binder.bind(around(object.spec().name()), owner, text));
       return Stream.<Relation>concat(Stream.of(table), table.allIndexes().stream()).toList();
     } else if (body instanceof SequenceDefinition sequence) {
       return List.of(new Sequence(object, sequence));
@@ -169,21 +199,52 @@ public final class Schema {
     return new Dependencies(this, definitions);
   }
 
+  /** The database whose names apply. */
+  public Database database() {
+    return definitions.namespaces().database(scope.orElse("")).orElseThrow();
+  }
+
+  /** Finds a database, also a dropped one. */
+  public Optional<Database> database(String name) {
+    return databases().stream().filter(each -> each.name().equals(name)).findAny();
+  }
+
+  /** All databases, also the dropped ones. */
+  public List<Database> databases() {
+    return definitions.namespaces().databases();
+  }
+
+  public Database databaseOf(TableName table) {
+    return definitions.namespaces().database(prefixOf(table.namespace())).orElseThrow();
+  }
+
+  String prefixOf(String storedNamespace) {
+    return definitions.namespaces().prefixOf(storedNamespace);
+  }
+
   public boolean hasSchema(String name) {
     return namespace(name).isPresent();
   }
 
   public Optional<Namespace> namespace(String name) {
-    return definitions.namespaces().named(name);
+    return Optional.ofNullable(definitions.namespaces().in(scope.orElse("")).get(name));
   }
 
   public List<Namespace> namespaces() {
-    return definitions.namespaces().all();
+    return List.copyOf(definitions.namespaces().in(scope.orElse("")).values());
   }
 
   /** All stored tables that could be read, including hidden ones. */
   public List<SqlObject> objects() {
-    return definitions.all();
+    return definitions.all().stream().filter(this::isListed).toList();
+  }
+
+  public List<SqlObject> objectsIn(Namespace namespace) {
+    return definitions.inNamespace(namespace.stored());
+  }
+
+  private boolean isListed(SqlObject object) {
+    return scope.isEmpty() || scope.get().equals(prefixOf(object.spec().name().namespace()));
   }
 
   public Optional<SqlObject> object(TableName storedName) {
@@ -250,6 +311,7 @@ public final class Schema {
 
   public List<Enumeration> enumerations() {
     return definitions.ofKind(ObjectDefinition.Labels.class).stream()
+        .filter(this::isListed)
         .map(object -> new Enumeration(object, definitions.typeOf(object).orElseThrow()))
         .toList();
   }

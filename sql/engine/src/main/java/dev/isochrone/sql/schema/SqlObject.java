@@ -19,8 +19,11 @@ public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition
   /** An object has this many OIDs: its own, and those of its parts. */
   static final int OIDS = 256;
 
+  /** The OIDs suffice for this many objects. */
+  static final int OBJECTS = (Integer.MAX_VALUE - FIRST_OID) / OIDS;
+
   static int oidOf(int tableId) {
-    return FIRST_OID + tableId % ((Integer.MAX_VALUE - FIRST_OID) / OIDS) * OIDS;
+    return FIRST_OID + tableId % OBJECTS * OIDS;
   }
 
   /** The OID of the object to which a part with this OID belongs. */

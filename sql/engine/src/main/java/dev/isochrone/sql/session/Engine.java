@@ -3,6 +3,7 @@ package dev.isochrone.sql.session;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.SharedMemory;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.function.Routines;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What the sessions of a node share. Thread-safe. */
@@ -76,15 +78,22 @@ public final class Engine {
 
   /** A context with the default settings, for a transaction that no session runs. */
   public Context context(Store store, StoreTransaction transaction) {
-    return context(store, transaction, StoreLocks.IGNORED);
+    return context(store, transaction, StoreLocks.IGNORED, all -> all);
   }
 
-  /** The same for a transaction that takes table locks. The caller releases them. */
-  public Context context(Store store, StoreTransaction transaction, StoreLocks locks) {
+  /** The same in the database of a table. The caller releases the locks. */
+  public Context context(
+      Store store, StoreTransaction transaction, StoreLocks locks, TableName table) {
+    return context(store, transaction, locks, all -> all.around(table));
+  }
+
+  private Context context(
+      Store store, StoreTransaction transaction, StoreLocks locks, UnaryOperator<Schema> scope) {
     return new SessionContext(
         store,
         locks,
         this,
+        scope,
         new Settings("", Map.of()),
         0,
         () -> transaction,

@@ -78,8 +78,7 @@ final class LockStatements {
           .sorted()
           .flatMap(oid -> context.schema().relation(oid).stream())
           .forEach(used -> lockRelation(used, lock, context));
-    } else if (isPlainTable(relation)
-        && !context.workspace().definitions().isNew(relation.spec())) {
+    } else if (isPlainTable(relation) && !context.workspace().isPrivate(relation.spec())) {
       NamedLock wanted = new NamedLock(LockName.ofTable(relation.spec().id()), lock.mode());
       context.store().admit(wanted);
       if (lock.mode().excludesWriters() && !relation.spec().attributes().hasDefinition()) {
@@ -98,7 +97,7 @@ final class LockStatements {
       defineForKey(
           functions,
           suffix + "(int8)",
-          call -> new NamedLock(new LockName(LockName.Kind.ADVISORY, call.integer(0)), mode));
+          call -> new NamedLock(nameOf(call, LockName.Kind.ADVISORY, call.integer(0)), mode));
       defineForKey(functions, suffix + "(int4, int4)", call -> new NamedLock(pairOf(call), mode));
     }
     functions.scalar(
@@ -109,9 +108,15 @@ final class LockStatements {
         });
   }
 
+  private static LockName nameOf(FunctionCall call, LockName.Kind kind, long key) {
+    return new LockName(kind, key, contextOf(call).schema().database().oid());
+  }
+
   private static LockName pairOf(FunctionCall call) {
-    return new LockName(
-        LockName.Kind.ADVISORY_PAIR, (call.integer(0) << 32) | (call.integer(1) & 0xFFFF_FFFFL));
+    return nameOf(
+        call,
+        LockName.Kind.ADVISORY_PAIR,
+        (call.integer(0) << 32) | (call.integer(1) & 0xFFFF_FFFFL));
   }
 
   private static void defineForKey(

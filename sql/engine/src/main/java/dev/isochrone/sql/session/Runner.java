@@ -3,7 +3,9 @@ package dev.isochrone.sql.session;
 import com.google.common.base.Ascii;
 import dev.isochrone.sql.bind.Expressions;
 import dev.isochrone.sql.bind.Resolver;
+import dev.isochrone.sql.ddl.Databases;
 import dev.isochrone.sql.ddl.Definitions;
+import dev.isochrone.sql.ddl.TemporaryObjects;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Command;
@@ -93,12 +95,14 @@ record Runner(
 
   private String define(Definition definition) {
     beginWrite("a change of the schema");
-    if (definition instanceof Definition.CreateIndex index && index.isConcurrent()) {
+    if (definition instanceof Definition.OfDatabase statement) {
+      return Databases.run(context.library(), context, statement, this::checkAlone);
+    } else if (definition instanceof Definition.CreateIndex index && index.isConcurrent()) {
       checkAlone("CREATE INDEX CONCURRENTLY");
     } else if (definition instanceof Definition.Reindex reindex && reindex.isConcurrent()) {
       checkAlone("REINDEX CONCURRENTLY");
     }
-    if (Definitions.isTransactional(definition, context.store())) {
+    if (Definitions.isTransactional(context.library(), context, definition)) {
       return Definitions.run(context.library(), context, definition, () -> {});
     }
     long version = context.store().tables().version();
@@ -255,6 +259,9 @@ record Runner(
       statements.removeNamed();
       settings.resetAll();
       context.locks().unlockAll();
+    }
+    if (what.equals("ALL") || what.equals("TEMP")) {
+      TemporaryObjects.discard(context.library(), context);
     }
     if (what.equals("ALL") || what.equals("SEQUENCES")) {
       context.currentValues().clear();

@@ -2,6 +2,7 @@ package dev.isochrone.sql.session;
 
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.activity.SessionActivity;
@@ -9,6 +10,7 @@ import dev.isochrone.sql.ddl.Definitions;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Control;
@@ -39,6 +41,7 @@ public final class Session implements AutoCloseable {
 
   private final Client client;
   private final Settings settings;
+  private final SessionDatabase database;
   private final SessionContext context;
   private final Portals portals;
   private final TransactionBlocks transactions;
@@ -55,7 +58,8 @@ public final class Session implements AutoCloseable {
    * Opens a session.
    *
    * @param pid the number by which the client knows its connection
-   * @param parameters the settings with which the client connects
+   * @param parameters the settings with which the client connects, and the name of its {@code
+   *     database}
    */
   public Session(
       Store store,
@@ -65,20 +69,43 @@ public final class Session implements AutoCloseable {
       Map<String, String> parameters,
       Client client) {
     this.client = client;
-    this.settings = new Settings(user, parameters);
+    this.settings =
+        new Settings(user, Maps.filterKeys(parameters, name -> !name.equals("database")));
+    this.database =
+        new SessionDatabase(
+            engine.schemaOf(store.tables()),
+            parameters.getOrDefault("database", Database.DEFAULT.name()),
+            settings);
     this.context =
         new SessionContext(
-            store, store.locks(), engine, settings, pid, this::storeTransaction, client::notice);
+            store,
+            store.locks(),
+            engine,
+            database::partOf,
+            settings,
+            pid,
+            this::storeTransaction,
+            client::notice);
     this.portals = new Portals(Memory.BYTES_MAX);
     this.transactions = new TransactionBlocks(context, settings, portals);
     this.statements = new PreparedStatements(context, portals);
     this.runner = new Runner(context, client, settings, transactions, statements, portals);
+    context.activity().setDatabase(database.database().oid());
     context.activity().allowSignals(/* isAllowed= */ true);
     store.locks().onLoss(context.activity()::terminate);
   }
 
   private StoreTransaction storeTransaction() {
     return transactions.store();
+  }
+
+  /** Sends the notices that follow the login. */
+  public void greet() {
+    database.notice(context.schema()).ifPresent(context::notice);
+  }
+
+  public List<Parsed> parse(String text) {
+    return Parser.split(text, database.database().name());
   }
 
   /** For reading and printing values. */
@@ -133,7 +160,7 @@ public final class Session implements AutoCloseable {
     if (name.isEmpty()) {
       statements.remove(name);
     }
-    List<Parsed> parsed = Parser.split(text);
+    List<Parsed> parsed = parse(text);
     if (parsed.size() > 1) {
       throw SqlState.SYNTAX_ERROR.error(
           "cannot insert multiple commands into a prepared statement");
@@ -284,7 +311,7 @@ public final class Session implements AutoCloseable {
             || statement instanceof Control.Execute
         : statement instanceof Definition.Truncate
             || !(statement instanceof Definition definition)
-            || Definitions.isTransactional(definition, context.store());
+            || Definitions.isTransactional(context.library(), context, definition);
   }
 
   /** Begins any step of a statement. */
@@ -388,6 +415,7 @@ public final class Session implements AutoCloseable {
       portals.closeSince(0);
       transactions.rollBack();
     } finally {
+      context.workspace().release();
       context.store().locks().close();
       context.activity().close(); // It is listed for as long as it has locks.
     }

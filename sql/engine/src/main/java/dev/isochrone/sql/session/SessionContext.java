@@ -12,12 +12,14 @@ import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.workspace.Workspace;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,6 +34,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A session as its statements see it. Only {@link #interrupt} may come from another thread. */
@@ -58,12 +62,14 @@ final class SessionContext implements Context {
   /**
    * Creates a context.
    *
+   * @param scope chooses the database in the cluster's schema
    * @param notices gets each notice, and whether it is a warning
    */
   SessionContext(
       Store store,
       StoreLocks locks,
       Engine engine,
+      UnaryOperator<Schema> scope,
       Settings settings,
       int pid,
       Supplier<StoreTransaction> transaction,
@@ -73,7 +79,7 @@ final class SessionContext implements Context {
     this.workspace =
         new Workspace(
             store,
-            () -> engine.schemaOf(store.tables()),
+            () -> scope.apply(engine.schemaOf(store.tables())),
             engine::newScratch,
             this.locks,
             this::checkCancelled);
@@ -166,6 +172,14 @@ final class SessionContext implements Context {
 
   @Override
   public List<String> searchPath() {
+    List<String> explicit = explicitSearchPath();
+    return (explicit.contains(QualifiedName.TEMPORARY) || Temporary.namespaceIn(schema()).isEmpty())
+        ? explicit
+        : Stream.concat(Stream.of(QualifiedName.TEMPORARY), explicit.stream()).toList();
+  }
+
+  @Override
+  public List<String> explicitSearchPath() {
     return settings.searchPath();
   }
 

@@ -27,6 +27,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
   static final String MAX_STALENESS = "isochrone.max_staleness";
   static final String PUSH_DOWN = "isochrone.push_down";
   static final String REGIONS = "isochrone.regions";
+  static final String UNKNOWN_DATABASE = "isochrone.unknown_database";
   static final String WRITE_CONCERN = "isochrone.write_concern";
 
   /** These last for one transaction, and begin with the value of their {@code default_} setting. */
@@ -94,6 +95,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               flag(PUSH_DOWN, "on"),
               choice(REGIONS, "all", "local"),
               flag(Planner.REWRITE, "on"),
+              choice(UNKNOWN_DATABASE, "default", "error"),
               new Setting(WRITE_CONCERN, "home", value -> WriteConcern.parse(value).toString()),
               only("jit", "off"),
               fixed("lc_collate", "C"),

@@ -6,6 +6,7 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.sql.ddl.TemporaryObjects;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -319,6 +320,10 @@ final class TransactionBlocks {
     context.store().locks().checkHeld();
     context.stopTimeout();
     if (store != null) {
+      if (context.workspace().temporary().hasActions()) {
+        store.runDeferredChecks();
+        TemporaryObjects.beforeCommit(context.library(), context);
+      }
       store.commit();
     }
     reset(/* isCommitted= */ true);

@@ -31,6 +31,11 @@ public interface Store {
   /** Whether the caller has any right to a table. The catalog leaves out the others. */
   boolean canSee(TableSpec table);
 
+  /** Whether the caller has the right to drop a table. */
+  default boolean canDrop(TableSpec table) {
+    return true;
+  }
+
   /** Whether some rows of a table belong to subjects. Index keys would outlive their erasure. */
   default boolean hasSubjects(TableSpec table) {
     return false;

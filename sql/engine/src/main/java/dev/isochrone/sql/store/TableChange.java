@@ -17,4 +17,8 @@ public record TableChange(
   public Optional<TableSpec> before(TableSpec table) {
     return Optional.ofNullable(basis.byId().get(table.id()));
   }
+
+  public boolean isEmpty() {
+    return created.isEmpty() && changed.isEmpty() && dropped.isEmpty();
+  }
 }

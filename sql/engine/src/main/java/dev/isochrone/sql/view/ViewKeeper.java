@@ -2,11 +2,13 @@ package dev.isochrone.sql.view;
 
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.SessionTransaction;
@@ -24,7 +26,7 @@ public final class ViewKeeper {
   /** The context of a transaction that no session runs. */
   @FunctionalInterface
   public interface Contexts {
-    Context of(Store store, StoreTransaction transaction);
+    Context of(Store store, StoreTransaction transaction, StoreLocks locks, TableName table);
   }
 
   private final Library library;
@@ -55,7 +57,7 @@ public final class ViewKeeper {
   public ViewStep.Result advance(Table view) {
     ViewStep.Result result;
     try {
-      result = inTransaction(context -> ViewStep.run(library, context, view));
+      result = inTransaction(view, context -> ViewStep.run(library, context, view));
     } catch (SqlException e) {
       if (!isLasting(e)) {
         throw e;
@@ -66,7 +68,7 @@ public final class ViewKeeper {
       return result;
     }
     try {
-      long unused = inTransaction(context -> Refresh.run(library, context, view));
+      long unused = inTransaction(view, context -> Refresh.run(library, context, view));
       return ViewStep.Result.APPLIED;
     } finally {
       nextRefresh = TimeLimit.in(REFRESH_PAUSE, ticker);
@@ -78,9 +80,9 @@ public final class ViewKeeper {
     return error.state().code().matches("(0A|2.|54)...|53200");
   }
 
-  private <T> T inTransaction(Function<Context, T> work) {
+  private <T> T inTransaction(Table view, Function<Context, T> work) {
     StoreTransaction transaction = SessionTransaction.beginOwn(store, workspace, checkCancelled);
-    Context context = contexts.of(store, transaction);
+    Context context = contexts.of(store, transaction, StoreLocks.IGNORED, view.spec().name());
     try {
       T result = work.apply(context);
       transaction.commit();

@@ -10,6 +10,7 @@ import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
 import java.util.ArrayList;
@@ -79,6 +80,10 @@ public final class PrivateSchema {
 
   boolean hasEdits() {
     return !before.isEmpty() || !after.isEmpty();
+  }
+
+  boolean hasPermanentEdits() {
+    return !Iterables.all(Iterables.concat(before.values(), after.values()), Temporary::has);
   }
 
   /** Whether the transaction has created or changed a table. */
@@ -185,7 +190,10 @@ public final class PrivateSchema {
   }
 
   private static Optional<Integer> namesake(Schema schema, Relation relation) {
-    return schema.relation(relation.schema(), relation.name()).map(Relation::oid);
+    return schema
+        .around(relation.spec().name())
+        .relation(relation.schema(), relation.name())
+        .map(Relation::oid);
   }
 
   /** A query needs the columns of its target, too. */

@@ -3,10 +3,15 @@ package dev.isochrone.sql.workspace;
 import dev.isochrone.sql.schema.Draft;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SequenceDefinition.Restart;
+import dev.isochrone.sql.schema.SqlObject;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The positions of the sequences that a transaction has created or restarted. A rollback to a
@@ -46,6 +51,17 @@ public final class PrivateSequences {
                 find(schema, generation.oid())
                     .filter(sequence -> Generation.of(sequence).number() >= generation.number())
                     .isEmpty());
+  }
+
+  /** Forgets all but the present generations of the sequences among these objects. */
+  void retainPresent(List<SqlObject> objects) {
+    Set<Generation> present = new HashSet<>();
+    for (SqlObject object : objects) {
+      if (object.definition().body() instanceof SequenceDefinition sequence) {
+        present.add(Generation.of(new Sequence(object, sequence)));
+      }
+    }
+    positions.keySet().retainAll(present);
   }
 
   boolean isEmpty() {

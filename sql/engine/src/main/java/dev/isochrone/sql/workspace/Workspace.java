@@ -1,5 +1,6 @@
 package dev.isochrone.sql.workspace;
 
+import com.google.common.collect.Collections2;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -13,6 +14,7 @@ import dev.isochrone.sql.schema.Draft;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.spill.Scratch;
 import dev.isochrone.sql.store.StagedCommit;
 import dev.isochrone.sql.store.StagedCommit.Role;
@@ -45,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  *   closed                   there, and in an overlay              a patch
  *   truncated or rewritten   in an overlay                         a replacement
  *   new                      in an overlay                         a new table
+ *   temporary                in an overlay that stays              nothing
  * </pre>
  */
 public final class Workspace {
@@ -60,6 +63,7 @@ public final class Workspace {
   private final SessionLocks locks;
   private final Runnable checkCancelled;
   private final PrivateSequences sequences = new PrivateSequences();
+  private final TemporaryTables temporary = new TemporaryTables();
 
   /** By their ids, in the order of their closing. */
   private final Map<Integer, TableSpec> closed = new LinkedHashMap<>();
@@ -69,6 +73,9 @@ public final class Workspace {
 
   private @Nullable PrivateSchema definitions;
   private @Nullable StagedCommit staged;
+
+  /** The mark of the rows at the last commit. */
+  private long committedRows;
 
   /** {@code committed} gives the cluster's newest schema. */
   public Workspace(
@@ -90,8 +97,17 @@ public final class Workspace {
     return new Workspace(store, committed, scratches, locks, checkCancelled);
   }
 
+  public TemporaryTables temporary() {
+    return temporary;
+  }
+
+  /** The newest schema without the edits of the transaction. */
+  private Schema basis() {
+    return temporary.over(committed.get());
+  }
+
   public Schema schema() {
-    return definitions == null ? committed.get() : definitions().schema();
+    return definitions == null ? basis() : definitions().schema();
   }
 
   /** The edits, on the newest basis that they don't conflict with. */
@@ -100,7 +116,7 @@ public final class Workspace {
   }
 
   private Optional<PrivateSchema> rebase() {
-    Schema newest = committed.get();
+    Schema newest = basis();
     PrivateSchema last = definitions == null ? new PrivateSchema(newest) : definitions;
     Optional<PrivateSchema> next =
         last.basis().equals(newest) ? Optional.of(last) : last.rebase(newest);
@@ -124,16 +140,26 @@ public final class Workspace {
   public <T> T edit(Consumer<TableSpec> lock, Function<Draft, T> edit) {
     while (true) {
       PrivateSchema before = requireRebased();
-      Draft draft = new Draft(before.schema(), () -> store.reserveTableId(checkCancelled));
+      Draft draft =
+          new Draft(
+              before.schema(),
+              name ->
+                  temporary
+                      .newId(name, before.schema())
+                      .orElseGet(() -> store.reserveTableId(checkCancelled)));
       T result = edit.apply(draft);
       if (draft.isEmpty()) {
         return result;
       }
       TableChange change = withFirstIds(draft.toChange(store));
-      store.checkChange(change);
+      TemporaryTables.checkApart(change, draft.schema());
+      TableChange shared = TemporaryTables.permanentPart(change, change.basis());
+      if (!shared.isEmpty()) {
+        store.checkChange(shared);
+      }
       int lockCount = locks.savepoint();
       draft.affected().stream().filter(this::isLockable).forEach(lock);
-      if (locks.savepoint() == lockCount || before.basis().equals(committed.get())) {
+      if (locks.savepoint() == lockCount || before.basis().equals(basis())) {
         definitions = before.with(change);
         overlay(change.created(), /* isWhole= */ true);
         return result;
@@ -155,7 +181,12 @@ public final class Workspace {
   public boolean isLockable(TableSpec table) {
     return table.attributes().isTransactional()
         && !table.attributes().links().isInternal()
-        && !definitions().isNew(table);
+        && !isPrivate(table);
+  }
+
+  /** Whether no other session knows a table. */
+  public boolean isPrivate(TableSpec table) {
+    return Temporary.has(table) || definitions().isNew(table);
   }
 
   /** An OID follows from the first id, so the commit keeps it. */
@@ -169,6 +200,9 @@ public final class Workspace {
 
   /** Empty if the sequence takes its values from the cluster. */
   public Optional<PrivateSequences> positionsFor(Sequence sequence) {
+    if (Temporary.has(sequence.spec())) {
+      return Optional.of(temporary.sequences());
+    }
     PrivateSchema now = definitions();
     return now.isEdited(sequence.spec()) && !PrivateSequences.isIn(now.basis(), sequence)
         ? Optional.of(sequences)
@@ -232,6 +266,7 @@ public final class Workspace {
     overlays = mark.overlays();
     scratch.rollBackTo(mark.rows());
     sequences.retain(mark.definitions().schema());
+    temporary.sequences().retain(mark.definitions().schema());
   }
 
   /** The same, but it opens the tables that were closed since. */
@@ -246,7 +281,7 @@ public final class Workspace {
 
   /** Whether an ordinary commit would not do. */
   public boolean needsStages() {
-    return !closed.isEmpty() || (definitions != null && definitions.hasEdits());
+    return !closed.isEmpty() || (definitions != null && definitions.hasPermanentEdits());
   }
 
   /**
@@ -262,6 +297,7 @@ public final class Workspace {
     List<Upload> uploads =
         last.schema().stored().all().stream()
             .filter(table -> used.contains(table.id()) || overlays.containsKey(table.id()))
+            .filter(table -> !Temporary.has(table))
             .map(table -> uploadOf(table, () -> transaction.written(last.stored(table))))
             .filter(
                 upload -> upload.role() == Role.REPLACEMENT || !Iterables.isEmpty(upload.writes()))
@@ -278,7 +314,8 @@ public final class Workspace {
                   .collect(Collectors.toSet())));
     }
     transaction.validate();
-    while (!staged().commit(requireRebased().toChange())) {
+    while (!staged()
+        .commit(TemporaryTables.permanentPart(requireRebased().toChange(), temporary.cluster()))) {
       checkCancelled.run();
     }
   }
@@ -309,16 +346,33 @@ public final class Workspace {
     return staged;
   }
 
+  /** Keeps what the transaction has done to temporary objects. */
+  public void onCommitted() {
+    if (definitions != null) {
+      temporary.keepObjects(definitions.schema());
+    }
+    temporary.keepRows(overlays);
+    committedRows = scratch.mark();
+  }
+
+  /** Frees the rows of the temporary tables, when the session ends. */
+  public void release() {
+    scratch.keepOnly(List.of());
+  }
+
   /** Forgets the transaction, and rolls back what it has not committed. */
   public void end() {
     StagedCommit open = staged;
     staged = null;
     definitions = null;
-    overlays = Map.of();
+    overlays = temporary.rows();
 
     closed.clear();
     sequences.clear();
-    scratch.keepOnly(List.of());
+    temporary.onEnd();
+    scratch.rollBackTo(committedRows);
+    committedRows = scratch.mark();
+    scratch.keepOnly(Collections2.transform(overlays.values(), Overlay::rows));
     if (open != null) {
       open.rollBack();
     }

@@ -20,6 +20,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.workspace.PrivateSequences;
@@ -200,7 +201,7 @@ public final class Sequences {
   public static void skipPast(Context context, int oid, long value) {
     Draft.apply(
         context.store(),
-        IndexFormulas::bind,
+        context.schema(),
         context::checkCancelled,
         draft -> {
           Sequence sequence = find(context, draft.schema(), oid);
@@ -288,10 +289,13 @@ public final class Sequences {
           draft.put(sequence.object(), definition.restartedAt(value, isCalled));
           return sequence;
         };
-    if (context.workspace().definitions().isEdited(find(context, schema(context), oid).spec())) {
-      context.workspace().edit(table -> {}, edit);
+    TableSpec table = find(context, schema(context), oid).spec();
+    if (Temporary.has(table) || context.workspace().definitions().isEdited(table)) {
+      StoreTransaction unused = context.transaction(); // Only its end commits or undoes the edit.
+
+      context.workspace().edit(any -> {}, edit);
     } else {
-      Draft.apply(context.store(), IndexFormulas::bind, context::checkCancelled, edit);
+      Draft.apply(context.store(), context.schema(), context::checkCancelled, edit);
     }
     if (isCalled) {
       context.currentValues().put((int) oid, value);

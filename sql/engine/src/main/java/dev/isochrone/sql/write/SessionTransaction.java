@@ -25,6 +25,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Computation;
 import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.LockedRow;
@@ -251,6 +252,9 @@ public final class SessionTransaction implements StoreTransaction {
 
   /** Prepares a read or write of some rows or ranges. Empty if it goes to the store alone. */
   private Optional<Overlay> route(TableSpec table, List<ScanRange> ranges, Guard guard) {
+    if (Temporary.has(table)) {
+      return workspace.overlayOf(table);
+    }
     checkLocal(table, ranges);
     if (guard != Guard.NONE) {
       (guard == Guard.LOCK ? held : guarded).add(table.id());
@@ -388,7 +392,7 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   private void checkLocal(TableSpec table, List<ScanRange> ranges) {
-    if (!reach.get().isLocal() || readsCopy(table, store)) {
+    if (!reach.get().isLocal() || Temporary.has(table) || readsCopy(table, store)) {
       return;
     }
     for (ScanRange range : ranges) {
@@ -503,20 +507,29 @@ public final class SessionTransaction implements StoreTransaction {
     return savepoints.element();
   }
 
+  public void runDeferredChecks() {
+    checks.setModes(ConstraintModes.all(/* isDeferred= */ false));
+  }
+
   @Override
   public void commit() {
     try {
-      checks.setModes(ConstraintModes.all(/* isDeferred= */ false));
-      if (!workspace.needsStages()) {
-        inner.commit();
-        return;
-      } else if (!store.isOn(FormatFeature.STAGED_COMMITS)) {
-        store.tables().all().stream().filter(this::hasHeld).forEach(this::enlarge);
-      }
-      workspace.commit(inner, validated);
+      runDeferredChecks();
+      commitToCluster();
+      workspace.onCommitted();
     } finally {
       rollBack();
     }
+  }
+
+  private void commitToCluster() {
+    if (!workspace.needsStages()) {
+      inner.commit();
+      return;
+    } else if (!store.isOn(FormatFeature.STAGED_COMMITS)) {
+      store.tables().all().stream().filter(this::hasHeld).forEach(this::enlarge);
+    }
+    workspace.commit(inner, validated);
   }
 
   @Override

@@ -1,6 +1,6 @@
 -- The tables of the catalog, with the columns and OIDs of PostgreSQL 15. Catalog.java computes the
 -- rows that are not inserted here. A column that a row omits has its DEFAULT; without one it has
--- zero, false or '' if it is NOT NULL, and else NULL.
+-- zero, false or '' if it is NOT NULL, and else NULL. '$database' is the name of the session's database.
 
 CREATE TABLE pg_catalog.pg_class (
   oid oid NOT NULL, relname name NOT NULL, relnamespace oid NOT NULL, reltype oid NOT NULL,
@@ -92,7 +92,6 @@ CREATE TABLE pg_catalog.pg_database (
   dattablespace oid DEFAULT 1663, datcollate text DEFAULT 'C', datctype text DEFAULT 'C',
   daticulocale text, datcollversion text, datacl aclitem[]
 ) WITH (oid = 1262);
-INSERT INTO pg_database (oid, datname) VALUES (5, 'isochrone');
 
 CREATE TABLE pg_catalog.pg_roles (
   rolname name, rolsuper bool DEFAULT false, rolinherit bool DEFAULT true,
@@ -140,10 +139,10 @@ CREATE TABLE pg_catalog.pg_locks (
 
 -- These two have some of PostgreSQL's columns. Errors, round trips, nodes and user names are ours.
 CREATE TABLE pg_catalog.pg_stat_activity (
-  datname name DEFAULT 'isochrone', pid int4, usename name, application_name text,
+  datname name, pid int4, usename name, application_name text,
   backend_start timestamptz, xact_start timestamptz, query_start timestamptz, state text,
   query_id int8, query text, backend_type text,
-  wait_event_type text, wait_event text, state_change timestamptz, datid oid DEFAULT 5, node text
+  wait_event_type text, wait_event text, state_change timestamptz, datid oid, node text
 ) WITH (oid = 12222, view);
 
 CREATE TABLE pg_catalog.pg_stat_statements (
@@ -191,26 +190,26 @@ CREATE TABLE pg_catalog.pg_tablespace (
 INSERT INTO pg_tablespace (oid, spcname) VALUES (1663, 'pg_default');
 
 CREATE TABLE information_schema.schemata (
-  catalog_name name DEFAULT 'isochrone', schema_name name, schema_owner name DEFAULT 'isochrone',
+  catalog_name name DEFAULT '$database', schema_name name, schema_owner name DEFAULT 'isochrone',
   default_character_set_catalog name, default_character_set_schema name,
   default_character_set_name name, sql_path varchar
 ) WITH (oid = 13382, view);
 
 CREATE TABLE information_schema.tables (
-  table_catalog name DEFAULT 'isochrone', table_schema name, table_name name, table_type varchar,
+  table_catalog name DEFAULT '$database', table_schema name, table_name name, table_type varchar,
   self_referencing_column_name name, reference_generation varchar, user_defined_type_catalog name,
   user_defined_type_schema name, user_defined_type_name name, is_insertable_into varchar(3),
   is_typed varchar(3) DEFAULT 'NO', commit_action varchar
 ) WITH (oid = 13425, view);
 
 CREATE TABLE information_schema.columns (
-  table_catalog name DEFAULT 'isochrone', table_schema name, table_name name, column_name name,
+  table_catalog name DEFAULT '$database', table_schema name, table_name name, column_name name,
   ordinal_position int4, column_default varchar, is_nullable varchar(3), data_type varchar,
   character_maximum_length int4, character_octet_length int4, numeric_precision int4,
   numeric_precision_radix int4, numeric_scale int4, datetime_precision int4, interval_type varchar,
   interval_precision int4, character_set_catalog name, character_set_schema name,
   character_set_name name, collation_catalog name, collation_schema name, collation_name name,
-  domain_catalog name, domain_schema name, domain_name name, udt_catalog name DEFAULT 'isochrone',
+  domain_catalog name, domain_schema name, domain_name name, udt_catalog name DEFAULT '$database',
   udt_schema name, udt_name name, scope_catalog name, scope_schema name, scope_name name,
   maximum_cardinality int4, dtd_identifier name, is_self_referencing varchar(3) DEFAULT 'NO',
   is_identity varchar(3), identity_generation varchar, identity_start varchar,
@@ -220,41 +219,41 @@ CREATE TABLE information_schema.columns (
 ) WITH (oid = 13295, view);
 
 CREATE TABLE information_schema.views (
-  table_catalog name DEFAULT 'isochrone', table_schema name, table_name name,
+  table_catalog name DEFAULT '$database', table_schema name, table_name name,
   view_definition varchar, check_option varchar DEFAULT 'NONE', is_updatable varchar(3),
   is_insertable_into varchar(3), is_trigger_updatable varchar(3) DEFAULT 'NO',
   is_trigger_deletable varchar(3) DEFAULT 'NO', is_trigger_insertable_into varchar(3) DEFAULT 'NO'
 ) WITH (oid = 13483, view);
 
 CREATE TABLE information_schema.sequences (
-  sequence_catalog name DEFAULT 'isochrone', sequence_schema name, sequence_name name,
+  sequence_catalog name DEFAULT '$database', sequence_schema name, sequence_name name,
   data_type varchar, numeric_precision int4, numeric_precision_radix int4, numeric_scale int4,
   start_value varchar, minimum_value varchar, maximum_value varchar, increment varchar,
   cycle_option varchar(3)
 ) WITH (oid = 13386, view);
 
 CREATE TABLE information_schema.table_constraints (
-  constraint_catalog name DEFAULT 'isochrone', constraint_schema name, constraint_name name,
-  table_catalog name DEFAULT 'isochrone', table_schema name, table_name name,
+  constraint_catalog name DEFAULT '$database', constraint_schema name, constraint_name name,
+  table_catalog name DEFAULT '$database', table_schema name, table_name name,
   constraint_type varchar, is_deferrable varchar(3) DEFAULT 'NO',
   initially_deferred varchar(3) DEFAULT 'NO', enforced varchar(3) DEFAULT 'YES',
   nulls_distinct varchar(3)
 ) WITH (oid = 13411, view);
 
 CREATE TABLE information_schema.key_column_usage (
-  constraint_catalog name DEFAULT 'isochrone', constraint_schema name, constraint_name name,
-  table_catalog name DEFAULT 'isochrone', table_schema name, table_name name, column_name name,
+  constraint_catalog name DEFAULT '$database', constraint_schema name, constraint_name name,
+  table_catalog name DEFAULT '$database', table_schema name, table_name name, column_name name,
   ordinal_position int4, position_in_unique_constraint int4
 ) WITH (oid = 13329, view);
 
 CREATE TABLE information_schema.constraint_column_usage (
-  table_catalog name DEFAULT 'isochrone', table_schema name, table_name name, column_name name,
-  constraint_catalog name DEFAULT 'isochrone', constraint_schema name, constraint_name name
+  table_catalog name DEFAULT '$database', table_schema name, table_name name, column_name name,
+  constraint_catalog name DEFAULT '$database', constraint_schema name, constraint_name name
 ) WITH (oid = 13300, view);
 
 CREATE TABLE information_schema.referential_constraints (
-  constraint_catalog name DEFAULT 'isochrone', constraint_schema name, constraint_name name,
-  unique_constraint_catalog name DEFAULT 'isochrone', unique_constraint_schema name,
+  constraint_catalog name DEFAULT '$database', constraint_schema name, constraint_name name,
+  unique_constraint_catalog name DEFAULT '$database', unique_constraint_schema name,
   unique_constraint_name name, match_option varchar, update_rule varchar, delete_rule varchar
 ) WITH (oid = 13339, view);
 

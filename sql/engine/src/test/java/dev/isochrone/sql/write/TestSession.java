@@ -12,7 +12,6 @@ import dev.isochrone.sql.session.Session;
 import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.Parsed;
-import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.type.Environment;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +29,12 @@ public final class TestSession implements Client {
   private final List<String> notices = new ArrayList<>();
 
   public TestSession(Store store, Engine engine) {
-    session = new Session(store, engine, 1, "test", Map.of(), this);
+    this(store, engine, Map.of());
+  }
+
+  public TestSession(Store store, Engine engine, Map<String, String> parameters) {
+    session = new Session(store, engine, 1, "test", parameters, this);
+    session.greet();
   }
 
   /** What the sessions of one node share. */
@@ -45,7 +49,7 @@ public final class TestSession implements Client {
   /** Runs each statement by itself, and returns the rows of the last one. */
   @CanIgnoreReturnValue
   public List<String> run(String text) {
-    for (Parsed statement : Parser.split(text)) {
+    for (Parsed statement : session.parse(text)) {
       rows.clear();
       session.beginRequest();
       try {

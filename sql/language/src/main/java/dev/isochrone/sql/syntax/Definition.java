@@ -82,7 +82,8 @@ public sealed interface Definition extends Statement {
       boolean ifNotExists,
       List<Column> columns,
       List<Constraint> constraints,
-      List<Option> options)
+      List<Option> options,
+      OnCommit onCommit)
       implements Definition {}
 
   /** {@code hasData} is false for {@code WITH NO DATA}. */
@@ -91,6 +92,7 @@ public sealed interface Definition extends Statement {
       boolean ifNotExists,
       List<String> columns,
       List<Option> options,
+      OnCommit onCommit,
       Query query,
       boolean hasData)
       implements Definition {}
@@ -146,6 +148,24 @@ public sealed interface Definition extends Statement {
       Optional<String> neighbor,
       boolean isBefore)
       implements Definition {}
+
+  /** A statement about a database. */
+  sealed interface OfDatabase extends Definition {
+    String name();
+  }
+
+  record CreateDatabase(String name, List<Option> options) implements OfDatabase {}
+
+  record AlterDatabase(String name, List<Option> options) implements OfDatabase {}
+
+  record DropDatabase(String name, boolean ifExists, boolean isForced) implements OfDatabase {}
+
+  /** What each commit does to a temporary table. */
+  enum OnCommit {
+    PRESERVE_ROWS,
+    DELETE_ROWS,
+    DROP
+  }
 
   record CreateSchema(String name, boolean ifNotExists) implements Definition {}
 

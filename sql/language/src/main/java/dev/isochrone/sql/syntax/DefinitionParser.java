@@ -39,9 +39,12 @@ final class DefinitionParser {
 
   static Definition definition(Tokens in) {
     return switch (in.next().text()) {
-      case "create" -> create(in);
-      case "alter" -> AlterParser.alter(in, kind(in, "ALTER"));
-      case "drop" -> drop(in);
+      case "create" -> in.accept("database") ? DatabaseParser.create(in) : create(in);
+      case "alter" ->
+          in.accept("database")
+              ? DatabaseParser.alter(in)
+              : AlterParser.alter(in, kind(in, "ALTER"));
+      case "drop" -> in.accept("database") ? DatabaseParser.drop(in) : drop(in);
       case "truncate" -> truncate(in);
       case "refresh" -> refresh(in);
       default -> comment(in);
@@ -57,7 +60,6 @@ final class DefinitionParser {
           in.notSupported(verb + " " + Ascii.toUpperCase(LONGER_NAMES.getOrDefault(word, word)));
       throw switch (word) {
         case "user", "role", "group" -> refusal.withHint(ROLES_HINT);
-        case "database" -> refusal.withHint("A cluster is one database. Use schemas.");
         default -> refusal;
       };
     }
@@ -67,9 +69,12 @@ final class DefinitionParser {
 
   private static Definition create(Tokens in) {
     boolean orReplace = in.accept("or", "replace");
-    if (in.is("temp") || in.is("temporary") || in.is("local") || in.is("global")) {
-      throw in.notSupported("temporary tables, views and sequences");
-    }
+    boolean hasScope = in.acceptAny("local", "global");
+    boolean isTemporary = in.acceptAny("temp", "temporary");
+    in.require(
+        isTemporary
+            ? (in.is("table") || in.is("view") || in.is("recursive") || in.is("sequence"))
+            : !hasScope);
     boolean isUnique = in.accept("unique");
     Token word = in.peek();
     Definition.Kind kind = kind(in, "CREATE");
@@ -78,18 +83,31 @@ final class DefinitionParser {
       throw in.unexpected(word);
     }
     return switch (kind) {
-      case TABLE -> TableParser.create(in);
+      case TABLE -> TableParser.create(in, isTemporary);
       case INDEX -> index(in, isUnique);
-      case VIEW -> view(in, orReplace);
+      case VIEW -> view(in, newName(in, isTemporary), orReplace);
       case MATERIALIZED_VIEW -> TableParser.createMaterializedView(in);
       case TYPE -> enumeration(in);
       case SCHEMA -> schema(in);
       case SEQUENCE -> {
         boolean ifNotExists = in.accept("if", "not", "exists");
         yield new Definition.CreateSequence(
-            in.qualifiedName(), ifNotExists, SequenceParser.options(in));
+            newName(in, isTemporary), ifNotExists, SequenceParser.options(in));
       }
     };
+  }
+
+  /** Reads the name of a new relation. {@code TEMPORARY} only chooses its schema. */
+  static QualifiedName newName(Tokens in, boolean isTemporary) {
+    QualifiedName name = in.qualifiedName();
+    if (!isTemporary || name.isTemporary()) {
+      return name;
+    } else if (name.schema().isPresent()) {
+      throw SqlState.INVALID_TABLE_DEFINITION
+          .error("cannot create temporary relation in non-temporary schema")
+          .at(name.at());
+    }
+    return name.in(QualifiedName.TEMPORARY);
   }
 
   private static Definition index(Tokens in, boolean isUnique) {
@@ -136,8 +154,7 @@ final class DefinitionParser {
         kind(in, "REINDEX"), in.accept("concurrently"), in.qualifiedName());
   }
 
-  private static Definition view(Tokens in, boolean orReplace) {
-    QualifiedName name = in.qualifiedName();
+  private static Definition view(Tokens in, QualifiedName name, boolean orReplace) {
     List<String> columns = in.optionalList(Tokens::name);
     in.refuse("options of views", "with");
     in.expect("as");
@@ -217,7 +234,7 @@ final class DefinitionParser {
       if (parts.size() == 1) {
         throw SqlState.SYNTAX_ERROR.error("column name must be qualified").at(at);
       }
-      name = QualifiedName.of(at, parts.subList(0, parts.size() - 1));
+      name = in.qualifiedName(at, parts.subList(0, parts.size() - 1));
       column = Optional.of(parts.get(parts.size() - 1));
     } else {
       kind = kind(in, "COMMENT ON");

@@ -110,10 +110,10 @@ final class OperandParser {
       return new Expr.Star(at, parts);
     }
     if (in.is("(")) {
-      return CallParser.call(in, QualifiedName.of(at, parts));
+      return CallParser.call(in, in.qualifiedName(at, parts));
     }
     if (in.is(Kind.STRING)) {
-      TypeName type = new TypeName(QualifiedName.of(at, parts), List.of(), false);
+      TypeName type = new TypeName(in.qualifiedName(at, parts), List.of(), false);
       return new Expr.Cast(at, literal(in, Expr.Literal.Kind.STRING), type);
     }
     return selections(in, new Expr.Name(at, parts));

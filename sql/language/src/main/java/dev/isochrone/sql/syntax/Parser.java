@@ -27,12 +27,15 @@ public final class Parser {
 
   /** The statements of a text, without empty ones. */
   public static List<Statement> parse(String text) {
-    return split(text).stream().map(Parsed::statement).toList();
+    return split(new Tokens(text)).stream().map(Parsed::statement).toList();
   }
 
   /** The same, with all that a session needs to know of each. */
-  public static List<Parsed> split(String text) {
-    Tokens in = new Tokens(text);
+  public static List<Parsed> split(String text, String database) {
+    return split(new Tokens(text, database::equals));
+  }
+
+  private static List<Parsed> split(Tokens in) {
     List<Parsed> statements = new ArrayList<>(1);
     while (!in.is(Kind.END)) {
       if (!in.accept(";")) {
@@ -66,7 +69,7 @@ public final class Parser {
 
   /** Reads a name as {@code regclass} does: keywords need no quotes. */
   public static QualifiedName name(String text) {
-    return whole(text, in -> QualifiedName.of(in.at(), in.dotted(in.label())));
+    return whole(text, in -> in.qualifiedName(in.at(), in.dotted(in.label())));
   }
 
   private static <T> T whole(String text, Function<Tokens, T> part) {

@@ -27,9 +27,9 @@ final class TableParser {
 
   private TableParser() {}
 
-  static Definition create(Tokens in) {
+  static Definition create(Tokens in, boolean isTemporary) {
     boolean ifNotExists = in.accept("if", "not", "exists");
-    QualifiedName name = in.qualifiedName();
+    QualifiedName name = DefinitionParser.newName(in, isTemporary);
     in.refuse("typed tables", "of");
     refusePartitions(in);
     if (!in.is("(") || in.peek(2).is(",") || in.peek(2).is(")")) {
@@ -53,7 +53,23 @@ final class TableParser {
     refusePartitions(in);
     in.accept("using", "heap");
     in.accept("without", "oids");
-    return new Definition.CreateTable(name, ifNotExists, columns, constraints, options(in));
+    return new Definition.CreateTable(
+        name, ifNotExists, columns, constraints, options(in), onCommit(in, name));
+  }
+
+  private static Definition.OnCommit onCommit(Tokens in, QualifiedName table) {
+    if (!in.accept("on", "commit")) {
+      return Definition.OnCommit.PRESERVE_ROWS;
+    } else if (!table.isTemporary()) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error(
+          "ON COMMIT can only be used on temporary tables");
+    } else if (in.accept("drop")) {
+      return Definition.OnCommit.DROP;
+    } else if (in.accept("delete", "rows")) {
+      return Definition.OnCommit.DELETE_ROWS;
+    }
+    in.expect("preserve", "rows");
+    return Definition.OnCommit.PRESERVE_ROWS;
   }
 
   private static void refusePartitions(Tokens in) {
@@ -72,6 +88,7 @@ final class TableParser {
       Tokens in, QualifiedName name, boolean ifNotExists) {
     List<String> columns = in.optionalList(Tokens::name);
     List<Option> options = options(in);
+    Definition.OnCommit onCommit = onCommit(in, name);
     in.expect("as");
     in.refuse("CREATE TABLE AS EXECUTE", "execute");
     int at = in.at();
@@ -79,7 +96,8 @@ final class TableParser {
     String text = in.textFrom(at);
     boolean hasData = in.accept("with", "data") || !in.accept("with", "no", "data");
     return new Definition.CreateMaterializedView(
-        new Definition.CreateTableAs(name, ifNotExists, columns, options, query, hasData), text);
+        new Definition.CreateTableAs(name, ifNotExists, columns, options, onCommit, query, hasData),
+        text);
   }
 
   /** The options after {@code WITH}, if any. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The tokens of a text and the parser's place among them. The place only moves forward, so parsing
@@ -22,6 +23,7 @@ final class Tokens {
 
   private final String text;
   private final List<Token> tokens;
+  private final Predicate<String> isDatabase;
   private int next;
 
   /** The level of the node that is being parsed. */
@@ -36,7 +38,13 @@ final class Tokens {
   /** The string of the statement's {@code AS OF SYSTEM TIME}. */
   private Optional<Token> asOf = Optional.empty();
 
+  /** For a text that may name any database, because it may have been copied from a template. */
   Tokens(String text) {
+    this(text, any -> true);
+  }
+
+  Tokens(String text, Predicate<String> isDatabase) {
+    this.isDatabase = isDatabase;
     this.text = text;
     this.tokens = Lexer.split(text);
   }
@@ -180,7 +188,19 @@ final class Tokens {
   }
 
   QualifiedName qualifiedName() {
-    return QualifiedName.of(at(), dotted(name()));
+    return qualifiedName(at(), dotted(name()));
+  }
+
+  /** The name that was written as these parts, of which the first may be the database. */
+  QualifiedName qualifiedName(int at, List<String> parts) {
+    int count = parts.size();
+    if (count > 3) {
+      throw SqlState.SYNTAX_ERROR.error("improper qualified name (too many dotted names)").at(at);
+    } else if (count == 3 && !isDatabase.test(parts.get(0))) {
+      throw SqlException.notSupported("cross-database references").at(at);
+    }
+    Optional<String> schema = count == 1 ? Optional.empty() : Optional.of(parts.get(count - 2));
+    return new QualifiedName(at, schema, parts.get(count - 1));
   }
 
   String string() {

@@ -107,7 +107,7 @@ final class TypeParser {
       return named(at, "float8", List.of());
     }
     if (in.peek().isTypeOrFunctionName()) {
-      return new TypeName(QualifiedName.of(at, in.dotted(in.label())), modifiers(in), false);
+      return new TypeName(in.qualifiedName(at, in.dotted(in.label())), modifiers(in), false);
     }
     in.accept("national");
     Token word = in.next();

@@ -141,7 +141,7 @@ class ParserTest {
           SELECT f() OVER (ROWS ^1 FOLLOWING)        => 42P20 => frame
           CREATE TABLE t (a serial ^DEFAULT 1)       => 42601 => multiple default values
           CREATE ^TRIGGER x                          => 0A000 => CREATE TRIGGER
-          CREATE ^TEMP TABLE t ()                    => 0A000 => temporary
+          ALTER DATABASE d ^RENAME TO e              => 0A000 => RENAME
           CREATE INDEX ON t ^USING gin (a)           => 0A000 => btree
           REINDEX ^SYSTEM d                          => 0A000 => SYSTEM
           ALTER TABLE t ^ENABLE ROW LEVEL SECURITY   => 0A000 => ENABLE

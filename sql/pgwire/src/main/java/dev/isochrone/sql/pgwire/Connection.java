@@ -1,5 +1,6 @@
 package dev.isochrone.sql.pgwire;
 
+import com.google.common.base.Strings;
 import dev.isochrone.server.RejectedCallerLog;
 import dev.isochrone.sql.activity.Signal;
 import dev.isochrone.sql.error.SqlException;
@@ -120,11 +121,11 @@ final class Connection {
 
   private void logIn(Startup startup, Map<String, String> parameters) {
     String user = parameters.remove("user");
-    parameters.remove("database"); // A cluster is one database, whatever its name.
     if (user == null || user.isEmpty()) {
       throw SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error(
           "no user name specified in startup packet");
     }
+    parameters.compute("database", (unused, name) -> Strings.isNullOrEmpty(name) ? user : name);
     Optional<SSLSession> tls = startup.tlsSession();
     tls.ifPresent(present -> isRevoked = server.revocations().watch(present));
     checkOpen();
@@ -154,6 +155,7 @@ final class Connection {
       session.complete(opened);
       startup.out().begin('R').int32(0).end();
       startup.out().begin('K').int32(key.pid()).int32(key.secret()).end();
+      opened.greet();
       new Requests(socket, answers, opened, server.counts())
           .serve(
               () -> {

@@ -10,7 +10,6 @@ import dev.isochrone.sql.session.Portal;
 import dev.isochrone.sql.session.Prepared;
 import dev.isochrone.sql.session.Session;
 import dev.isochrone.sql.syntax.Parsed;
-import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.type.Type;
 import java.io.EOFException;
 import java.io.IOException;
@@ -180,7 +179,7 @@ final class Requests {
     text = message.string();
     message.checkEnd();
     session.closeStatement("");
-    List<Parsed> statements = Parser.split(text);
+    List<Parsed> statements = session.parse(text);
     if (statements.isEmpty()) {
       out.begin('I').end();
     }

@@ -13,6 +13,9 @@ public interface BackendCalls {
   /** The session with a pid, or all backends. Other nodes leave out those without locks. */
   CompletableFuture<Outcome<List<Backend>>> list(NodeEntry node, OptionalInt pid);
 
+  /** The sessions in the database with this OID. */
+  CompletableFuture<Outcome<List<Backend>>> listIn(NodeEntry node, int database);
+
   /** Completes with false if the session has ended. */
   CompletableFuture<Outcome<Boolean>> signal(NodeEntry node, Backend session, Signal signal);
 }

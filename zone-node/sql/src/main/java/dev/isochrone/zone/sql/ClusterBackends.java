@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,12 +44,12 @@ record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) imp
   /** A region that has failed over is not asked, because each query would wait for it. */
   @Override
   public Listing list(boolean asksOtherRegions) {
-    Set<Region> failed = context.directory().overrides().versions().failovers().keySet();
+
     Region own = context.gateway().localRegion();
     Map<NodeId, Outcome<List<Backend>>> answers =
         ask(
-            nodes(region -> region.equals(own) || (asksOtherRegions && !failed.contains(region))),
-            OptionalInt.empty());
+            nodes(region -> region.equals(own) || (asksOtherRegions && isServing(region))),
+            node -> context.backends().list(node, OptionalInt.empty()));
     Listing known = merge(answers);
     Stream<Backend> unknown =
         known.backends().stream()
@@ -68,7 +69,17 @@ record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) imp
     return merge(
         ask(
             nodes(any -> true).filter(node -> CancelKey.canBeOf(pid, node.id().name())),
-            OptionalInt.of(pid)));
+            node -> context.backends().list(node, OptionalInt.of(pid))));
+  }
+
+  @Override
+  public List<Backend> sessionsIn(int database) {
+    return merge(ask(nodes(this::isServing), node -> context.backends().listIn(node, database)))
+        .backends();
+  }
+
+  private boolean isServing(Region region) {
+    return !context.directory().overrides().versions().failovers().containsKey(region);
   }
 
   @Override
@@ -103,9 +114,11 @@ record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) imp
   }
 
   /** Asks all at once. */
-  private Map<NodeId, Outcome<List<Backend>>> ask(Stream<NodeEntry> nodes, OptionalInt pid) {
+  private Map<NodeId, Outcome<List<Backend>>> ask(
+      Stream<NodeEntry> nodes,
+      Function<NodeEntry, CompletableFuture<Outcome<List<Backend>>>> call) {
     Map<NodeId, CompletableFuture<Outcome<List<Backend>>>> calls =
-        nodes.collect(Collectors.toMap(NodeEntry::id, node -> context.backends().list(node, pid)));
+        nodes.collect(Collectors.toMap(NodeEntry::id, call));
     return new TreeMap<>(Maps.transformValues(calls, waiter::await));
   }
 

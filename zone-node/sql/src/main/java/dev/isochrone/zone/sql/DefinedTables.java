@@ -111,7 +111,8 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
                     .orThrow();
             try {
               return write(
-                  new DocumentStatement(engine, stores.storeOf(grants), transaction, deadline),
+                  new DocumentStatement(
+                      engine, stores.storeOf(grants), table.name(), transaction, deadline),
                   request,
                   isMerge,
                   new Naming(grants, isByColumn));
@@ -295,7 +296,8 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
           Key key = completeKey(table, form, Optional.of(transaction.callerRegion()));
           PlacedKey unused = context.place(table, key).orThrow();
           var statement =
-              new DocumentStatement(engine, stores.storeOf(grants), transaction, deadline);
+              new DocumentStatement(
+                  engine, stores.storeOf(grants), table.name(), transaction, deadline);
           Optional<Document> row =
               new Naming(grants, isByColumn)
                   .resolve(
@@ -317,7 +319,8 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
     return on(
         statements,
         () ->
-            new DocumentStatement(engine, stores.storeOf(grants), transaction, deadline)
+            new DocumentStatement(
+                    engine, stores.storeOf(grants), lookup.table().name(), transaction, deadline)
                 .lookUp(lookup.table(), lookup.index(), lookup.values(), lookup.limit()));
   }
 

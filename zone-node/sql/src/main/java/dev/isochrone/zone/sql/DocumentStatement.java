@@ -11,6 +11,7 @@ import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.ColumnView;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.lock.SessionLocks;
@@ -42,7 +43,12 @@ final class DocumentStatement {
   private final DocumentWriter writer;
   private final SessionLocks locks;
 
-  DocumentStatement(Engine engine, NodeStore store, Transaction transaction, TimeLimit deadline) {
+  DocumentStatement(
+      Engine engine,
+      NodeStore store,
+      TableName table,
+      Transaction transaction,
+      TimeLimit deadline) {
     Runnable checkDeadline =
         () -> {
           if (deadline.isExpired()) {
@@ -68,7 +74,8 @@ final class DocumentStatement {
             store,
             joined,
             OwnerLocks.ofTransaction(
-                context, transaction, new Waiter(deadline.ticker(), checkDeadline)));
+                context, transaction, new Waiter(deadline.ticker(), checkDeadline)),
+            table);
     this.locks = session.locks();
     this.writer = new DocumentWriter(engine.library(), session);
   }

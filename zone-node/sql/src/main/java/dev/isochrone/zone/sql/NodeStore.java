@@ -27,6 +27,7 @@ import dev.isochrone.sql.activity.Backends;
 import dev.isochrone.sql.activity.LockState;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLocks;
@@ -99,7 +100,12 @@ final class NodeStore implements Store {
 
   @Override
   public boolean canSee(TableSpec table) {
-    return grants.canSee(table);
+    return Temporary.has(table) || grants.canSee(table);
+  }
+
+  @Override
+  public boolean canDrop(TableSpec table) {
+    return grants.caller().meets(Demand.toInspect(Action.SCHEMA).on(grants.demands().table(table)));
   }
 
   @Override
@@ -172,7 +178,7 @@ final class NodeStore implements Store {
 
   @Override
   public boolean canRead(TableSpec table) {
-    return grants.canScan(table);
+    return Temporary.has(table) || grants.canScan(table);
   }
 
   @Override

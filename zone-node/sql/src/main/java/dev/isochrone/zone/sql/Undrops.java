@@ -14,6 +14,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.zone.admin.grpc.DefinedUndrops;
 import java.util.List;
 import java.util.Optional;
@@ -68,19 +69,35 @@ public final class Undrops implements DefinedUndrops, AutoCloseable {
   public CompletableFuture<Outcome<List<String>>> undropRows(
       Caller caller, int tableId, HlcTimestamp moment, boolean isCascade, boolean skipsConflicts) {
     var options = new RowUndrop.Options(moment, isCascade, skipsConflicts);
-    Backfill backfill = backfill(stores.storeOf(caller.copy()));
+    Backfill backfill = backfill(stores.storeOf(caller.copy()), tableId);
     return DefinedTables.on(pool, () -> RowUndrop.run(backfill, tableId, options));
   }
 
   @Override
   public CompletableFuture<Outcome<List<String>>> undropColumn(
       Caller caller, int tableId, String column) {
-    Backfill backfill = backfill(stores.storeOf(caller.copy()));
+    Backfill backfill = backfill(stores.storeOf(caller.copy()), tableId);
     return DefinedTables.on(pool, () -> ColumnUndrop.run(backfill, tableId, column));
   }
 
   private Backfill backfill(Store store) {
     return new Backfill(engine.library(), store, transaction -> engine.context(store, transaction));
+  }
+
+  /** The same in the database of a table. The undrop refuses a table that is unknown. */
+  private Backfill backfill(Store store, int tableId) {
+    return stores
+        .context()
+        .directory()
+        .table(tableId)
+        .map(
+            table ->
+                new Backfill(
+                    engine.library(),
+                    store,
+                    transaction ->
+                        engine.context(store, transaction, StoreLocks.IGNORED, table.name())))
+        .orElseGet(() -> backfill(store));
   }
 
   private List<String> undrop(Store store, TableSpec dropped) {

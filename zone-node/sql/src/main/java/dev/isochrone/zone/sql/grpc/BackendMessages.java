@@ -40,6 +40,7 @@ final class BackendMessages {
             .setPid(backend.pid())
             .setType(backend.type())
             .setUser(backend.user())
+            .setDatabase(backend.database())
             .setStart(backend.start().toEpochMilli())
             .setApplication(now.application())
             .setState(now.state())
@@ -96,6 +97,7 @@ final class BackendMessages {
         message.getPid(),
         message.getType(),
         message.getUser(),
+        message.getDatabase(),
         Instant.ofEpochMilli(message.getStart()),
         now,
         locks);

@@ -32,6 +32,17 @@ record GrpcBackendCalls(Channels channels, NodeBackends own) implements BackendC
     }
     ListBackendsRequest.Builder request = ListBackendsRequest.newBuilder();
     pid.ifPresent(request::setPid);
+    return ask(node, request);
+  }
+
+  @Override
+  public CompletableFuture<Outcome<List<Backend>>> listIn(NodeEntry node, int database) {
+    ListBackendsRequest.Builder request = ListBackendsRequest.newBuilder().setDatabase(database);
+    return node.id().equals(own.node()) ? onList(request.build()) : ask(node, request);
+  }
+
+  private CompletableFuture<Outcome<List<Backend>>> ask(
+      NodeEntry node, ListBackendsRequest.Builder request) {
     return clientOf(node)
         .callAny(SqlSessionsGrpc.getListBackendsMethod(), request.build())
         .thenApply(
@@ -64,6 +75,9 @@ record GrpcBackendCalls(Channels channels, NodeBackends own) implements BackendC
   }
 
   private CompletableFuture<Outcome<List<Backend>>> onList(ListBackendsRequest request) {
+    if (request.hasDatabase()) {
+      return done(own.activity().describeIn(request.getDatabase(), own.node().name()));
+    }
     return done(
         request.hasPid()
             ? own.list(OptionalInt.of(request.getPid()))

@@ -37,6 +37,7 @@ final class LockWire {
             .setOwner(encode(claim.owner()))
             .setKind(claim.name().kind().name())
             .setKey(claim.name().key())
+            .setDatabase(claim.name().database())
             .setVersionHlc(claim.version().packed());
     claim.held().forEach(mode -> proto.addHeld(mode.name()));
     claim.skipped().forEach(node -> proto.addSkipped(node.name()));
@@ -89,7 +90,7 @@ final class LockWire {
   static Claim fromProto(LockClaim proto) {
     return new Claim(
         decode(proto.getOwner()),
-        new LockName(LockName.Kind.valueOf(proto.getKind()), proto.getKey()),
+        new LockName(LockName.Kind.valueOf(proto.getKind()), proto.getKey(), proto.getDatabase()),
         new HlcTimestamp(proto.getVersionHlc()),
         Set.copyOf(Lists.transform(proto.getHeldList(), LockMode::valueOf)),
         proto.getWanted().isEmpty()

@@ -1,0 +1,207 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.activity.Backend;
+import dev.isochrone.sql.activity.Backends;
+import dev.isochrone.sql.activity.Signal;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.schema.Database;
+import dev.isochrone.sql.schema.ObjectDefinition.DatabaseState;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Option;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/** Creates, alters and drops databases, in the session's transaction. */
+public final class Databases {
+  /** Test runners drop databases with random names, so the oldest drops are forgotten. */
+  static final int DROPPED_MAX = 100;
+
+  private static final DatabaseState DROPPED =
+      new DatabaseState(
+          /* isDropped= */ true, /* isTemplate= */ false, /* allowsConnections= */ false);
+
+  /** A session ends a moment after its client has left. PostgreSQL waits as long. */
+  private static final Duration SESSIONS_WAIT = Duration.ofSeconds(5);
+
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  private final Context context;
+  private final Editor editor;
+  private final String name;
+
+  private Databases(Library library, Context context, String name) {
+    this.context = context;
+    this.editor = new Editor(library, context, Editor.Mode.WITHOUT_READERS);
+    this.name = name;
+  }
+
+  /**
+   * Returns the command tag.
+   *
+   * @param checkAlone refuses the statement with this tag in a transaction block
+   */
+  public static String run(
+      Library library,
+      Context context,
+      Definition.OfDatabase statement,
+      Consumer<String> checkAlone) {
+    Databases databases = new Databases(library, context, statement.name());
+    if (!context.store().isOn(FormatFeature.DATABASES)) {
+      throw SqlException.notSupported("a change of databases during an upgrade")
+          .withHint("Run 'isochrone upgrade finalize'.");
+    } else if (statement instanceof Definition.CreateDatabase create) {
+      checkAlone.accept("CREATE DATABASE");
+      databases.create(DatabaseOptions.ofNew(create.options(), context));
+      return "CREATE DATABASE";
+    } else if (statement instanceof Definition.DropDatabase drop) {
+      checkAlone.accept("DROP DATABASE");
+      databases.editor.run(edit -> databases.drop(edit, drop));
+      return "DROP DATABASE";
+    }
+    databases.editor.run(
+        edit -> databases.alter(edit, ((Definition.AlterDatabase) statement).options()));
+    return "ALTER DATABASE";
+  }
+
+  private void create(DatabaseOptions options) {
+    String prefix = StoredNames.prefixFor(name);
+    editor.run(
+        edit -> {
+          checkFree(edit.schema(), prefix);
+          edit.schema()
+              .database(name)
+              .flatMap(Database::object)
+              .ifPresent(dropped -> edit.draft().drop(dropped.spec()));
+          store(edit, prefix, options.state());
+        });
+    if (options.template().isPresent()) {
+      Database template = get(options.template().get());
+      awaitUnused(template, /* isForced= */ false);
+      new TemplateCopy(template, get(name)).run(editor);
+    }
+  }
+
+  private void checkFree(Schema schema, String prefix) {
+    if (Database.BUILT_IN.contains(name)
+        || schema.databases().stream()
+            .anyMatch(other -> other.exists() && other.prefix().equals(prefix))) {
+      throw SqlState.DUPLICATE_DATABASE.error("database \"%s\" already exists", name);
+    }
+    for (Schema.Namespace other : schema.in(Database.DEFAULT).namespaces()) {
+      if (other.stored().startsWith(prefix)) {
+        throw SqlState.DUPLICATE_SCHEMA
+            .error(
+                "database \"%s\" would take the schema \"%s\" from the default database",
+                name, other.name())
+            .withHint("Choose another name.");
+      }
+    }
+  }
+
+  private void store(Edit edit, String prefix, DatabaseState state) {
+    String namespace = prefix + Schema.PUBLIC;
+    String table =
+        StoredNames.table(
+            StoredNames.DATABASE_TABLE + (state.isDropped() ? "_dropped" : ""),
+            each -> edit.draft().isUsed(new TableName(namespace, each)));
+    edit.createWithoutRows(new TableName(namespace, table), name, state);
+  }
+
+  private void alter(Edit edit, List<Option> options) {
+    Database database = get(name);
+    DatabaseState state = DatabaseOptions.alter(database.state(), options, context);
+    if (!state.allowsConnections() && isCurrent(database)) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "cannot disallow connections for current database");
+    }
+    edit.put(database.object().orElseThrow(), state);
+  }
+
+  private void drop(Edit edit, Definition.DropDatabase drop) {
+    Database database = find(name).orElse(null);
+    if (database == null) {
+      edit.skipIf(drop.ifExists(), Database.undefined(name));
+      return;
+    } else if (database.state().isTemplate()) {
+      throw SqlState.WRONG_OBJECT_TYPE.error("cannot drop a template database");
+    } else if (isCurrent(database)) {
+      throw SqlState.OBJECT_IN_USE.error("cannot drop the currently open database");
+    }
+    forgetOldDrops(edit);
+    edit.draft().basis().stored().all().stream()
+        .filter(table -> table.name().namespace().startsWith(database.prefix()))
+        .forEach(edit.draft()::drop);
+    store(edit, database.prefix(), DROPPED);
+    // A caller who may not drop the database must not end its sessions.
+    context.store().checkChange(edit.draft().toChange(context.store()));
+    awaitUnused(database, drop.isForced());
+  }
+
+  private void forgetOldDrops(Edit edit) {
+    edit.schema().databases().stream()
+        .filter(each -> !each.exists())
+        .map(each -> each.object().orElseThrow().spec())
+        .filter(context.store()::canDrop)
+        .sorted(Comparator.comparing(TableSpec::id).reversed())
+        .skip(DROPPED_MAX - 1)
+        .forEach(edit.draft()::drop);
+  }
+
+  /** A session that comes later, or whose node is silent, ends when it learns of the drop. */
+  private void awaitUnused(Database database, boolean isForced) {
+    Backends backends =
+        context.store().backends(context.activity().node(), context::checkCancelled);
+    Instant deadline = context.now().plus(SESSIONS_WAIT);
+    while (true) {
+      List<Backend> others =
+          backends.sessionsIn(database.oid()).stream()
+              .filter(
+                  each ->
+                      each.pid() != context.activity().pid()
+                          || !each.node().equals(backends.node()))
+              .toList();
+      if (others.isEmpty()) {
+        return;
+      } else if (context.now().isAfter(deadline)) {
+        throw SqlState.OBJECT_IN_USE
+            .error("database \"%s\" is being accessed by other users", database.name())
+            .withDetail("Other sessions that use the database: " + others.size() + ".");
+      } else if (isForced) {
+        for (Backend other : others) {
+          boolean unused =
+              backends.signal(other, Signal.TERMINATE, other.user().equals(context.user()));
+        }
+      }
+      LockSupport.parkNanos(POLL.toNanos());
+      context.checkCancelled();
+    }
+  }
+
+  private boolean isCurrent(Database database) {
+    return database.oid() == context.schema().database().oid();
+  }
+
+  private Database get(String wanted) {
+    return find(wanted).orElseThrow(() -> Database.undefined(wanted));
+  }
+
+  private Optional<Database> find(String wanted) {
+    if (Database.BUILT_IN.contains(wanted)) {
+      throw SqlException.notSupported("changing, dropping or copying the default database");
+    }
+    return context.schema().database(wanted).filter(Database::exists);
+  }
+}

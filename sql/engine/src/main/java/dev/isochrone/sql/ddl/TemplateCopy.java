@@ -1,0 +1,95 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Database;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.WriteBatcher;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Copies the objects and stored rows of a template into a new database, in the session's
+ * transaction.
+ */
+final class TemplateCopy {
+  private final Database template;
+  private final Database target;
+
+  /** The stored namespaces of the copies, by those of the originals. */
+  private final Map<String, String> namespaces = new HashMap<>();
+
+  TemplateCopy(Database template, Database target) {
+    this.template = template;
+    this.target = target;
+  }
+
+  void run(Editor editor) {
+    Context context = editor.context();
+    Edit edit =
+        editor.run(each -> each.draft().copy(originals(each), this::nameOfCopy, context.random()));
+    StoreTransaction transaction = context.transaction();
+    transaction.pinAll(/* isLocal= */ false);
+    for (TableSpec original : Lists.transform(originals(edit), SqlObject::spec)) {
+      if (original.attributes().links().kind() != Links.Kind.NO_ROWS) {
+        checkCopyable(original, context.store());
+        WriteBatcher copy =
+            new WriteBatcher(
+                transaction,
+                context.schema().object(nameOfCopy(original.name())).orElseThrow().spec());
+        transaction.scan(original, ScanRange.ALL, Guard.NONE).forEachRemaining(copy::put);
+        copy.flush();
+      } else if (!context.store().canSee(original)) {
+        throw SqlState.INSUFFICIENT_PRIVILEGE.error(
+            "permission denied to copy database \"%s\"", template.name());
+      }
+    }
+  }
+
+  private List<SqlObject> originals(Edit edit) {
+    return edit.draft().basis().in(template).objects().stream()
+        .filter(
+            each ->
+                !(each.definition().body() instanceof ObjectDefinition.DatabaseState)
+                    && !Temporary.has(each.spec()))
+        .toList();
+  }
+
+  /**
+   * An erasure would miss the copy of a subject's row, and the copy of a moved row could leave its
+   * domain.
+   */
+  private static void checkCopyable(TableSpec table, Store store) {
+    if (!table.attributes().isTransactional()
+        || store.hasSubjects(table)
+        || table.placement().isResidentByHome()) {
+      throw SqlException.notSupported("a template with the table " + table.visibleName())
+          .withDetail(
+              "Its tables must be transactional, and have neither subjects nor residency by home.");
+    }
+  }
+
+  private TableName nameOfCopy(TableName original) {
+    return new TableName(
+        namespaces.computeIfAbsent(
+            original.namespace(),
+            stored ->
+                StoredNames.table(
+                    stored.replaceFirst(template.prefix(), target.prefix()),
+                    namespaces::containsValue)),
+        original.table());
+  }
+}

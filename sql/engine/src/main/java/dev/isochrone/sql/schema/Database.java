@@ -1,0 +1,47 @@
+package dev.isochrone.sql.schema;
+
+import com.google.common.collect.ImmutableSet;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.ObjectDefinition.DatabaseState;
+import dev.isochrone.sql.syntax.QualifiedName;
+import java.util.Optional;
+
+/**
+ * The stored namespaces that begin with a prefix, such as {@code shop__}: docs/adr/0148. The
+ * default database has all others, and its prefix is empty.
+ *
+ * @param object empty for the default database
+ */
+public record Database(
+    int oid, String name, String prefix, DatabaseState state, Optional<SqlObject> object) {
+  public static final Database DEFAULT =
+      new Database(
+          5,
+          QualifiedName.DATABASE,
+          "",
+          new DatabaseState(
+              /* isDropped= */ false, /* isTemplate= */ false, /* allowsConnections= */ true),
+          Optional.empty());
+
+  /** Clients expect these names in every cluster. All of them mean the default database. */
+  public static final ImmutableSet<String> BUILT_IN =
+      ImmutableSet.of(QualifiedName.DATABASE, "postgres", "template0", "template1");
+
+  static Database of(SqlObject object) {
+    return new Database(
+        object.oid(),
+        object.definition().name(),
+        StoredNames.prefixIn(object.spec().name().namespace()),
+        (DatabaseState) object.definition().body(),
+        Optional.of(object));
+  }
+
+  public static SqlException undefined(String name) {
+    return SqlState.INVALID_CATALOG_NAME.error("database \"%s\" does not exist", name);
+  }
+
+  public boolean exists() {
+    return !state.isDropped();
+  }
+}

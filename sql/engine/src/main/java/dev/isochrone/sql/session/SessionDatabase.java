@@ -1,0 +1,68 @@
+package dev.isochrone.sql.session;
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Database;
+import dev.isochrone.sql.schema.Schema;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The database to which a session has connected. A name that no database has or had means the
+ * default one. Not thread-safe.
+ */
+final class SessionDatabase {
+  private final String name;
+  private final Database database;
+  private @Nullable Schema checked;
+
+  /** Throws if the session may not connect. */
+  SessionDatabase(Schema all, String name, Settings settings) {
+    boolean isAlias =
+        Database.BUILT_IN.contains(name)
+            || settings.get(Setting.UNKNOWN_DATABASE).equals("default");
+    this.name = name;
+    this.database =
+        all.database(name)
+            .or(() -> Optional.of(Database.DEFAULT).filter(any -> isAlias))
+            .filter(Database::exists)
+            .orElseThrow(() -> Database.undefined(name));
+    if (!database.state().allowsConnections()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "database \"%s\" is not currently accepting connections", name);
+    }
+  }
+
+  Database database() {
+    return database;
+  }
+
+  /** A notice for a client that may have mistyped the name of a created database. */
+  Optional<SqlException> notice(Schema all) {
+    boolean isExpected =
+        name.equals(database.name())
+            || Database.BUILT_IN.contains(name)
+            || all.databases().stream().filter(Database::exists).count() == 1;
+    return isExpected
+        ? Optional.empty()
+        : Optional.of(
+            SqlState.SUCCESSFUL_COMPLETION.error(
+                "database \"%s\" does not exist, so this session uses \"%s\"",
+                name, database.name()));
+  }
+
+  /**
+   * The session's part of the cluster's schema. It ends the session if its name has got another
+   * meaning.
+   */
+  Schema partOf(Schema all) {
+    if (!all.equals(checked)
+        && all.database(name).orElse(Database.DEFAULT).oid() != database.oid()) {
+      throw SqlState.ADMIN_SHUTDOWN.error(
+          "terminating connection because database \"%s\" was %s",
+          name, database.object().isPresent() ? "dropped" : "created");
+    }
+    checked = all;
+    return all.in(database);
+  }
+}
