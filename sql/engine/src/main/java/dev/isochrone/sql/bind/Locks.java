@@ -60,7 +60,15 @@ public final class Locks {
    */
   public Node ofTarget(Node input, TableScan scan, RowLockMode mode, boolean readsMore) {
     boolean needsSnapshot = needsSnapshot() || readsMore;
-    return new Lock(input, scan, conditions, mode, LockWait.WAIT, BATCH_ROWS_MAX, needsSnapshot);
+    return new Lock(
+        input,
+        scan,
+        conditions,
+        mode,
+        LockWait.WAIT,
+        BATCH_ROWS_MAX,
+        needsSnapshot,
+        /* isTarget= */ true);
   }
 
   /** Chooses the locks of a query. Of several clauses for one table, the strongest counts. */
@@ -113,7 +121,8 @@ public final class Locks {
               clause.mode(),
               clause.onLocked(),
               isLimited ? 1 : BATCH_ROWS_MAX,
-              needsSnapshot());
+              needsSnapshot(),
+              /* isTarget= */ false);
     }
     return node;
   }

@@ -1,6 +1,6 @@
 package dev.isochrone.sql.bind;
 
-import com.google.common.collect.AbstractIterator;
+import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Project;
@@ -14,7 +14,6 @@ import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Type;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,14 +57,7 @@ public record PlannedQuery(
   public Result run(Context context, @Nullable Object[] parameters) {
     Execution run = new Execution(context, parameters, slotCount);
     scans.announce(run);
-    Node.Cursor cursor = node.open(run);
-    Iterator<@Nullable Object[]> rows =
-        new AbstractIterator<>() {
-          @Override
-          protected @Nullable Object @Nullable [] computeNext() {
-            return cursor.next() ? run.evaluate(node.outputs()) : endOfData();
-          }
-        };
-    return new Result(rows, "SELECT", OptionalLong.empty(), () -> scans.homes(run));
+    return new Result(
+        Cursors.rows(node, run), "SELECT", OptionalLong.empty(), () -> scans.homes(run));
   }
 }

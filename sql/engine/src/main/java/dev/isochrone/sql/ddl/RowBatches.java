@@ -1,13 +1,12 @@
 package dev.isochrone.sql.ddl;
 
-import com.google.common.collect.Iterators;
-import com.google.common.collect.Lists;
 import dev.isochrone.model.request.WriteConcern;
-import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.write.Batches;
+import dev.isochrone.sql.write.RowProgress;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.util.Iterator;
 import java.util.List;
@@ -17,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Passes over all rows of a table, and reports the progress. */
 final class RowBatches {
-  private static final int BATCH_ROWS_MAX = 2_000;
-  private static final int ROWS_PER_NOTICE = 100 * BATCH_ROWS_MAX;
 
   private RowBatches() {}
 
@@ -54,12 +51,11 @@ final class RowBatches {
       Table table,
       Iterator<@Nullable Object[]> rows,
       Consumer<List<@Nullable Object[]>> action) {
-    for (long done = 0; rows.hasNext(); done += BATCH_ROWS_MAX) {
-      if (done > 0 && done % ROWS_PER_NOTICE == 0) {
-        context.notice(
-            SqlState.SUCCESSFUL_COMPLETION.error("%s rows of \"%s\" are done", done, table.name()));
-      }
-      action.accept(Lists.newArrayList(Iterators.limit(rows, BATCH_ROWS_MAX)));
+    RowProgress progress = new RowProgress(context, table, "done");
+    while (rows.hasNext()) {
+      List<@Nullable Object[]> batch = Batches.take(rows);
+      action.accept(batch);
+      progress.add(batch.size());
     }
   }
 }

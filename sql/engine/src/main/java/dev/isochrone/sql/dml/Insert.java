@@ -1,20 +1,21 @@
 package dev.isochrone.sql.dml;
 
-import dev.isochrone.model.key.Key;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Execution;
-import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.RowWriter;
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConflict> onConflict)
     implements Modification {
-  private static final int BATCH_ROWS_MAX = 2_000;
-  private static final int BATCH_BYTES_MAX = 2 << 20;
 
   /**
    * This insert in a statement that also reads the table, and must not see what it writes. {@code
@@ -52,33 +51,36 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
 
   @Override
   public void apply(Execution run, RowWriter writer, ChangedRows changed) {
-    Memory.Account memory = run.memory().open(this);
-    List<@Nullable Object[]> batch = new ArrayList<>();
-    // A row that ON CONFLICT has written must not be updated by the same statement.
-    Set<Key> written = new HashSet<>();
-    for (Node.Cursor rows = source.open(run); rows.next(); ) {
-      batch.add(memory.hold(run.evaluate(source.outputs())));
-      if (!isReadingTarget
-          && (batch.size() == BATCH_ROWS_MAX || memory.bytes() > BATCH_BYTES_MAX)) {
-        write(batch, run, writer, changed, written);
-        batch = new ArrayList<>();
-        memory.clear();
-      }
+    Iterator<@Nullable Object[]> rows = Cursors.rows(source, run);
+    if (onConflict.isPresent()) {
+      onConflict.get().write(spool(rows, run), run, writer, changed);
+    } else if (isReadingTarget) {
+      RowSpool all = spool(rows, run);
+      all.forEach(changed::add);
+      insert(all.iterator(), writer, row -> {});
+    } else {
+      insert(rows, writer, changed::add);
     }
-    write(batch, run, writer, changed, written);
   }
 
-  private void write(
-      List<@Nullable Object[]> rows,
-      Execution run,
+  private RowSpool spool(Iterator<@Nullable Object[]> rows, Execution run) {
+    RowSpool all = new RowSpool(run.memory());
+    rows.forEachRemaining(all::add);
+    StoreTransaction transaction = run.context().transaction();
+    if (all.size() > transaction.room(table.spec()).orElse(Long.MAX_VALUE)) {
+      transaction.enlarge(List.of(table.spec()));
+    }
+    return all;
+  }
+
+  private void insert(
+      Iterator<@Nullable Object[]> rows,
       RowWriter writer,
-      ChangedRows changed,
-      Set<Key> written) {
-    if (onConflict.isPresent()) {
-      rows.forEach(row -> onConflict.get().write(row, run, writer, changed, written));
-    } else if (!rows.isEmpty()) {
-      rows.forEach(changed::add);
-      writer.insert(table, rows);
+      Consumer<@Nullable Object[]> beforeWrite) {
+    while (rows.hasNext()) {
+      List<@Nullable Object[]> batch = Batches.take(rows);
+      batch.forEach(beforeWrite);
+      writer.insert(table, batch);
     }
   }
 }

@@ -5,16 +5,19 @@ import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.RowWriter;
+import dev.isochrone.sql.write.SeenKeys;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,23 +38,37 @@ record OnConflict(
     return Stream.concat(values.orElse(List.of()).stream(), conditions.stream());
   }
 
+  /** Writes all rows, one after the other. */
+  void write(RowSpool rows, Execution run, RowWriter writer, ChangedRows changed) {
+    SeenKeys written = new SeenKeys(run.memory().open(this));
+    for (Iterator<@Nullable Object[]> rest = rows.iterator(); rest.hasNext(); ) {
+      List<@Nullable Object[]> batch = Batches.take(rest);
+      writer.prefetchConflicts(target.table(), batch, arbiters);
+      for (@Nullable Object[] row : batch) {
+        run.context().checkCancelled();
+        writeRow(row, run, writer, changed, written);
+      }
+    }
+  }
+
   /**
    * Inserts a row, or updates the one that is in its way. Adds the key to those that the statement
    * has written.
    */
-  void write(
+  private void writeRow(
       @Nullable Object[] row,
       Execution run,
       RowWriter writer,
       ChangedRows changed,
-      Set<Key> written) {
+      SeenKeys written) {
     Table table = target.table();
     Optional<@Nullable Object[]> existing =
         writer.findConflict(
             table, row, arbiters, values.isPresent() ? RowLockMode.WRITE : RowLockMode.NONE);
     if (existing.isEmpty()) {
       changed.add(row);
-      written.add(RowCodec.keyOf(writer.insert(table, Collections.singletonList(row)).get(0)));
+      Key key = RowCodec.keyOf(writer.insert(table, Collections.singletonList(row)).get(0));
+      values.ifPresent(any -> written.add(key));
     } else if (values.isPresent()) {
       Key key = RowCodec.keyOf(existing.get());
       if (written.contains(key) || run.context().transaction().isHidden(table.spec(), key)) {

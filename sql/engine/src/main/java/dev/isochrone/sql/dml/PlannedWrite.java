@@ -61,6 +61,7 @@ record PlannedWrite(
   /** Writes all rows. The caller finishes the writer. */
   ChangedRows apply(Execution run, RowWriter writer) {
     ChangedRows changed = new ChangedRows(target.outputs(), NamedValue.values(returning), run);
+    run.context().transaction().expectWrites(target.table().spec());
     change.apply(run, writer, changed);
     return changed;
   }

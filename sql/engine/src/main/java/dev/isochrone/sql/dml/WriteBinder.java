@@ -17,6 +17,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.operator.Scans;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Implication;
 import dev.isochrone.sql.plan.IndexScalars;
@@ -113,7 +114,8 @@ final class WriteBinder {
     boolean readsMore =
         role != Role.ALONE || values.orElse(List.of()).stream().anyMatch(Scalars::hasSubquery);
     Node locked = new Locks(found).ofTarget(found, target.scan(), mode, readsMore);
-    return new Update(binding.planner().plan(locked), target.scan(), values);
+    return new Update(
+        binding.planner().plan(locked), target.scan(), values, !(from.node() instanceof TableScan));
   }
 
   private List<Scalar> conditions(Optional<Expr> where, Scope scope) {

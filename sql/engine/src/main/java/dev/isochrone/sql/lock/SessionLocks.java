@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -28,6 +29,7 @@ import java.util.function.Supplier;
  */
 public final class SessionLocks {
   private static final int LOCKS_MAX = 20_000;
+  private static final int BACK_OFFS_MAX = 50;
   private static final Duration GENTLE_WAIT_STEP = Duration.ofMillis(100);
   private static final Duration GENTLE_WAIT_MAX = Duration.ofSeconds(1);
 
@@ -72,6 +74,26 @@ public final class SessionLocks {
             || (!timeout.get().isZero() && waited.compareTo(timeout.get()) >= 0)) {
           throw e;
         }
+      }
+    }
+  }
+
+  /**
+   * Takes all these locks for the transaction, or none. It waits for one without the others in
+   * hand, because their holders may use any order. Only after many rounds does it risk a deadlock.
+   */
+  public boolean lockAll(List<NamedLock> locks, boolean waits) {
+    int before = savepoint();
+    for (int round = 0; ; round++) {
+      Optional<NamedLock> busy =
+          locks.stream().filter(lock -> !lockForTransaction(lock, /* waits= */ false)).findFirst();
+      if (busy.isEmpty()) {
+        return true;
+      } else if (round < BACK_OFFS_MAX) {
+        rollBackTo(before);
+      }
+      if (!waits || !lockForTransaction(busy.get(), /* waits= */ true)) {
+        return false;
       }
     }
   }

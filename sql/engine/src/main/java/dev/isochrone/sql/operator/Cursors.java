@@ -1,5 +1,6 @@
 package dev.isochrone.sql.operator;
 
+import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
@@ -77,6 +78,17 @@ public final class Cursors {
           current = cursors.get();
         }
         return current != null;
+      }
+    };
+  }
+
+  /** The rows of a node, computed on demand. */
+  public static Iterator<@Nullable Object[]> rows(Node node, Execution run) {
+    Cursor cursor = node.open(run);
+    return new AbstractIterator<@Nullable Object[]>() {
+      @Override
+      protected @Nullable Object @Nullable [] computeNext() {
+        return cursor.next() ? run.evaluate(node.outputs()) : endOfData();
       }
     };
   }

@@ -5,6 +5,7 @@ import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
@@ -13,13 +14,18 @@ import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param scalars the conditions
  * @param batchRowsMax how many rows it locks in one request
  * @param needsSnapshot whether the statement reads other rows, which it must see as before its wait
+ * @param isTarget whether the statement takes all rows, and then updates or deletes them
  */
 public record Lock(
     Node input,
@@ -38,7 +45,8 @@ public record Lock(
     RowLockMode mode,
     LockWait onLocked,
     int batchRowsMax,
-    boolean needsSnapshot)
+    boolean needsSnapshot,
+    boolean isTarget)
     implements Stage {
   private static final int BATCH_BYTES_MAX = 2 << 20;
 
@@ -95,7 +103,7 @@ public record Lock(
   }
 
   private Cursor readAndLock(Execution run) {
-    Cursor rows = input.open(run);
+    Cursor rows = isTarget ? readAhead(run) : input.open(run);
     List<ValueSlot> slots = input.outputs();
     List<@Nullable Object[]> batch = new ArrayList<>();
     return Cursors.flatten(
@@ -117,6 +125,36 @@ public record Lock(
         });
   }
 
+  /**
+   * Counts the rows before it locks any. If they are too many for an ordinary commit, it closes
+   * their table instead, and for a deletion also the tables of their children.
+   */
+  private Cursor readAhead(Execution run) {
+    StoreTransaction transaction = run.context().transaction();
+    OptionalLong room = transaction.room(scan.table().spec());
+    Cursor rows = input.open(run);
+    if (room.isEmpty()) {
+      return rows;
+    }
+    List<ValueSlot> slots = input.outputs();
+    RowSpool ahead = new RowSpool(run.memory());
+    while (rows.next()) {
+      ahead.add(run.evaluate(slots));
+      if (ahead.size() > room.getAsLong()) {
+        Stream<Table> children =
+            mode == RowLockMode.KEY_WRITE
+                ? run.context().schema().referencesTo(scan.table()).stream().map(Reference::child)
+                : Stream.empty();
+        transaction.enlarge(
+            Stream.concat(Stream.of(scan.table()), children).map(Table::spec).toList());
+        transaction.renewSnapshot(scan.table().spec());
+
+        return Cursors.chain(Cursors.over(ahead.iterator(), slots, run), () -> rows);
+      }
+    }
+    return Cursors.over(ahead.iterator(), slots, run);
+  }
+
   private Cursor lock(
       List<@Nullable Object[]> batch,
       List<@Nullable Object[]> found,
@@ -126,8 +164,11 @@ public record Lock(
       boolean unused = run.context().transaction().pinSnapshot(Set::of);
     }
     Iterator<Optional<@Nullable Object[]>> newest =
-        locker(run)
-            .lockFound(found, mode, onLocked, input.allNodes().anyMatch(Sort.class::isInstance))
+        (isTarget
+                ? locker(run).lockForEdit(found, mode)
+                : locker(run)
+                    .lockFound(
+                        found, mode, onLocked, input.allNodes().anyMatch(Sort.class::isInstance)))
             .iterator();
     Iterator<@Nullable Object[]> before = found.iterator();
     return Cursors.where(
@@ -147,7 +188,7 @@ public record Lock(
 
   @Override
   public Node withInput(Node other) {
-    return new Lock(other, scan, scalars, mode, onLocked, batchRowsMax, needsSnapshot);
+    return new Lock(other, scan, scalars, mode, onLocked, batchRowsMax, needsSnapshot, isTarget);
   }
 
   @Override

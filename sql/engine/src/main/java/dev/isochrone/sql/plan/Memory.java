@@ -5,6 +5,8 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.spill.PrivateRows;
+import dev.isochrone.sql.spill.Scratch;
 import dev.isochrone.sql.spill.SpillFile;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.SqlArray;
@@ -154,6 +156,13 @@ public final class Memory {
         file = files.get();
       }
       return file;
+    }
+
+    /** Rows with files of their own, which {@link #clear} frees. */
+    public PrivateRows newSortedRows() {
+      Scratch scratch = new Scratch(files, workBytes / 8);
+      onClear(() -> scratch.keepOnly(List.of()));
+      return scratch.newRows();
     }
 
     /** Flushes the file, if there is one. */

@@ -64,6 +64,14 @@ public record RowLocker(StoreTransaction transaction, Table table) {
     return newest;
   }
 
+  /** Like {@link #lockFound}, for rows that the transaction has not written since it read them. */
+  public List<Optional<@Nullable Object[]>> lockForEdit(
+      List<@Nullable Object[]> found, RowLockMode mode) {
+    return transaction.readsNewest(table.spec())
+        ? Lists.transform(found, Optional::of)
+        : lockFound(found, mode, LockWait.WAIT);
+  }
+
   /**
    * Locks the row with a key without reading it first, which saves a request. Empty if the caller
    * must read it after all, because it may be absent or unwanted.

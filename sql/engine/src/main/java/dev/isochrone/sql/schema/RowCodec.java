@@ -15,6 +15,7 @@ import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -88,6 +89,14 @@ public final class RowCodec {
     List<@Nullable Object> values = new ArrayList<>(positions.size());
     positions.forEach(position -> values.add(row[position]));
     return values;
+  }
+
+  /** A copy of a row with only the values at these positions, and its key. It may be shorter. */
+  public static @Nullable Object[] only(@Nullable Object[] row, List<Integer> positions) {
+    @Nullable Object[] copy = new Object[Collections.max(positions) + 2];
+    positions.forEach(at -> copy[at] = row[at]);
+    copy[copy.length - 1] = keyOf(row);
+    return copy;
   }
 
   /** The positions of the columns that are stored in the key. */

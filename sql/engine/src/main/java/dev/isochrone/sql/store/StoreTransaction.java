@@ -25,6 +25,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -278,6 +279,39 @@ public interface StoreTransaction {
 
   /** The round trips between regions so far. */
   int roundTrips();
+
+  /** Says that the statement will write a table, so that its reads may close tables. */
+  default void expectWrites(TableSpec table) {}
+
+  /**
+   * How many more rows of a table it can write without {@link #enlarge}; empty if that is useless.
+   */
+  default OptionalLong room(TableSpec table) {
+    return OptionalLong.empty();
+  }
+
+  /** Closes tables, which lifts their limits. The statement may have to run again. */
+  default void enlarge(List<TableSpec> tables) {}
+
+  /** Runs the statement again, if that is possible and gives it {@link #readsNewest}. */
+  default void renewSnapshot(TableSpec table) {}
+
+  /** Whether no other transaction can write a table. */
+  default boolean isClosed(TableSpec table) {
+    return false;
+  }
+
+  /**
+   * Whether a table is closed, and the statement's snapshot has the newest versions of its rows.
+   */
+  default boolean readsNewest(TableSpec table) {
+    return false;
+  }
+
+  /** Reads stored rows of a closed table, and keeps them for the statement's next locks. */
+  default List<Row> prefetch(TableSpec table, List<Key> keys) {
+    return List.of();
+  }
 
   /** What counts against the limits of an ordinary commit. */
   record Size(long rows, long bytes) {}

@@ -16,6 +16,8 @@ import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.spill.Scratch;
+import dev.isochrone.sql.store.LockName;
+import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.StagedCommit;
 import dev.isochrone.sql.store.StagedCommit.Role;
 import dev.isochrone.sql.store.StagedCommit.Upload;
@@ -207,6 +209,16 @@ public final class Workspace {
     return now.isEdited(sequence.spec()) && !PrivateSequences.isIn(now.basis(), sequence)
         ? Optional.of(sequences)
         : Optional.empty();
+  }
+
+  /** Takes the locks for {@link #close}. Returns false if it would have to wait, and may not. */
+  public boolean lock(List<Table> tables, boolean waits) {
+    List<NamedLock> wanted =
+        tables.stream()
+            .map(table -> new NamedLock(LockName.ofTable(table.spec().id()), LockMode.EXCLUSIVE))
+            .toList();
+    wanted.forEach(store::admit);
+    return locks.lockAll(wanted, waits);
   }
 
   /** Closes a table with its indexes. Returns false if that was not needed. */

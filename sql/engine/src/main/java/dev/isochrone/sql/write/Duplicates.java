@@ -1,5 +1,6 @@
 package dev.isochrone.sql.write;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
@@ -8,6 +9,8 @@ import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -66,6 +69,26 @@ record Duplicates(StoreTransaction transaction, Table table) {
       }
     } while (transaction.canUnlock(table.spec()) && !claim(values, arbiters));
     return Optional.empty();
+  }
+
+  /** Prefetches the keys and unique entries of new rows, and the rows that those entries name. */
+  void prefetch(List<@Nullable Object[]> rows, List<Index> arbiters, Runnable checkCancelled) {
+    List<Key> keys = new ArrayList<>(Lists.transform(rows, RowCodec::keyOf));
+    for (Index index : table.allIndexes()) {
+      // The expressions of other indexes must not fail for a row that is never inserted.
+      if (index.isUnique() && !index.isKey() && (index.isPlain() || arbiters.contains(index))) {
+        List<Key> entries =
+            rows.stream()
+                .flatMap(row -> index.entry(row, checkCancelled).stream())
+                .map(Row::key)
+                .filter(entry -> EntryCodec.isUnique(entry) && KeyValues.fits(entry))
+                .toList();
+        transaction
+            .prefetch(index.entries().spec(), entries)
+            .forEach(entry -> keys.add(EntryCodec.rowOf(entry)));
+      }
+    }
+    var unused = transaction.prefetch(table.spec(), keys.stream().filter(KeyValues::fits).toList());
   }
 
   /** Locks all values in the order of an insert, or none if a row has taken that of an arbiter. */

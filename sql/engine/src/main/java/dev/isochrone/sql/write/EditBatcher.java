@@ -1,89 +1,56 @@
 package dev.isochrone.sql.write;
 
-import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Index;
-import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the updates or deletions of one statement in batches. Edits that a constraint must see
- * together, such as those of {@code SET id = id + 1}, stay in memory until the last batch.
+ * Collects any number of updates, or of deletions, and then writes them in batches. All rows give
+ * up their unique values before any takes new ones, so {@code SET id = id + 1} succeeds.
  */
 public final class EditBatcher {
   private static final int BATCH_BYTES_MAX = 1 << 20;
 
   private final RowWriter writer;
-  private final Schema schema;
   private final Table table;
-  private final Memory.Account memory;
-  private final List<RowEdit> batch = new ArrayList<>();
-  private final List<RowEdit> last = new ArrayList<>();
-  private long batchBytes;
+  private final EditSpool edits;
+  private final RowProgress found;
+  private boolean movesUniqueValues;
 
-  EditBatcher(RowWriter writer, Schema schema, Table table, Memory memory) {
+  EditBatcher(RowWriter writer, Context context, Table table) {
     this.writer = writer;
-    this.schema = schema;
     this.table = table;
-    this.memory = memory.open(this);
+    this.edits = new EditSpool(context, BATCH_BYTES_MAX);
+    this.found = new RowProgress(context, table, "found");
   }
 
   public void update(@Nullable Object[] lockedRow, @Nullable Object[] newRow) {
-    add(writer.replace(table, lockedRow, newRow));
+    RowEdit edit = writer.replace(table, lockedRow, newRow);
+    movesUniqueValues |= edit.affectsKey();
+    for (Index index : table.allIndexes()) {
+      movesUniqueValues |= index.isUnique() && edit.affects(index.inputs());
+    }
+    add(edit);
   }
 
   public void delete(@Nullable Object[] lockedRow) {
     add(new RowEdit(lockedRow, null));
   }
 
-  public void finish() {
-    last.addAll(batch);
-    writer.apply(table, last);
-  }
-
   private void add(RowEdit edit) {
-    batch.add(edit);
-    batchBytes += Math.max(sizeOf(edit.before()), sizeOf(edit.after()));
-    if (batchBytes > BATCH_BYTES_MAX) {
-      writeBatch();
-    }
+    edits.add(edit);
+    found.add(1);
   }
 
-  private void writeBatch() {
-    Predicate<RowEdit> isConstrained = constraints();
-    List<RowEdit> free = new ArrayList<>();
-    for (RowEdit edit : batch) {
-      if (isConstrained.test(edit)) {
-        memory.add(sizeOf(edit.after() == null ? edit.before() : edit.after()));
-        last.add(edit);
+  public void finish() {
+    try (edits) {
+      if (movesUniqueValues && !edits.isOneBatch()) {
+        edits.forEachBatch(batch -> writer.apply(table, batch, RowEdit.Phase.REMOVE));
+        edits.forEachBatch(batch -> writer.apply(table, batch, RowEdit.Phase.ADD));
       } else {
-        free.add(edit);
+        edits.forEachBatch(batch -> writer.apply(table, batch));
       }
     }
-    batch.clear();
-    batchBytes = 0;
-    writer.apply(table, free);
-  }
-
-  /** Accepts the edits of unique values, and those that {@link ForeignKeys} keeps until the end. */
-  private Predicate<RowEdit> constraints() {
-    boolean isParent = !schema.referencesTo(table).isEmpty();
-    List<Index> unique = table.allIndexes().stream().filter(Index::isUnique).toList();
-    List<Integer> columns = new ArrayList<>();
-    schema.referencesFrom(table).forEach(reference -> columns.addAll(reference.childColumns()));
-    return edit ->
-        edit.after() == null
-            ? isParent
-            : (edit.affectsKey()
-                || edit.affects(columns)
-                || unique.stream().anyMatch(index -> writer.takesEntry(index, edit)));
-  }
-
-  private static long sizeOf(@Nullable Object @Nullable [] row) {
-    return row == null ? 0 : Memory.sizeOf(Arrays.asList(row));
   }
 }

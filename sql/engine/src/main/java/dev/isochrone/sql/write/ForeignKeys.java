@@ -6,12 +6,14 @@ import com.google.common.collect.Lists;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.Constraint.Action;
 import dev.isochrone.sql.syntax.LockMode;
@@ -25,7 +27,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +36,25 @@ import org.jspecify.annotations.Nullable;
  * child locks the key of its parent, so the removal of that parent waits, and then finds the child.
  */
 final class ForeignKeys {
+  /** Large, because each batch scans a child table that has no index. */
+  private static final int PARENT_BATCH_BYTES_MAX = 8 << 20;
+
+  /** The children of so many parents are too costly to validate, so their table is closed. */
+  private static final int VALIDATED_PARENTS_MAX = 5_000;
+
+  /** Parents that were deleted, or have got other values. */
+  private record Removal(Reference reference, boolean isDeletion) {
+    Action action() {
+      return isDeletion ? reference.key().onDelete() : reference.key().onUpdate();
+    }
+  }
+
   private final Context context;
   private final Schema schema;
   private final Defaults defaults;
   private final RowWriter writer;
   private final Map<Reference, List<@Nullable Object[]>> newChildren = new LinkedHashMap<>();
-  private final Map<Reference, List<RowEdit>> removedParents = new LinkedHashMap<>();
+  private final Map<Removal, EditSpool> removedParents = new LinkedHashMap<>();
 
   ForeignKeys(Context context, Schema schema, Defaults defaults, RowWriter writer) {
     this.schema = schema;
@@ -50,11 +66,19 @@ final class ForeignKeys {
   void onChanges(Table table, List<RowEdit> changes) {
     for (Reference reference : schema.referencesTo(table)) {
       List<Integer> columns = reference.parentColumns();
+
       for (RowEdit change : changes) {
         if (change.before() != null
             && change.affects(columns)
             && !RowCodec.values(change.before(), columns).contains(null)) {
-          removedParents.computeIfAbsent(reference, same -> new ArrayList<>()).add(change);
+          removedParents
+              .computeIfAbsent(
+                  new Removal(reference, change.after() == null),
+                  same -> new EditSpool(context, PARENT_BATCH_BYTES_MAX))
+              .add(
+                  new RowEdit(
+                      RowCodec.only(change.before(), columns),
+                      change.after() == null ? null : RowCodec.only(change.after(), columns)));
         }
       }
     }
@@ -79,7 +103,7 @@ final class ForeignKeys {
       if (change.after() != null
           && (change.affects(check.columns()) || (checksMoved && change.affectsKey()))
           && !clears(change, check.columns())) {
-        children.add(change.after());
+        children.add(RowCodec.only(change.after(), check.columns()));
       }
     }
     // Many children wait in the log too, which bounds the memory of COPY.
@@ -104,12 +128,10 @@ final class ForeignKeys {
 
   void finish() {
     while (!removedParents.isEmpty()) {
-      Reference reference = removedParents.keySet().iterator().next();
-      Map<Boolean, List<RowEdit>> byDeletion =
-          requireNonNull(removedParents.remove(reference)).stream()
-              .collect(Collectors.partitioningBy(change -> change.after() == null));
-      act(reference, reference.key().onDelete(), byDeletion.getOrDefault(true, List.of()));
-      act(reference, reference.key().onUpdate(), byDeletion.getOrDefault(false, List.of()));
+      Removal removal = removedParents.keySet().iterator().next();
+      try (EditSpool changes = requireNonNull(removedParents.remove(removal))) {
+        act(removal, changes);
+      }
     }
     newChildren.forEach(this::checkParents);
     newChildren.clear();
@@ -150,62 +172,89 @@ final class ForeignKeys {
   }
 
   /** Only the check of NO ACTION can be deferred. */
-  private void act(Reference reference, Action action, List<RowEdit> changes) {
-    if (changes.isEmpty()) {
-      return;
+  private void act(Removal removal, EditSpool changes) {
+    Reference reference = removal.reference();
+    Action action = removal.action();
+    StoreTransaction transaction = context.transaction();
+    if (changes.size() > VALIDATED_PARENTS_MAX && transaction.isClosed(reference.parent().spec())) {
+      transaction.enlarge(List.of(reference.child().spec()));
+      transaction.nextStatement();
     }
-    List<@Nullable Object[]> parents =
-        changes.stream().map(change -> requireNonNull(change.before())).toList();
     PendingChecks.Check check = PendingChecks.Check.ofParents(reference);
     if (action == Action.NO_ACTION && isDeferred(check)) {
-      writer.postpone(check, parents);
-      return;
+      forParents(changes, parents -> writer.postpone(check, parents));
+    } else if (action == Action.NO_ACTION) {
+      forParents(changes, parents -> checkRemoved(reference, parents));
+    } else if (action == Action.RESTRICT) {
+      forParents(
+          changes,
+          parents -> refuseChildren(reference, parents, searchChildren(reference, parents)));
+    } else {
+      cascade(removal, changes);
     }
-    Guard guard = searchChildren(reference, parents);
-    if (action == Action.RESTRICT) {
-      refuseChildren(reference, parents, guard);
-    } else if (action != Action.NO_ACTION) {
-      cascade(reference, action, changes, guard);
-    }
-    if (action == Action.NO_ACTION || action == Action.SET_DEFAULT) {
-      refuseOrphans(reference, parents, guard); // A default may be the old value.
+    if (action == Action.SET_DEFAULT) { // A default may be the old value.
+      forParents(changes, parents -> checkRemoved(reference, parents));
     }
   }
 
-  /** The deferred check of NO ACTION. */
+  private static void forParents(EditSpool changes, Consumer<List<@Nullable Object[]>> action) {
+    changes.forEachBatch(batch -> action.accept(parentsOf(batch)));
+  }
+
+  private static List<@Nullable Object[]> parentsOf(List<RowEdit> changes) {
+    return Lists.transform(changes, change -> requireNonNull(change.before()));
+  }
+
+  /** Refuses the children of former parents, unless other rows have taken those parents' values. */
   void checkRemoved(Reference reference, List<@Nullable Object[]> parents) {
-    refuseOrphans(reference, parents, searchChildren(reference, parents));
+    Guard guard = searchChildren(reference, parents);
+    refuseChildren(reference, new ReferenceReader(reference).gone(parents, reader(), guard), guard);
   }
 
-  private void cascade(Reference reference, Action action, List<RowEdit> changes, Guard guard) {
+  /** Finds all children before it changes any, because a parent may take the values of another. */
+  private void cascade(Removal removal, EditSpool changes) {
+    Table table = removal.reference().child();
+    context.locks().lockTable(table.spec(), LockMode.ROW_EXCLUSIVE);
+    EditBatcher edits = writer.edit(table);
+    Memory.Account memory = context.memory().open(this);
+    SeenKeys seen = new SeenKeys(memory);
+    changes.forEachBatch(
+        batch ->
+            lockChildren(
+                removal,
+                batch,
+                (child, cause) -> {
+                  if (changes.isOneBatch() || seen.add(RowCodec.keyOf(child))) {
+                    follow(removal, child, cause, edits);
+                  }
+                }));
+    memory.clear();
+    edits.finish();
+  }
+
+  /** Passes on each child with the change of its parent. */
+  private void lockChildren(
+      Removal removal, List<RowEdit> changes, BiConsumer<@Nullable Object[], RowEdit> action) {
+    Reference reference = removal.reference();
     ReferenceReader references = new ReferenceReader(reference);
     Map<List<Object>, RowEdit> byValues = new HashMap<>();
     changes.forEach(
         change -> byValues.put(references.ofParent(requireNonNull(change.before())), change));
-    context.locks().lockTable(reference.child().spec(), LockMode.ROW_EXCLUSIVE);
-    List<@Nullable Object[]> parents =
-        Lists.transform(changes, change -> requireNonNull(change.before()));
-    List<@Nullable Object[]> children =
-        Lists.newArrayList(references.children(parents, reader(), guard));
     RowLockMode mode =
-        action == Action.CASCADE && changes.get(0).after() == null
+        (removal.action() == Action.CASCADE && removal.isDeletion())
             ? RowLockMode.KEY_WRITE
             : RowLockMode.WRITE;
-    List<RowEdit> cascade = new ArrayList<>();
-    for (var locked :
-        new RowLocker(context.transaction(), reference.child())
-            .lockFound(children, mode, LockWait.WAIT)) {
-      RowEdit cause = locked.map(child -> byValues.get(references.ofChild(child))).orElse(null);
-      if (cause != null) {
-        cascade.add(follow(reference, action, locked.orElseThrow(), cause));
+    RowLocker locker = new RowLocker(context.transaction(), reference.child());
+    List<@Nullable Object[]> parents = parentsOf(changes);
+    var children = references.children(parents, reader(), searchChildren(reference, parents));
+    while (children.hasNext()) {
+      for (var locked : locker.lockForEdit(Batches.take(children), mode)) {
+        RowEdit cause = locked.map(child -> byValues.get(references.ofChild(child))).orElse(null);
+        if (cause != null) {
+          action.accept(locked.orElseThrow(), cause);
+        }
       }
     }
-    writer.apply(reference.child(), cascade);
-  }
-
-  /** Refuses the children of former parents, unless other rows have taken those parents' values. */
-  private void refuseOrphans(Reference reference, List<@Nullable Object[]> parents, Guard guard) {
-    refuseChildren(reference, new ReferenceReader(reference).gone(parents, reader(), guard), guard);
   }
 
   private void refuseChildren(Reference reference, List<@Nullable Object[]> parents, Guard guard) {
@@ -227,7 +276,7 @@ final class ForeignKeys {
     context.locks().lockTable(reference.child().spec(), LockMode.ROW_SHARE);
     ReferenceReader references = new ReferenceReader(reference);
     TableReader reader = reader();
-    List<@Nullable Object[]> kept = parents.stream().map(references::onlyReferenced).toList();
+
     return context
         .transaction()
         .searchChildren(
@@ -235,7 +284,9 @@ final class ForeignKeys {
             parents.stream().map(RowCodec::keyOf).toList(),
             reference.child().spec(),
             guard ->
-                references.children(references.gone(kept, reader, guard), reader, guard).hasNext());
+                references
+                    .children(references.gone(parents, reader, guard), reader, guard)
+                    .hasNext());
   }
 
   /** Returns a child as it is once a transaction that is removing it has ended. */
@@ -253,11 +304,13 @@ final class ForeignKeys {
             .get(0);
   }
 
-  private RowEdit follow(
-      Reference reference, Action action, @Nullable Object[] child, RowEdit cause) {
+  private void follow(Removal removal, @Nullable Object[] child, RowEdit cause, EditBatcher edits) {
+    Reference reference = removal.reference();
+    Action action = removal.action();
     @Nullable Object[] parent = cause.after();
     if (action == Action.CASCADE && parent == null) {
-      return new RowEdit(child, null);
+      edits.delete(child);
+      return;
     }
     @Nullable Object[] changed = child.clone();
     List<Integer> columns = reference.childColumns();
@@ -270,7 +323,7 @@ final class ForeignKeys {
             default -> null;
           };
     }
-    return writer.replace(reference.child(), child, changed);
+    edits.update(child, changed);
   }
 
   private @Nullable Object inherit(Reference reference, int column, @Nullable Object[] parent) {

@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -51,15 +50,17 @@ public final class IndexWriter {
   public void fill(List<@Nullable Object[]> rows) {
     write(
         insertsOf(rows),
+        RowEdit.Phase.BOTH,
         row -> {
           throw Violations.existingDuplicate(index, row, environment);
         });
   }
 
   /** Follows changes that the transaction has written to the table. */
-  void apply(List<RowEdit> changes) {
+  void apply(List<RowEdit> changes, RowEdit.Phase phase) {
     write(
         changes,
+        phase,
         row -> {
           throw Violations.duplicate(index, row, environment);
         });
@@ -69,9 +70,9 @@ public final class IndexWriter {
    * The same for a deferrable index. Returns the rows whose values others have. They get
    * provisional entries, which the transaction must {@link #settle}.
    */
-  List<@Nullable Object[]> applyWithDuplicates(List<RowEdit> changes) {
+  List<@Nullable Object[]> applyWithDuplicates(List<RowEdit> changes, RowEdit.Phase phase) {
     List<@Nullable Object[]> duplicates = new ArrayList<>();
-    write(changes, duplicates::add);
+    write(changes, phase, duplicates::add);
     WriteBatcher batcher = new WriteBatcher(transaction, spec);
     for (@Nullable Object[] row : duplicates) {
       batcher.put(
@@ -91,7 +92,7 @@ public final class IndexWriter {
         row ->
             index.entry(row).flatMap(this::provisional).map(Row::key).ifPresent(batcher::delete));
     batcher.flush();
-    apply(insertsOf(rows));
+    apply(insertsOf(rows), RowEdit.Phase.BOTH);
   }
 
   private Optional<Row> provisional(Row entry) {
@@ -113,15 +114,6 @@ public final class IndexWriter {
     return entry;
   }
 
-  /** Whether an update gives its row an entry with a new key. */
-  boolean takesEntry(RowEdit update) {
-    Optional<Key> key =
-        newEntry(index, Objects.requireNonNull(update.after()), environment::checkCancelled)
-            .map(Row::key);
-    return key.isPresent()
-        && !key.equals(oldEntry(Objects.requireNonNull(update.before())).map(Row::key));
-  }
-
   /**
    * An index under construction has no entry for a row that is too large, or fails an expression.
    */
@@ -139,7 +131,8 @@ public final class IndexWriter {
   }
 
   /** Passes on each new row whose unique values another row has, and writes no entry for it. */
-  private void write(List<RowEdit> changes, Consumer<@Nullable Object[]> onDuplicate) {
+  private void write(
+      List<RowEdit> changes, RowEdit.Phase phase, Consumer<@Nullable Object[]> onDuplicate) {
     List<Row> removed = new ArrayList<>();
     List<Row> added = new ArrayList<>();
     List<@Nullable Object[]> addedRows = new ArrayList<>();
@@ -150,10 +143,11 @@ public final class IndexWriter {
           change.after() == null
               ? Optional.empty()
               : newEntry(index, change.after(), environment::checkCancelled);
-      if (change.affectsKey() || !old.map(Row::key).equals(entry.map(Row::key))) {
+      if (phase.removes()
+          && (change.affectsKey() || !old.map(Row::key).equals(entry.map(Row::key)))) {
         old.ifPresent(removed::add);
       }
-      if (entry.isPresent() && !entry.equals(old)) {
+      if (phase.adds() && entry.isPresent() && !entry.equals(old)) {
         added.add(entry.get());
         addedRows.add(change.after());
       }

@@ -71,13 +71,6 @@ public final class ReferenceReader {
     return referring.stream().filter(child -> !found.contains(ofChild(child))).toList();
   }
 
-  /** A copy of a parent without the values that the foreign key does not need. */
-  @Nullable Object[] onlyReferenced(@Nullable Object[] parent) {
-    @Nullable Object[] copy = new Object[Collections.max(parentColumns) + 1];
-    parentColumns.forEach(at -> copy[at] = parent[at]);
-    return copy;
-  }
-
   /** Of these former parents, those whose values no row has now. */
   List<@Nullable Object[]> gone(List<@Nullable Object[]> parents, TableReader reader, Guard guard) {
     Set<List<Object>> found = parents(parents, parentColumns, reader, guard);

@@ -11,6 +11,21 @@ import org.jspecify.annotations.Nullable;
 // No caller compares or hashes changes.
 @SuppressWarnings("ArrayRecordComponent")
 record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable [] after) {
+  /** What a pass over edits does with their keys and index entries. */
+  enum Phase {
+    REMOVE,
+    ADD,
+    BOTH;
+
+    boolean removes() {
+      return this != ADD;
+    }
+
+    boolean adds() {
+      return this != REMOVE;
+    }
+  }
+
   /** Whether the row appears, disappears, or differs at one of these positions. */
   boolean affects(List<Integer> positions) {
     if (before == null || after == null) {

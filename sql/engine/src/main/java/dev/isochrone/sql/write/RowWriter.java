@@ -10,7 +10,6 @@ import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
-import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
@@ -23,8 +22,10 @@ import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.WriteBatcher;
 import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -44,6 +45,7 @@ public final class RowWriter {
   private final Schema schema;
   private final ForeignKeys foreignKeys;
   private final boolean isRefresh;
+  private final Map<Integer, RowProgress> written = new HashMap<>();
 
   public RowWriter(Library library, Context context) {
     this(library, context, /* isRefresh= */ false);
@@ -97,8 +99,21 @@ public final class RowWriter {
   }
 
   /** Begins updates or deletions of any number of rows. */
-  public EditBatcher edit(Table planned, Memory memory) {
-    return new EditBatcher(this, schema, writable(planned), memory);
+  public EditBatcher edit(Table planned) {
+    return new EditBatcher(this, context, writable(planned));
+  }
+
+  /** Reads at once what {@link #findConflict} will read row by row, if the table is closed. */
+  public void prefetchConflicts(
+      Table planned, List<@Nullable Object[]> rows, List<Index> arbiters) {
+    if (rows.size() > 1 && context.transaction().isClosed(planned.spec())) {
+      Table table = writable(planned);
+      new Duplicates(context.transaction(), table)
+          .prefetch(
+              rows.stream().map(row -> prepare(table, row)).toList(),
+              arbiters,
+              context::checkCancelled);
+    }
   }
 
   /**
@@ -174,48 +189,63 @@ public final class RowWriter {
         before, table.codec().withKey(after, () -> KeyValues.last(RowCodec.keyOf(before))));
   }
 
-  /** Whether an update may give a row values in an index that it did not have there before. */
-  boolean takesEntry(Index index, RowEdit update) {
-    if (index.isPlain()) {
-      return update.affects(index.columns());
-    }
-    return update.affects(index.inputs())
-        && new IndexWriter(index, context.transaction(), context).takesEntry(update);
-  }
-
   /** Writes rows that have passed their {@link RowChecks}. */
   void apply(Table planned, List<RowEdit> changes) {
+    apply(planned, changes, RowEdit.Phase.BOTH);
+  }
+
+  void apply(Table planned, List<RowEdit> changes, RowEdit.Phase phase) {
     Table table = writable(planned);
     StoreTransaction transaction = context.transaction();
+    if (phase.removes()) {
+      removeRows(table, changes);
+    }
+    if (phase.adds()) {
+      putRows(table, changes);
+    }
+    for (Index index : table.allIndexes()) {
+      if (index.isDeferrable() && pending().isPresent()) {
+        postpone(
+            PendingChecks.Check.ofDuplicates(index),
+            new IndexWriter(index, transaction, context).applyWithDuplicates(changes, phase));
+      } else if (!index.isKey()) {
+        new IndexWriter(index, transaction, context).apply(changes, phase);
+      }
+    }
+    if (phase.adds()) {
+      foreignKeys.onChanges(table, changes);
+      written
+          .computeIfAbsent(table.spec().id(), id -> new RowProgress(context, table, "done"))
+          .add(changes.size());
+    }
+  }
+
+  private void removeRows(Table table, List<RowEdit> changes) {
     lockKeys(table, changes);
-    WriteBatcher batcher = new WriteBatcher(transaction, table.spec());
-    List<@Nullable Object[]> arriving = new ArrayList<>();
+    WriteBatcher batcher = new WriteBatcher(context.transaction(), table.spec());
     for (RowEdit change : changes) {
       if (change.before() != null && change.affectsKey()) {
         batcher.delete(RowCodec.keyOf(change.before()));
       }
+    }
+    batcher.flush();
+  }
+
+  private void putRows(Table table, List<RowEdit> changes) {
+    List<@Nullable Object[]> arriving = new ArrayList<>();
+    for (RowEdit change : changes) {
       if (change.after() != null && change.affectsKey() && !table.codec().hasHiddenKey()) {
         arriving.add(change.after());
       }
     }
-    batcher.flush();
     claimKeys(table, arriving);
+    WriteBatcher batcher = new WriteBatcher(context.transaction(), table.spec());
     for (RowEdit change : changes) {
       if (change.after() != null) {
         batcher.put(table.codec().encode(change.after()));
       }
     }
     batcher.flush();
-    for (Index index : table.allIndexes()) {
-      if (index.isDeferrable() && pending().isPresent()) {
-        postpone(
-            PendingChecks.Check.ofDuplicates(index),
-            new IndexWriter(index, transaction, context).applyWithDuplicates(changes));
-      } else if (!index.isKey()) {
-        new IndexWriter(index, transaction, context).apply(changes);
-      }
-    }
-    foreignKeys.onChanges(table, changes);
   }
 
   /**
@@ -239,7 +269,7 @@ public final class RowWriter {
         }
       }
     }
-    if (!rows.isEmpty()) {
+    if (!rows.isEmpty() && !context.transaction().isClosed(table.spec())) {
       new RowLocker(context.transaction(), table).lockKeys(rows);
       context.transaction().onKeysChanged(table.spec(), former);
     }

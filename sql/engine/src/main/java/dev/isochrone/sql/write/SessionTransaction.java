@@ -3,12 +3,14 @@ package dev.isochrone.sql.write;
 import static dev.isochrone.model.request.TransactionLimits.BYTES_BEFORE_LOAD_MAX;
 import static dev.isochrone.model.request.TransactionLimits.ROWS_BEFORE_LOAD_MAX;
 import static dev.isochrone.model.request.TransactionLimits.TRUNCATED_ROWS_MAX;
+import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
@@ -27,18 +29,16 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Computation;
-import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.LockedRow;
-import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
-import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.workspace.Overlay;
 import dev.isochrone.sql.workspace.Workspace;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -93,7 +93,16 @@ public final class SessionTransaction implements StoreTransaction {
   /** Whether the statement's snapshot may be older than the closing of a table. */
   private boolean hasJustClosed;
 
+  private boolean isWriting;
+
+  /** Null unless the running statement may run again. */
   private @Nullable Savepoint beforeAttempt;
+
+  /** The tables to close before the statement's next attempt. */
+  private List<TableSpec> contended = List.of();
+
+  /** Stored rows of closed tables, by the ids of those. */
+  private final Map<Integer, Map<Key, Optional<Document>>> prefetched = new HashMap<>();
 
   public SessionTransaction(
       Store store,
@@ -200,19 +209,101 @@ public final class SessionTransaction implements StoreTransaction {
    * Lifts the limits for a table and its indexes. An empty table is replaced instead of patched, so
    * its rows are written only once. During an upgrade, other tables keep their limits.
    */
-  public void enlarge(TableSpec spec) {
-    if (!spec.attributes().isTransactional() || workspace.overlayOf(spec).isPresent()) {
-      return;
+  @Override
+  public void enlarge(List<TableSpec> specs) {
+    List<Table> tables =
+        specs.stream()
+            .filter(this::isClosable)
+            .map(this::ownerOf)
+            .distinct()
+            .filter(table -> store.isOn(FormatFeature.STAGED_COMMITS) || isReplaceable(table))
+            .toList();
+    // The holders of the tables' locks may be waiting for rows that this statement has locked.
+    if (!workspace.lock(tables, !specs.stream().allMatch(this::canRepeat))) {
+      contended = specs;
+      throw runAgain();
     }
-    Table table = ownerOf(spec);
-    if (store.isOn(FormatFeature.STAGED_COMMITS) || isReplaceable(table)) {
-      store.admit(new NamedLock(LockName.ofTable(table.spec().id()), LockMode.EXCLUSIVE));
+    for (Table table : tables) {
       close(table);
       if (isReplaceable(table)) {
         workspace.clear(table);
         table.specs().forEach(each -> write(each, inner.written(stored(each))));
       }
     }
+  }
+
+  private boolean isClosable(TableSpec table) {
+    return table.attributes().isTransactional() && !isClosed(table);
+  }
+
+  private boolean canRepeat(TableSpec table) {
+    return beforeAttempt != null && inner.canUnlock(table);
+  }
+
+  private static SqlException runAgain() {
+    return SqlState.SERIALIZATION_FAILURE.error(
+        "the statement must run again, because it is large");
+  }
+
+  @Override
+  public void expectWrites(TableSpec table) {
+    isWriting |= !Temporary.has(table);
+  }
+
+  /** Whether a scan counts against the limits, and can close its table instead of passing them. */
+  private boolean mayClose(TableSpec table, Guard guard) {
+    return (guard == Guard.VALIDATE || (isWriting && isValidated() && hidden.isEmpty()))
+        && room(table).isPresent();
+  }
+
+  private Iterator<Row> closing(
+      TableSpec table, Guard guard, Iterator<Row> rows, Supplier<Iterator<Row>> again) {
+    return mayClose(table, guard) ? new ClosingScan(this, table, rows, again) : rows;
+  }
+
+  @Override
+  public OptionalLong room(TableSpec table) {
+    return (isClosable(table) && store.isOn(FormatFeature.STAGED_COMMITS))
+        ? OptionalLong.of(ROWS_BEFORE_LOAD_MAX - inner.size().rows())
+        : OptionalLong.empty();
+  }
+
+  @Override
+  public void renewSnapshot(TableSpec table) {
+    if (hasJustClosed && canRepeat(table)) {
+      throw runAgain();
+    }
+  }
+
+  @Override
+  public boolean isClosed(TableSpec table) {
+    return workspace.overlayOf(table).isPresent();
+  }
+
+  @Override
+  public boolean readsNewest(TableSpec table) {
+    return isClosed(table) && !hasJustClosed;
+  }
+
+  @Override
+  public List<Row> prefetch(TableSpec table, List<Key> keys) {
+    Map<Key, Optional<Document>> rows = new HashMap<>();
+    if (!workspace.hasAllRows(table)) {
+      checkLocal(table, Lists.transform(keys, ScanRange::of));
+      Streams.forEachPair(
+          keys.stream(), inner.get(stored(table), keys, Guard.CLOSED).stream(), rows::put);
+    }
+    prefetched.put(table.id(), rows);
+    return rows.entrySet().stream()
+        .flatMap(row -> row.getValue().map(found -> new Row(row.getKey(), found)).stream())
+        .toList();
+  }
+
+  private List<Optional<Document>> getBelow(TableSpec table, List<Key> keys, Guard guard) {
+    Map<Key, Optional<Document>> known = prefetched.getOrDefault(table.id(), Map.of());
+    return (guard == Guard.LOCK && known.keySet().containsAll(keys))
+        ? keys.stream().map(key -> requireNonNull(known.get(key))).toList()
+        : inner.get(stored(table), keys, below(guard));
   }
 
   private Table ownerOf(TableSpec spec) {
@@ -263,8 +354,8 @@ public final class SessionTransaction implements StoreTransaction {
       validated.add(table.id());
       // Written tables go first, which leaves room for the parents of their rows.
       long rowsMax = hasHeld(table) ? ROWS_BEFORE_LOAD_MAX : TransactionLimits.ROWS_MAX;
-      if (!held.isEmpty() && inner.size().rows() + ranges.size() > rowsMax) {
-        enlarge(table);
+      if ((isWriting || !held.isEmpty()) && inner.size().rows() + ranges.size() > rowsMax) {
+        enlarge(List.of(table));
       }
     }
     return workspace.overlayOf(table);
@@ -282,10 +373,7 @@ public final class SessionTransaction implements StoreTransaction {
   @Override
   public List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard) {
     return route(table, Lists.transform(keys, ScanRange::of), guard)
-        .map(
-            overlay ->
-                overlay.get(
-                    keys, markFor(guard), rest -> inner.get(stored(table), rest, below(guard))))
+        .map(overlay -> overlay.get(keys, markFor(guard), rest -> getBelow(table, rest, guard)))
         .orElseGet(() -> inner.get(stored(table), keys, guard));
   }
 
@@ -341,7 +429,10 @@ public final class SessionTransaction implements StoreTransaction {
       TableSpec table, List<ScanRange> ranges, Guard guard, Function<Guard, Iterator<Row>> stored) {
     return route(table, ranges, guard)
         .map(overlay -> overlay.scan(ranges, markFor(guard), () -> stored.apply(below(guard))))
-        .orElseGet(() -> stored.apply(guard));
+        .orElseGet(
+            () ->
+                closing(
+                    table, guard, stored.apply(guard), () -> scan(table, ranges, guard, stored)));
   }
 
   @Override
@@ -360,7 +451,13 @@ public final class SessionTransaction implements StoreTransaction {
                     order,
                     markFor(guard),
                     () -> inner.scanInOrder(stored(table), ranges, order, below(guard))))
-        .orElseGet(() -> inner.scanInOrder(stored(table), ranges, order, guard));
+        .orElseGet(
+            () ->
+                closing(
+                    table,
+                    guard,
+                    inner.scanInOrder(stored(table), ranges, order, guard),
+                    () -> scanInOrder(table, ranges, order, guard)));
   }
 
   @Override
@@ -376,8 +473,13 @@ public final class SessionTransaction implements StoreTransaction {
   @Override
   public boolean canCompute(TableSpec table) {
     return reach.get().pushesDown()
-        && isOrdinary(table)
+        && !workspace.definitions().isEdited(table)
+        && workspace
+            .overlayOf(table)
+            .map(overlay -> !overlay.isWhole() && overlay.rows().isEmpty() && !isValidated())
+            .orElse(true)
         && stored(table).equals(table)
+        && !(mayClose(table, Guard.NONE) && store.hasCopy(table))
         && inner.canCompute(table);
   }
 
@@ -416,7 +518,7 @@ public final class SessionTransaction implements StoreTransaction {
       close(ownerOf(table));
     } else if (inner.size().bytes() + writes.stream().mapToLong(Write::estimateBytes).sum()
         > BYTES_BEFORE_LOAD_MAX) {
-      enlarge(table);
+      enlarge(List.of(table));
     }
     route(table, Lists.transform(writes, write -> ScanRange.of(write.key())), Guard.LOCK)
         .ifPresentOrElse(
@@ -447,6 +549,8 @@ public final class SessionTransaction implements StoreTransaction {
   @Override
   public void nextStatement() {
     hasJustClosed = false;
+    prefetched.clear();
+    isWriting = false;
     inner.nextStatement();
   }
 
@@ -463,6 +567,12 @@ public final class SessionTransaction implements StoreTransaction {
     }
     workspace.undo(beforeAttempt.workspace());
     checks.restore(beforeAttempt.checks());
+    List<TableSpec> wanted = contended;
+    if (!wanted.isEmpty()) {
+      endAttempts(); // Frees the rows of the statement.
+      enlarge(wanted);
+      beginAttempts();
+    }
     return true;
   }
 
@@ -527,7 +637,7 @@ public final class SessionTransaction implements StoreTransaction {
       inner.commit();
       return;
     } else if (!store.isOn(FormatFeature.STAGED_COMMITS)) {
-      store.tables().all().stream().filter(this::hasHeld).forEach(this::enlarge);
+      enlarge(store.tables().all().stream().filter(this::hasHeld).toList());
     }
     workspace.commit(inner, validated);
   }
@@ -544,6 +654,8 @@ public final class SessionTransaction implements StoreTransaction {
 
   @Override
   public void endAttempts() {
+    beforeAttempt = null;
+    contended = List.of();
     inner.endAttempts();
   }
 

@@ -9,6 +9,7 @@ import dev.isochrone.sql.session.Client;
 import dev.isochrone.sql.session.Formats;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.write.RowProgress;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,11 @@ record Answers(MessageReader in, MessageWriter out) implements Client {
 
   @Override
   public void notice(SqlException notice, boolean isWarning) {
-    out.report('N', isWarning ? "WARNING" : "NOTICE", notice, "");
+    if (RowProgress.ROUTINE.equals(notice.fields().get(SqlException.Field.ROUTINE))) {
+      out.noticeAtOnce(notice);
+    } else {
+      out.report('N', isWarning ? "WARNING" : "NOTICE", notice, "");
+    }
   }
 
   @Override

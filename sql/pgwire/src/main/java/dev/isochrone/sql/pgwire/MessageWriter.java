@@ -86,6 +86,13 @@ final class MessageWriter {
     int8(0).end();
   }
 
+  /** Sends a notice ahead of the collected messages, which can still be rewound. */
+  void noticeAtOnce(SqlException notice) {
+    MessageWriter ahead = new MessageWriter(out);
+    ahead.report('N', "NOTICE", notice, "");
+    ahead.flush();
+  }
+
   private static char code(SqlException.Field field) {
     return switch (field) {
       case DETAIL -> 'D';

@@ -1,0 +1,27 @@
+package dev.isochrone.sql.write;
+
+import dev.isochrone.sql.plan.Memory;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Divides rows into batches that suit one request, and the heap. */
+public final class Batches {
+  private static final int ROWS_MAX = 2_000;
+  private static final int BYTES_MAX = 2 << 20;
+
+  private Batches() {}
+
+  /** Takes the next batch. It is empty at the end. */
+  public static List<@Nullable Object[]> take(Iterator<@Nullable Object[]> rows) {
+    List<@Nullable Object[]> batch = new ArrayList<>();
+    for (long bytes = 0; batch.size() < ROWS_MAX && bytes < BYTES_MAX && rows.hasNext(); ) {
+      @Nullable Object[] row = rows.next();
+      batch.add(row);
+      bytes += Memory.sizeOf(Arrays.asList(row));
+    }
+    return batch;
+  }
+}

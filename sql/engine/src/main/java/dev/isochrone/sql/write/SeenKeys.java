@@ -1,0 +1,42 @@
+package dev.isochrone.sql.write;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.spill.PrivateRows;
+import dev.isochrone.sql.spill.Scratch;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A set of keys that spills. It lasts until its account is cleared. */
+public final class SeenKeys {
+  private final Memory.Account memory;
+  private final Set<Key> first = new HashSet<>();
+  private @Nullable PrivateRows rest;
+
+  public SeenKeys(Memory.Account memory) {
+    this.memory = memory;
+  }
+
+  public boolean contains(Key key) {
+    return first.contains(key) || (rest != null && rest.find(key, Scratch.NEWEST).isPresent());
+  }
+
+  /** Returns whether the key is new. */
+  @CanIgnoreReturnValue
+  public boolean add(Key key) {
+    if (contains(key)) {
+      return false;
+    } else if (rest != null) {
+      rest.write(List.of(Write.delete(key)));
+    } else {
+      first.add(key);
+      memory.add(Memory.sizeOf(key));
+      rest = memory.isFull() ? memory.newSortedRows() : null;
+    }
+    return true;
+  }
+}
