@@ -8,6 +8,7 @@ import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -135,6 +136,19 @@ class SqlSnapshotsTest {
     assertThat(run("scan aged" + then).output()).contains("\"age\":5");
     run("erase aged 1 --yes").requireDone();
     assertThat(run("get aged 1" + then).output()).contains("HISTORY_GONE");
+  }
+
+  @Test
+  @Tag("full")
+  void rewrite_ofATableWithAMovedHome_leavesItsRowsThere() throws Exception {
+    one.run("CREATE TABLE moved (id int PRIMARY KEY, n int)", "INSERT INTO moved VALUES (1, 5)");
+    run("home move moved --from eu-west --to us-east").requireDone();
+
+    one.run("ALTER TABLE moved ALTER n TYPE text USING n + 1");
+
+    ReadAnswer row = client.table("moved").get("1");
+    assertThat(row.header().served().region()).isEqualTo(US);
+    assertThat(row.document().orElseThrow().getString("n")).isEqualTo("6");
   }
 
   private Cluster.Result run(String command) {

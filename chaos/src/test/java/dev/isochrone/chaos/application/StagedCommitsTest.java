@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.server.encryption.WrappingKeys;
 import dev.isochrone.zone.disk.DiskWatermarks;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -204,6 +209,46 @@ class StagedCommitsTest {
       }
     } finally {
       failBack();
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void migration_isWholeOrAbsent_inSnapshotsViewsAndRestores(@TempDir Path dir) throws Exception {
+    String backup = dir.resolve("backup") + " --key " + WrappingKeys.createFile(dir.resolve("key"));
+    String schema = "s" + schemas;
+    eu.run(
+        "CREATE MATERIALIZED VIEW total WITH (refresh = 'continuous') AS SELECT sum(n) FROM version");
+    run("backup run --once --to " + backup).requireDone();
+    var commit = hold(us, MIGRATION, AFTER_DECISION);
+    run("backup run --once --to " + backup).requireDone();
+    run("watch " + loadOf(schema + ".t").open().orElseThrow().hiddenName() + " --until now")
+        .requireRefused("uncommitted");
+    assertThat(run("scan " + schema + ".t -c snapshot --count").output()).contains("100 rows");
+
+    resume.complete(true);
+    assertThat(commit.get()).isEqualTo(DONE);
+    Cluster.eagerly().until(() -> eu.rows("TABLE total").contains("2"));
+    run("backup run --once --to " + backup).requireDone();
+
+    HlcTimestamp published = loadOf(schema + ".copied").loadedAt();
+    String restore =
+        "restore --from %s --table %s.t --table %2$s.version --at ".formatted(backup, schema);
+    eu.run("DROP TABLE t, version, copied CASCADE");
+    run(restore + new HlcTimestamp(published.packed() - 1)).requireDone();
+    assertNotMigrated(eu);
+    eu.run("DROP TABLE t, version");
+    run(restore + published + " --table " + schema + ".copied").requireDone();
+    assertMigrated(eu);
+  }
+
+  private Cluster.Result run(String command) {
+    return cluster.run(EU, command, any -> {});
+  }
+
+  private LoadState loadOf(String table) throws RefusedException {
+    try (IsochroneClient client = cluster.connect(US)) {
+      return client.directory().table(TableName.parse(table)).orElseThrow().load();
     }
   }
 
