@@ -13,8 +13,6 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -111,10 +109,11 @@ final class RunKeys {
     return Bytes.wrap(prefixed);
   }
 
-  /** Passes row entries on at once, and the others, which need sorting, at the end. */
+  /** Passes entries on at once, except those of tuples, which are sorted after the last row. */
   private static final class Entries extends AbstractIterator<KvEntry> {
     private final Iterator<KvChange> changes;
-    private final Queue<KvEntry> later = new PriorityQueue<>((a, b) -> a.key().compareTo(b.key()));
+    private final TupleSort tuples = new TupleSort();
+    private @Nullable Iterator<KvEntry> sortedTuples;
     private @Nullable KvChange next;
 
     Entries(Iterator<KvChange> changes) {
@@ -128,18 +127,23 @@ final class RunKeys {
 
     @Override
     protected @Nullable KvEntry computeNext() {
-      while (next != null) {
-        KvChange change = next;
+      KvChange change = next;
+      if (change != null && change.family() == ColumnFamily.ROWS) {
         advance();
-        if (change.family() == ColumnFamily.ROWS) {
-          return row(change);
-        }
-        later.add(
-            new KvEntry(
-                of(change.family(), change.key()),
-                change instanceof KvChange.Put put ? put.value() : Bytes.EMPTY));
+        return row(change);
       }
-      return later.isEmpty() ? endOfData() : later.remove();
+      if (sortedTuples == null) {
+        sortedTuples = tuples.ascending();
+      }
+      if (sortedTuples.hasNext()) {
+        return sortedTuples.next();
+      } else if (change == null) {
+        return endOfData();
+      }
+      advance();
+      return new KvEntry(
+          of(change.family(), change.key()),
+          change instanceof KvChange.Put put ? put.value() : Bytes.EMPTY);
     }
 
     private KvEntry row(KvChange first) {
@@ -153,9 +157,7 @@ final class RunKeys {
         advance();
       } else {
         Bytes slot = row.bytes().slice(Integer.BYTES, row.bytes().length() - row.tuple().length());
-        later.add(
-            new KvEntry(
-                ofTuple(row.withoutSlot()), first instanceof KvChange.Put ? slot : Bytes.EMPTY));
+        tuples.add(ofTuple(row.withoutSlot()), first instanceof KvChange.Put ? slot : Bytes.EMPTY);
       }
       return new KvEntry(
           of(ColumnFamily.ROWS, row.bytes()),
