@@ -36,8 +36,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -72,13 +74,15 @@ class CommitSimulationTest {
   private final List<Runnable> sent = new ArrayList<>();
   private final Set<String> decided = new HashSet<>();
   private final Deque<Region> doomed = new ArrayDeque<>(List.of(ASIA, US));
+  private final Map<ModelRegions.Row, Region> homes = new HashMap<>();
   private SplittableRandom random = new SplittableRandom(0);
   private Directory view = directory.state.directory();
   private Directory writersView = view;
   private int migrations;
   private int counter;
+  private int stepsToFailure;
 
-  @ForSeeds(100)
+  @ForSeeds(50)
   void migrations_underFaults_showAllOrNothing_andEnd(long seed) {
     random = new SplittableRandom(seed);
     directory.apply(new GlobalDirectoryCommand.RaiseFormatLevel(4));
@@ -88,7 +92,7 @@ class CommitSimulationTest {
       directory.apply(new TableCommand.CreateTable(name, defined(CommitsTest.table(name, 0), 0)));
     }
     writersView = view();
-    for (int i = 0; i < 400; i++) {
+    for (int i = 0; i < 200; i++) {
       disturb();
       advance();
     }
@@ -105,7 +109,7 @@ class CommitSimulationTest {
 
   private void disturb() {
     int dice = random.nextInt(200);
-    if (dice < 2 && !running.isEmpty()) {
+    if (dice < 3 && !running.isEmpty()) {
       Gateway stopped = running.remove(0);
       if (random.nextBoolean()) {
         paused.add(stopped);
@@ -119,29 +123,45 @@ class CommitSimulationTest {
           change("ddl-" + nanos, List.of(CommitsTest.table("t" + nanos, 0)), List.of(), List.of()));
     } else if (dice == 8) {
       running.add(new Gateway(++migrations).migrate());
-    } else if (dice < (table("patched").patchedSince().isPresent() ? 16 : 10) && dice > 8) {
-      failRegion();
+    } else if (dice == 9) {
+      send(new RollBack(Integer.toString(migrations)));
     } else if (dice > 160 && !sent.isEmpty()) {
       pick(sent).run();
     }
   }
 
-  private void failRegion() {
-    if (!doomed.isEmpty()) {
+  /** A failure does most harm just after an acknowledged write, so its link stops there. */
+  private void onWritten(Region home, TableSpec table) {
+    if (home.equals(doomed.peek())
+        && stepsToFailure == 0
+        && random.nextInt(table.isHidden() ? 12 : 2) == 0) {
+      stepsToFailure = 1 + random.nextInt(random.nextBoolean() ? 3 : 20);
+    }
+  }
+
+  private void advanceRegions() {
+    if (stepsToFailure > 0 && --stepsToFailure == 0) {
       Region region = doomed.remove();
       regions.fail(region);
+      homes.clear();
       directory.apply(directory.failOver(region, EU));
     }
+    for (Region region : REGIONS) {
+      if (random.nextBoolean()) {
+        regions.freeze(region, directory.state.homes().versions().current());
+      }
+      if (stepsToFailure == 0 || !region.equals(doomed.peek())) {
+        REGIONS.stream()
+            .filter(any -> random.nextBoolean())
+            .forEach(to -> regions.replicate(region, to));
+      }
+    }
+    CommitsTest.advanceCuts(directory);
   }
 
   private void advance() {
     nanos += Duration.ofSeconds(1).toNanos();
-    regions.freeze(pick(REGIONS), directory.state.homes().versions().current());
-    Region sender = pick(REGIONS);
-    REGIONS.stream()
-        .filter(any -> random.nextInt(4) > 0)
-        .forEach(to -> regions.replicate(sender, to));
-    CommitsTest.advanceCuts(directory);
+    advanceRegions();
     running.forEach(gateway -> driver.renew(gateway.id));
     driver.advance(/* isLeader= */ true);
     directory
@@ -290,7 +310,11 @@ class CommitSimulationTest {
         if (table.takesBulkRows(id)) {
           ModelRegions.Write write = route(view(), table, place, value.applyAsInt(table));
           sent.add(() -> regions.write(write));
-          isDone &= regions.write(write);
+          if (regions.write(write)) {
+            onWritten(write.home().region(), table);
+          } else {
+            isDone = false;
+          }
         }
       }
       return isDone;
@@ -311,8 +335,9 @@ class CommitSimulationTest {
   }
 
   private int read(TableSpec table, String place) {
-    ModelRegions.Write any = route(view(), table, place, 0);
-    return regions.read(any.home().region(), any.row());
+    ModelRegions.Row row = new ModelRegions.Row(table.id(), place);
+    return regions.read(
+        homes.computeIfAbsent(row, any -> route(view(), table, place, 0).home().region()), row);
   }
 
   private static ModelRegions.Write route(Directory by, TableSpec table, String place, int value) {

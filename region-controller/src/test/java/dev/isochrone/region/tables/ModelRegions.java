@@ -39,7 +39,10 @@ final class ModelRegions implements FreezeSurvey {
   }
 
   void freeze(Region region, int homeVersion) {
-    log(region, replica -> replica.freezes.put(region, homeVersion));
+    if (live.containsKey(region)
+        && live.get(region).freezes.getOrDefault(region, 0) < homeVersion) {
+      log(region, replica -> replica.freezes.put(region, homeVersion));
+    }
   }
 
   /** Whether the home acknowledges the write. */
