@@ -1,5 +1,6 @@
 package dev.isochrone.region.tables;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -207,7 +208,16 @@ record TableChanges(GlobalDirectoryState state) {
 
   /** A caller may still have the id that the table had before a load. */
   Optional<TableSpec> find(TableName name, int id) {
-    return Optional.ofNullable(state.tables().get(name)).filter(table -> table.hasHadId(id));
+    return Optional.ofNullable(state.tables().get(name))
+        .filter(table -> table.hasHadId(id) && !belongsToAnother(id, table));
+  }
+
+  /** A first id can be reserved before a former table of the same name got its id. */
+  private boolean belongsToAnother(int id, TableSpec table) {
+    TableSpec other = state.sqlTables().byId().get(id);
+    return FormatFeature.STAGED_COMMITS.isOn(state.formatLevel())
+        && other != null
+        && other.firstId() != table.firstId();
   }
 
   private CommandResult<GlobalDirectoryState> noSuchTable(TableName name, int id) {

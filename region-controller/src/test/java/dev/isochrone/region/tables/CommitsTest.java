@@ -160,6 +160,17 @@ class CommitsTest {
   }
 
   @Test
+  void lateChange_ofAFormerNamesake_missesATableWithAnEarlierFirstId() {
+    TableSpec old = directory.table("b");
+    directory.apply(change("again", List.of(table("b", 1)), List.of(), old.id()));
+
+    directory.assertRefused(
+        new TableCommand.SetAttributes(old.name(), old.id(), old.attributes()),
+        RefusalCode.NO_SUCH_TABLE,
+        "with id");
+  }
+
+  @Test
   void close_takesAllTablesOrNone_andNoLateOrForeignCommandOpensThem() {
     TableSpec a = directory.table("a");
     close(a.id());
