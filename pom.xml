@@ -52,7 +52,7 @@
 
     <!-- What every JVM that runs Isochrone needs; the launcher, surefire and the manifest say the same (docs/adr/0004). -->
     <isochrone.jvm.flags>--add-opens=java.base/sun.nio.ch=ALL-UNNAMED --enable-native-access=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</isochrone.jvm.flags>
-    <tests.jvm.flags>${isochrone.jvm.flags} -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xmn256m -Xmx3g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm.flags>
+    <tests.jvm.flags>${isochrone.jvm.flags} -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -XX:MetaspaceSize=256m -Xmn256m -Xms1g -Xmx3g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm.flags>
 
     <!-- Modules that have benchmarks say false; jmh is a regular expression over their names. -->
     <isochrone.jmh.skip>true</isochrone.jmh.skip>
