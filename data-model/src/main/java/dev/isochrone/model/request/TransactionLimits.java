@@ -26,16 +26,16 @@ public final class TransactionLimits {
   /** The writes that a transaction has replaced, but keeps for its open savepoints and cursors. */
   public static final int REPLACED_WRITES_MAX = 4 * ROWS_MAX;
 
-  /**
-   * SQL turns a transaction that fills empty tables into a load before it reaches {@link
-   * #ROWS_MAX}.
-   */
-  public static final int ROWS_BEFORE_LOAD_MAX = 120_000;
+  /** SQL closes a written table before the transaction reaches {@link #ROWS_MAX}. */
+  public static final int ROWS_BEFORE_CLOSING_MAX = 120_000;
 
   /** The same for {@link #BYTES_MAX}. */
-  public static final long BYTES_BEFORE_LOAD_MAX = 28L << 20;
+  public static final long BYTES_BEFORE_CLOSING_MAX = 28L << 20;
 
-  /** A larger TRUNCATE is a load. A deleted row counts twice, because it is also validated. */
+  /**
+   * A larger TRUNCATE replaces its tables. A deleted row counts twice, because it is also
+   * validated.
+   */
   public static final int TRUNCATED_ROWS_MAX = 50_000;
 
   private TransactionLimits() {}

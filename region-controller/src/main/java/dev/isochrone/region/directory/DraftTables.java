@@ -31,8 +31,9 @@ public final class DraftTables extends ForwardingSortedMap<TableName, TableSpec>
 
   @Override
   @CanIgnoreReturnValue
-  public @Nullable TableSpec put(TableName name, TableSpec table) {
-    TableSpec old = tables.get(name);
+  public @Nullable TableSpec put(@Nullable TableName name, @Nullable TableSpec table) {
+    Objects.requireNonNull(table);
+    TableSpec old = tables.get(Objects.requireNonNull(name));
     tables = table.equals(old) ? tables : tables.with(name, table);
     return old;
   }

@@ -151,7 +151,7 @@ public record HomeScopes(GlobalDirectoryState state) {
   private List<TableSpec> tablesWithMovedHomes() {
     Map<Integer, TableSpec> byId = state.sqlTables().byId();
     return Stream.concat(
-            state.homes().byTable().keySet().stream().map(state.tables()::get),
+            state.homes().byTable().keySet().stream().map(name -> state.tables().get(name)),
             state.departures().byRegion().values().stream()
                 .flatMap(departure -> departure.heirs().keySet().stream())
                 .map(byId::get))

@@ -124,7 +124,7 @@ public record MovedHomes(
 
   /** Gives the scopes of tables their new names, all at once. */
   public MovedHomes renaming(Map<TableName, TableName> names) {
-    return names.keySet().stream().noneMatch(byTable::containsKey)
+    return Collections.disjoint(byTable.keySet(), names.keySet())
         ? this
         : of(
             versions,

@@ -1,7 +1,7 @@
 package dev.isochrone.sql.write;
 
-import static dev.isochrone.model.request.TransactionLimits.BYTES_BEFORE_LOAD_MAX;
-import static dev.isochrone.model.request.TransactionLimits.ROWS_BEFORE_LOAD_MAX;
+import static dev.isochrone.model.request.TransactionLimits.BYTES_BEFORE_CLOSING_MAX;
+import static dev.isochrone.model.request.TransactionLimits.ROWS_BEFORE_CLOSING_MAX;
 import static dev.isochrone.model.request.TransactionLimits.TRUNCATED_ROWS_MAX;
 import static java.util.Objects.requireNonNull;
 
@@ -264,7 +264,7 @@ public final class SessionTransaction implements StoreTransaction {
   @Override
   public OptionalLong room(TableSpec table) {
     return (isClosable(table) && store.isOn(FormatFeature.STAGED_COMMITS))
-        ? OptionalLong.of(ROWS_BEFORE_LOAD_MAX - inner.size().rows())
+        ? OptionalLong.of(ROWS_BEFORE_CLOSING_MAX - inner.size().rows())
         : OptionalLong.empty();
   }
 
@@ -353,7 +353,7 @@ public final class SessionTransaction implements StoreTransaction {
     if ((guard != Guard.NONE || isValidated()) && table.attributes().isTransactional()) {
       validated.add(table.id());
       // Written tables go first, which leaves room for the parents of their rows.
-      long rowsMax = hasHeld(table) ? ROWS_BEFORE_LOAD_MAX : TransactionLimits.ROWS_MAX;
+      long rowsMax = hasHeld(table) ? ROWS_BEFORE_CLOSING_MAX : TransactionLimits.ROWS_MAX;
       if ((isWriting || !held.isEmpty()) && inner.size().rows() + ranges.size() > rowsMax) {
         enlarge(List.of(table));
       }
@@ -517,7 +517,7 @@ public final class SessionTransaction implements StoreTransaction {
     if (workspace.definitions().isEdited(table) && workspace.overlayOf(table).isEmpty()) {
       close(ownerOf(table));
     } else if (inner.size().bytes() + writes.stream().mapToLong(Write::estimateBytes).sum()
-        > BYTES_BEFORE_LOAD_MAX) {
+        > BYTES_BEFORE_CLOSING_MAX) {
       enlarge(List.of(table));
     }
     route(table, Lists.transform(writes, write -> ScanRange.of(write.key())), Guard.LOCK)

@@ -5,7 +5,6 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.server.encryption.DataKey;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -33,13 +32,14 @@ record BlockEnvelope(long run, Optional<DataKey> key) {
     int flag = Byte.toUnsignedInt(block.get(0));
     int end = block.limit() - Integer.BYTES;
     byte[] place = place(offset, flag);
-    ByteBuffer content = ByteBuffer.wrap(block.array(), 1, end - 1);
+    ByteBuffer content = block.duplicate().position(1).limit(end);
     if (block.getInt(end) != checksum(place, content)) {
       throw new FormatException(FormatException.Problem.CHECKSUM, "block");
     }
     if (key.isPresent()) {
-      content =
-          ByteBuffer.wrap(key.get().decrypt(Arrays.copyOfRange(block.array(), 1, end), place, 0));
+      byte[] encrypted = new byte[content.remaining()];
+      content.get(encrypted);
+      content = ByteBuffer.wrap(key.get().decrypt(encrypted, place, 0));
     }
     return flag == 0 ? content : BlockCompression.decompress(content);
   }
