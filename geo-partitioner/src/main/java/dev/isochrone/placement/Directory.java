@@ -87,6 +87,9 @@ public record Directory(
 
   public Directory {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
+    if (!(tables instanceof SharedMap)) { // Servers key those by name, and change them often.
+      tables.forEach((name, table) -> checkListedUnderOwnName(name, table.name()));
+    }
     tables = SharedMap.copyOf(tables);
     domains = Collections.unmodifiableSortedMap(new TreeMap<>(domains));
     departures = List.copyOf(departures);
@@ -95,7 +98,6 @@ public record Directory(
       throw new IllegalArgumentException("directory version " + version);
     }
     regions.forEach((name, entry) -> checkListedUnderOwnName(name, entry.region()));
-    tables.forEach((name, table) -> checkListedUnderOwnName(name, table.name()));
     domains.forEach((name, domain) -> checkListedUnderOwnName(name, domain.name()));
 
     if (lastTableId < greatestId(tables)) {
@@ -390,11 +392,7 @@ public record Directory(
 
   /** Finds a table by id. */
   public Optional<TableSpec> table(int id) {
-    return find(id, tables);
-  }
-
-  private static Optional<TableSpec> find(int id, SortedMap<TableName, TableSpec> tables) {
-    return Optional.ofNullable(new SqlTables(tables.values()).byId().get(id));
+    return Optional.ofNullable(sqlTables().byId().get(id));
   }
 
   /** Finds a table by the id that it had before its first load. */
@@ -503,7 +501,7 @@ public record Directory(
 
   private static TableSpec findHomedTable(int id, SortedMap<TableName, TableSpec> tables) {
     String problem = "homes of table %s were moved, but it does not exist or has no home regions";
-    return find(id, tables)
+    return Optional.ofNullable(new SqlTables(tables.values()).byId().get(id))
         .filter(table -> table.placement().locality().isHomed())
         .orElseThrow(() -> new IllegalArgumentException(problem.formatted(id)));
   }

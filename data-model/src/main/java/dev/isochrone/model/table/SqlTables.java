@@ -9,6 +9,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -73,6 +74,11 @@ public record SqlTables(Collection<TableSpec> all) {
   /** The tables without dropped ones and the hidden tables of loads. */
   public Stream<TableSpec> inUse() {
     return all.stream().filter(SqlTables::isInUse);
+  }
+
+  /** Those of them that have these ids, in ascending order. */
+  public List<TableSpec> inUse(Collection<Integer> ids) {
+    return ids.stream().sorted().map(inUseById()::get).filter(Objects::nonNull).toList();
   }
 
   public SharedMap<Integer, TableSpec> inUseById() {

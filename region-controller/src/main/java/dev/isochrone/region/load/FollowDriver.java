@@ -3,10 +3,13 @@ package dev.isochrone.region.load;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.SharedMap;
+import dev.isochrone.model.Summary;
 import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
@@ -37,6 +40,9 @@ public final class FollowDriver {
   // Nodes remember ten seconds, so a round can be repeated.
   private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
   private static final Duration INTERVAL_MAX = Duration.ofSeconds(3);
+
+  private static final Summary<TableSpec, SharedMap<Integer, TableSpec>> OBSERVED =
+      SqlTables.select(table -> table.placement().followUsers().isObserved());
   private static final int ROUNDS_PER_PERIOD = 8;
 
   /** A moved home stays in the directory for good, so some room is left for operators. */
@@ -99,9 +105,8 @@ public final class FollowDriver {
 
   /** Empty if no table follows its users. */
   private static Optional<Duration> findInterval(GlobalDirectoryState state) {
-    return state.tables().values().stream()
+    return OBSERVED.of(state.tables().values()).values().stream()
         .map(table -> table.placement().followUsers())
-        .filter(settings -> settings.isObserved())
         .map(settings -> settings.period().dividedBy(ROUNDS_PER_PERIOD))
         .min(Duration::compareTo)
         .map(wish -> wish.compareTo(INTERVAL_MIN) < 0 ? INTERVAL_MIN : wish)

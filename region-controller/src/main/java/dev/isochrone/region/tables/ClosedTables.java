@@ -10,6 +10,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.LoadState.Open;
 import dev.isochrone.model.table.LoadState.Role;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.GlobalDirectoryState;
@@ -37,11 +38,12 @@ record ClosedTables(GlobalDirectoryState state) {
 
   /** The parts of a staged commit. A table and its hidden table are one part. */
   static List<Open> parts(Map<TableName, TableSpec> tables, String commit) {
-    return tables.values().stream()
-        .filter(table -> belongsTo(commit, table))
-        .map(table -> table.load().open().orElseThrow())
-        .distinct()
-        .toList();
+    return new SqlTables(tables.values())
+        .inLoads().stream()
+            .filter(table -> belongsTo(commit, table))
+            .map(table -> table.load().open().orElseThrow())
+            .distinct()
+            .toList();
   }
 
   /** The names of the one or two tables of a part. */

@@ -203,8 +203,7 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
     GlobalDirectoryState unused = plan.publication().applyTo(plan.state(), change.at());
     Set<Integer> ids = new HashSet<>(change.dropped());
     change.changed().forEach(table -> ids.add(table.id()));
-    List<TableSpec> affected =
-        state.sqlTables().inUse().filter(table -> ids.contains(table.id())).toList();
+    List<TableSpec> affected = state.sqlTables().inUse(ids);
     if (affected.size() < ids.size()) { // A kept table can be purged at any time.
       throw Refusal.of(
               RefusalCode.NOT_SUPPORTED,

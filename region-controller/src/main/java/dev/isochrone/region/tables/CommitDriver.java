@@ -89,7 +89,8 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
       GlobalDirectoryState state, String id, Set<Integer> others) {
     OpenCommit commit = state.commits().find(id).orElseThrow();
     List<TableSpec> tables =
-        state.tables().values().stream()
+        Stream.concat(
+                state.sqlTables().inLoads().stream(), state.sqlTables().inUse(others).stream())
             .filter(
                 table ->
                     others.contains(table.id())

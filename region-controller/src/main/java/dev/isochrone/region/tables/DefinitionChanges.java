@@ -1,6 +1,7 @@
 package dev.isochrone.region.tables;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Delta;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -9,6 +10,7 @@ import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.CommandResult;
@@ -103,7 +105,11 @@ final class DefinitionChanges {
         next -> {
           byOldName.keySet().forEach(next.tables::remove);
           if (!names.isEmpty()) {
-            next.tables.replaceAll((name, table) -> relink(table, names));
+            SqlTables others = new SqlTables(next.tables.values());
+            Stream.concat(
+                    others.inLoads().stream(),
+                    names.keySet().stream().flatMap(name -> others.linkedTo(name).stream()))
+                .forEach(table -> next.tables.put(table.name(), relink(table, names)));
             next.homes = next.homes.renaming(names);
           }
           Map<TableName, TableName> vacated = withoutReused(names);
@@ -195,11 +201,13 @@ final class DefinitionChanges {
 
   /** Refuses links that lead nowhere, and new ones to rows that vanish without a transaction. */
   private void checkLinks(GlobalDirectoryState next) throws RefusedException {
-    for (TableSpec table : next.sqlTables().inUse().toList()) {
+    Delta<TableSpec> delta = Delta.between(inUse.values(), next.sqlTables().inUseById().values());
+    List<TableSpec> concerned = new ArrayList<>(delta.added());
+    delta.removed().forEach(table -> concerned.addAll(next.sqlTables().linkedTo(table.name())));
+    for (TableSpec table : concerned) {
       Links links = table.attributes().links();
       boolean isTouched = !table.equals(state.tables().get(table.name()));
-      for (TableName name :
-          Stream.concat(links.owner().stream(), links.parents().stream()).toList()) {
+      for (TableName name : links.targets()) {
         TableSpec other = next.tables().get(name);
         if (other == null && (isTouched || state.tables().containsKey(name))) {
           throw invalid(table.name() + " needs the table " + name);

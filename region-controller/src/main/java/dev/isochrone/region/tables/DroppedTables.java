@@ -268,7 +268,8 @@ public record DroppedTables(GlobalDirectoryState state) {
             Comparator.comparing(
                     (TableSpec table) ->
                         !keepsAll() || drops.getOrDefault(formerName(table), 0L) <= NAMESAKES_MAX)
-                .thenComparing(DroppedTables::timeOf))
+                .thenComparing(DroppedTables::timeOf)
+                .thenComparing(TableSpec::name))
         .map(chosen -> without(chosen::equals));
   }
 
@@ -293,6 +294,6 @@ public record DroppedTables(GlobalDirectoryState state) {
   }
 
   Stream<TableSpec> all() {
-    return state.tables().values().stream().filter(table -> table.dropped().isPresent());
+    return state.sqlTables().kept().stream();
   }
 }

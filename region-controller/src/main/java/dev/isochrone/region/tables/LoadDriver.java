@@ -23,8 +23,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -125,15 +127,23 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
   /** The same for tables that a {@link DefinitionCommand} has changed. */
   public CompletableFuture<Outcome<HlcTimestamp>> checkFence(
       ClusterId cluster, List<Integer> tableIds, int homeVersion) {
-    return controlPlane.withConfirmed(
-        cluster,
+    Function<GlobalDirectoryState, CompletableFuture<Outcome<HlcTimestamp>>> check =
         state ->
             new Fences(survey, state)
                 .checkObeyed(
-                    state.tables().values().stream()
-                        .filter(table -> tableIds.contains(table.id()))
+                    tableIds.stream()
+                        .map(state.sqlTables().byId()::get)
+                        .filter(Objects::nonNull)
                         .toList(),
-                    homeVersion));
+                    homeVersion);
+    GlobalDirectoryState known = controlPlane.global();
+    // Regions that a later directory adds begin with the change, so this one need not be the
+    // newest.
+    return (controlPlane.isGlobalLeader()
+            && known.homes().versions().current() >= homeVersion
+            && controlPlane.checkCluster(cluster).isEmpty())
+        ? check.apply(known)
+        : controlPlane.withConfirmed(cluster, check);
   }
 
   /** A new leader gives each load a whole minute. */
@@ -150,7 +160,7 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
   @Override
   protected void attemptAll(GlobalDirectoryState state) {
     List<Open> all =
-        state.tables().values().stream()
+        state.sqlTables().inLoads().stream()
             .filter(table -> table.isHidden() && !ClosedTables.isStaged(table))
             .flatMap(table -> table.load().open().stream())
             .toList();
@@ -171,7 +181,7 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
   private List<Stall> findLasting() {
     long now = ticker.nanos();
     List<Stall> lasting = new ArrayList<>();
-    for (TableSpec table : controlPlane.global().tables().values()) {
+    for (TableSpec table : controlPlane.global().sqlTables().inLoads()) {
       table
           .load()
           .open()

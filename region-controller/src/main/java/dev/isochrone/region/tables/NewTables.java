@@ -3,6 +3,7 @@ package dev.isochrone.region.tables;
 import static dev.isochrone.region.tables.DefinitionChanges.invalid;
 import static dev.isochrone.region.tables.DefinitionChanges.require;
 
+import dev.isochrone.model.Summary;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 
 /** Adds tables to the directory, and purges kept ones if they need the room. Pure functions. */
 record NewTables(GlobalDirectoryState state) {
+  private static final Summary<TableSpec, Long> NAMES = Summary.sum(NewTables::countNames);
 
   /** A table with this definition, in its first version. */
   static TableSpec first(int id, TableSpec definition) {
@@ -115,7 +117,7 @@ record NewTables(GlobalDirectoryState state) {
   }
 
   static int countNames(Collection<TableSpec> tables) {
-    return tables.stream().mapToInt(NewTables::countNames).sum();
+    return NAMES.of(tables).intValue();
   }
 
   private static int countNames(TableSpec table) {

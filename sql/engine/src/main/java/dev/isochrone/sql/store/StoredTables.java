@@ -17,6 +17,10 @@ public record StoredTables(long version, List<TableSpec> all) {
     return new SqlTables(all).byId();
   }
 
+  public List<TableSpec> withIds(Collection<Integer> ids) {
+    return new SqlTables(all).inUse(ids);
+  }
+
   /** Other tables, which share the unchanged ones with these. */
   public StoredTables with(
       long otherVersion, Collection<TableSpec> puts, Collection<Integer> droppedIds) {
@@ -25,7 +29,7 @@ public record StoredTables(long version, List<TableSpec> all) {
       tables = tables.without(id);
     }
     for (TableSpec table : puts) {
-      tables = tables.with(table.id(), table);
+      tables = table.equals(tables.get(table.id())) ? tables : tables.with(table.id(), table);
     }
     return new StoredTables(otherVersion, tables.values());
   }

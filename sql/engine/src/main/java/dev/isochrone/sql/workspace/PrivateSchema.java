@@ -2,7 +2,10 @@ package dev.isochrone.sql.workspace;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import dev.isochrone.model.Delta;
 import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.schema.Dependency;
@@ -42,32 +45,35 @@ public final class PrivateSchema {
   private final Schema schema;
 
   PrivateSchema(Schema basis) {
-    this(basis, Map.of(), Map.of(), basis);
+    this(basis, Map.of(), Map.of(), basis, basis);
   }
 
+  /** {@code start} is the basis, or has some of the edits already. */
   private PrivateSchema(
-      Schema basis, Map<Integer, TableSpec> before, Map<Integer, TableSpec> after, Schema similar) {
+      Schema basis,
+      Map<Integer, TableSpec> before,
+      Map<Integer, TableSpec> after,
+      Schema similar,
+      Schema start) {
     this.basis = basis;
     this.before = before;
     this.after = after;
-    this.schema = hasEdits() ? similar.with(new StoredTables(-1, merge())) : basis;
+    this.schema = hasEdits() ? similar.with(merge(start.stored())) : basis;
   }
 
-  private List<TableSpec> merge() {
+  private StoredTables merge(StoredTables start) {
     Map<TableName, TableName> renames =
         renames(after.values(), table -> Optional.ofNullable(before.get(table.id())));
-    List<TableSpec> all = new ArrayList<>();
-    for (TableSpec table : basis.stored().all()) {
-      if (!before.containsKey(table.id())) {
-        TableSpec linked = relink(table, renames);
-        if (!linked.equals(table)) {
+    List<TableSpec> edited = new ArrayList<>(after.values());
+    for (TableName renamed : renames.keySet()) {
+      for (TableSpec table : new SqlTables(basis.stored().all()).linkedTo(renamed)) {
+        if (!before.containsKey(table.id())) {
           storedLinks.put(table.id(), table.attributes().links());
+          edited.add(relink(table, renames));
         }
-        all.add(linked);
       }
     }
-    all.addAll(after.values());
-    return all;
+    return start.with(-1, edited, Sets.difference(before.keySet(), after.keySet()));
   }
 
   public Schema schema() {
@@ -121,7 +127,8 @@ public final class PrivateSchema {
     for (TableSpec table : Iterables.concat(change.changed(), change.created())) {
       nextAfter.put(table.id(), table.with(table.load().with(Optional.empty())));
     }
-    return new PrivateSchema(basis, nextBefore, nextAfter, schema);
+    boolean keepsLinks = renames.isEmpty() && change.dropped().isEmpty();
+    return new PrivateSchema(basis, nextBefore, nextAfter, schema, keepsLinks ? schema : basis);
   }
 
   private static Map<TableName, TableName> renames(
@@ -149,14 +156,16 @@ public final class PrivateSchema {
       return Optional.of(new PrivateSchema(newest));
     }
     List<TableSpec> theirs =
-        newest.stored().all().stream().filter(table -> !has(basis, table)).toList();
+        Delta.between(basis.stored().all(), newest.stored().all()).added().stream()
+            .filter(table -> !has(basis, table))
+            .toList();
     Set<TableName> ownNames =
         after.values().stream().map(TableSpec::name).collect(Collectors.toSet());
     if (!before.values().stream().allMatch(table -> has(newest, table))
         || theirs.stream().anyMatch(table -> ownNames.contains(table.name()))) {
       return Optional.empty();
     }
-    return Optional.of(new PrivateSchema(newest, before, after, schema))
+    return Optional.of(new PrivateSchema(newest, before, after, schema, newest))
         .filter(both -> both.keeps(schema, after.values()) && both.keeps(newest, theirs));
   }
 

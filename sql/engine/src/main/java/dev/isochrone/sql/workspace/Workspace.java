@@ -307,8 +307,7 @@ public final class Workspace {
     }
     PrivateSchema last = requireRebased();
     List<Upload> uploads =
-        last.schema().stored().all().stream()
-            .filter(table -> used.contains(table.id()) || overlays.containsKey(table.id()))
+        last.schema().stored().withIds(Sets.union(used, overlays.keySet())).stream()
             .filter(table -> !Temporary.has(table))
             .map(table -> uploadOf(table, () -> transaction.written(last.stored(table))))
             .filter(
@@ -343,11 +342,7 @@ public final class Workspace {
   /** The loads of an earlier format level can only close what they replace. */
   private void closeRest(Set<Integer> used) {
     if (store.isOn(FormatFeature.STAGED_COMMITS)) {
-      staged()
-          .close(
-              store.tables().all().stream()
-                  .filter(table -> used.contains(table.id()) && !closed.containsKey(table.id()))
-                  .toList());
+      staged().close(store.tables().withIds(Sets.difference(used, closed.keySet())));
     }
   }
 

@@ -88,9 +88,7 @@ final class NodeStore implements Store {
 
   @Override
   public List<TableSpec> keptTables() {
-    return context.directory().tables().values().stream()
-        .filter(table -> table.dropped().isPresent())
-        .toList();
+    return context.directory().sqlTables().kept();
   }
 
   @Override

@@ -48,7 +48,7 @@ public record RoutingRules(
       Refusal.later(
           RefusalCode.NOT_READY,
           "the table is new, and its partition does not know it yet",
-          Duration.ofMillis(100));
+          Duration.ofMillis(10));
 
   /** The rules of a partition whose log has begun. */
   public static RoutingRules of(PartitionMetadata metadata) {

@@ -61,10 +61,9 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
   /** Waits until the nodes know a change, and for the fence of the tables that were not closed. */
   void awaitObeyed(
       TableChange change, ChangeTablesAnswer answer, Set<Integer> closed, Waiter waiter) {
-    Optional<Refusal> behind =
-        waiter.uncancellable().await(spread.awaitEverywhere(answer.getGlobalVersion()));
-    Optional<Refusal> unfenced =
-        behind.or(() -> awaitFence(change, closed, answer.getHomeVersion(), waiter));
+    CompletableFuture<Optional<Refusal>> known = spread.awaitEverywhere(answer.getGlobalVersion());
+    Optional<Refusal> open = awaitFence(change, closed, answer.getHomeVersion(), waiter);
+    Optional<Refusal> unfenced = waiter.uncancellable().await(known).or(() -> open);
     if (unfenced.isPresent()) {
       throw SqlErrors.of(
           Refusal.of(

@@ -27,7 +27,6 @@ import dev.isochrone.zone.sql.SqlErrors;
 import dev.isochrone.zone.sql.Waiter;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -134,9 +133,8 @@ final class GrpcCommit implements DirectoryChanges.Commit {
     tables.forEach(each -> roles.add(each.role()));
     old.forEach(table -> closed.put(table.id(), table.visibleName()));
     List<TableSpec> hidden =
-        calls.node().directory().get().tables().values().stream()
+        calls.node().directory().get().sqlTables().inLoads().stream()
             .filter(table -> table.takesBulkRows(id))
-            .sorted(Comparator.comparingInt(TableSpec::id))
             .toList();
     if (hidden.size() < tables.size()) {
       throw SqlErrors.of(ROLLED_BACK);

@@ -371,7 +371,7 @@ public final class HistoryLog {
   public void expire(IntFunction<HlcTimestamp> windowEnds) {
     synchronized (this) {
       gap.filter(any -> !keepsAnyHistory()).ifPresent(this::abandonGap);
-      for (int id : tableIds()) {
+      for (int id : gap.isPresent() ? tableIds() : idsWithEntries()) {
         long windowMillis = config.windows().apply(id).toMillis();
         HlcTimestamp begin =
             HlcTimestamp.of(Math.max(0, windowEnds.apply(id).millis() - windowMillis), 0);
@@ -509,6 +509,13 @@ public final class HistoryLog {
 
   private synchronized Table table(int id) {
     return tables.computeIfAbsent(id, any -> new Table());
+  }
+
+  private synchronized List<Integer> idsWithEntries() {
+    return List.copyOf(
+        Maps.filterValues(
+                tables, table -> !table.buffer.isEmpty() || !table.series.segments().isEmpty())
+            .keySet());
   }
 
   private synchronized List<Integer> tableIds() {
