@@ -42,9 +42,15 @@ class SqlDatabasesTest {
   @BeforeAll
   void start(@TempDir Path temporary) throws Exception {
     dir = temporary;
-    cluster = new SecuredCluster(dir.resolve("cluster"), security -> security);
+    cluster = startCluster("first");
+    root = cluster.connectSql(EU, "root", PASSWORD);
+    root.run(OBJECTS);
+  }
+
+  private SecuredCluster startCluster(String name) throws Exception {
+    SecuredCluster started = new SecuredCluster(dir.resolve(name), security -> security);
     String password = " --password-file " + Files.writeString(dir.resolve("password"), PASSWORD);
-    cluster.administer(
+    started.administer(
         "user create root" + password,
         "user create ci" + password,
         "grant admin to root",
@@ -52,8 +58,7 @@ class SqlDatabasesTest {
         "grant schema on test_*.* to ci",
         "grant writer on test_*.* to ci",
         "auth enable");
-    root = cluster.connectSql(EU, "root", PASSWORD);
-    root.run(OBJECTS);
+    return started;
   }
 
   @AfterAll
@@ -139,9 +144,23 @@ class SqlDatabasesTest {
             .containsExactly("1 small", "2 small", "3 small");
       }
     }
+
+    try (SecuredCluster other = startCluster("second")) {
+      other.administer("restore --from " + place);
+      try (Sql shop = connect(other, EU, "root", "shop")) {
+        assertThat(shop.rows("TABLE v ORDER BY id")).containsExactly("1 small", "2 small");
+        assertThat(shop.rows("SELECT pg_get_serial_sequence('s.t', 'n')"))
+            .containsExactly("s.t_n_seq");
+      }
+    }
   }
 
   private Sql connect(Region region, String user, String database) throws SQLException {
+    return connect(cluster, region, user, database);
+  }
+
+  private static Sql connect(SecuredCluster cluster, Region region, String user, String database)
+      throws SQLException {
     return Sql.connect(
         cluster.servers().sqlAddress(cluster.node(region).id()),
         "sslmode=require&user=%s&password=%s&dbname=%s".formatted(user, PASSWORD, database));

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
+import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.write.TestSession;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,30 @@ class UndropFromHistoryTest {
         INSERT INTO orders VALUES (1), (2)
         """);
     moment = store.now();
+  }
+
+  @Test
+  void rowsAndColumn_inAnotherDatabase_useItsNames() {
+    session.run("CREATE DATABASE shop");
+    TestSession shop = new TestSession(store, engine, Map.of("database", "shop"));
+    shop.run(
+        "CREATE TYPE e AS ENUM ('a', 'b'); CREATE TABLE t (id serial, e e DEFAULT 'a' CHECK (e > 'a')); INSERT INTO t (e) VALUES ('b')");
+    var options =
+        new RowUndrop.Options(store.now(), /* isCascade= */ true, /* skipsConflicts= */ false);
+    Backfill inShop =
+        new Backfill(
+            engine.library(),
+            store,
+            transaction ->
+                engine.context(
+                    store, transaction, StoreLocks.IGNORED, TableName.parse("shop__public.t")));
+
+    shop.run("DELETE FROM t");
+    var unused = RowUndrop.run(inShop, idOf("t"), options);
+    shop.run("ALTER TABLE t DROP e");
+    unused = ColumnUndrop.run(inShop, idOf("t"), "e");
+
+    assertThat(shop.run("TABLE t")).containsExactly("1|b");
   }
 
   @Test

@@ -27,7 +27,7 @@ class SampleDatabasesTest {
 
   @Test
   void chinook_loaded_answersAsPostgres() throws Exception {
-    // A cluster is one database, so the script's first lines, which create its own, are left out.
+    // The script's first lines, which create its own database, are left out.
     String script = read("chinook").replaceFirst("(?s).*\\\\c chinook;", "");
     compare(
         script,
