@@ -179,7 +179,7 @@ class SqlClusterTest {
   }
 
   @Test
-  void commit_afterTheDefinitionHasChanged_isFenced_butOtherTablesGoOn() throws Exception {
+  void alterTable_waitsForTheWritersOfItsTable_andChecksTheirRows() throws Exception {
     eu.run(
         "CREATE TABLE prices (id int PRIMARY KEY, amount int)",
         "CREATE TABLE notes (id int PRIMARY KEY)");
@@ -191,10 +191,14 @@ class SqlClusterTest {
       ofGrpc.put(client.table("prices"), KeyForm.of(2), Document.of(Map.of("amount", -2)));
       ofGrpc.flush();
 
-      eu.run("ALTER TABLE prices ADD CHECK (amount > 0)");
+      String alter = "ALTER TABLE prices ADD CHECK (amount > 0)";
+      assertWaits(eu, alter);
+      us.run("ROLLBACK");
+      assertWaits(eu, alter);
+      assertThat(refusalOf(ofGrpc::commit)).isEmpty();
+      assertThat(eu.state(alter)).isEqualTo("23514");
+      eu.run("DELETE FROM prices; " + alter);
 
-      assertThat(us.state("COMMIT")).isEqualTo("40001");
-      assertThat(refusalOf(ofGrpc::commit)).contains(RefusalCode.TRANSACTION_CONFLICT);
       assertThat(other.state("COMMIT")).isEqualTo(DONE);
     }
     assertThat(eu.rows("SELECT * FROM prices")).isEmpty();

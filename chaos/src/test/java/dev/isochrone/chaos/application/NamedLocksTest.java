@@ -332,7 +332,10 @@ class NamedLocksTest {
   @Test
   @Tag("full")
   void lock_ofARenamedTable_followsTheTableAndNotItsName() throws SQLException {
-    a.run("CREATE TABLE first (id int)", "BEGIN; LOCK first", "ALTER TABLE first RENAME TO second");
+    a.run(
+        "CREATE TABLE first (id int)",
+        "BEGIN; LOCK first; ALTER TABLE first RENAME TO second; COMMIT",
+        "BEGIN; LOCK second");
     b.run("CREATE TABLE first (id int)", "SET lock_timeout = 1", "INSERT INTO first VALUES (1)");
     assertThat(b.state("INSERT INTO second VALUES (1)")).isEqualTo(BUSY);
     a.run("COMMIT");

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -56,9 +57,7 @@ class StagedCommitsTest {
 
   @BeforeAll
   void start(@TempDir Path dir) throws Exception {
-    // Disks take writes, but have no room to promise.
-    var disk = new DiskWatermarks(0.0001, 1, 0.0001, Optional.empty());
-    cluster = new Cluster(dir, Set.of(EU, US), 3, node -> node.with(draft -> draft.disk = disk));
+    cluster = new Cluster(dir, Set.of(EU, US));
   }
 
   @AfterAll
@@ -123,11 +122,8 @@ class StagedCommitsTest {
   void commits_thatWaitForEachOthersTables_endWithADeadlock() throws Exception {
     eu.run(
         "BEGIN; CREATE TABLE a (); SELECT FROM t WHERE id = 1 FOR SHARE; INSERT INTO version VALUES (2)");
-    var first =
-        hold(
-            us,
-            "CREATE TABLE b (); SELECT FROM version FOR SHARE; DELETE FROM t WHERE id = 2",
-            BEFORE_DECISION);
+    us.run("BEGIN; CREATE TABLE b (); SELECT FROM version FOR SHARE; DELETE FROM t WHERE id = 2");
+    var first = hold(us, "COMMIT", BEFORE_DECISION);
     var second = cluster.startBlocked(eu, "COMMIT");
     resume.complete(true);
 
@@ -146,11 +142,28 @@ class StagedCommitsTest {
 
   @Test
   @Tag("full")
-  void patch_withoutRoomToApplyIt_isRefused() throws Exception {
-    assertThat(us.state("ALTER TABLE t ADD w text; UPDATE t SET w = repeat('x', 20000)"))
-        .startsWith("53");
+  void commit_afterADeletedParentsKeyIsDropped_allowsItsOrphan() throws Exception {
+    eu.run(
+        "CREATE TABLE child (id int CONSTRAINT up REFERENCES t)",
+        "DELETE FROM t WHERE id = 1; ALTER TABLE child DROP CONSTRAINT up; INSERT INTO child VALUES (1)");
 
-    assertNotMigrated(eu);
+    assertThat(us.rows("TABLE child")).containsExactly("1");
+  }
+
+  @Test
+  @Tag("full")
+  void patch_withoutRoomToApplyIt_isRefused(@TempDir Path dir) throws Exception {
+    // The disk takes writes, but has no room to promise.
+    var disk = new DiskWatermarks(0.0001, 1, 0.0001, Optional.empty());
+    try (Cluster tight =
+            new Cluster(dir, Set.of(EU), 1, node -> node.with(draft -> draft.disk = disk));
+        Sql sql = tight.connectSql(EU)) {
+      sql.run("CREATE TABLE t AS SELECT generate_series(1, 100) id");
+
+      assertThat(sql.state("ALTER TABLE t ADD w text; UPDATE t SET w = repeat('x', 20000)"))
+          .startsWith("53");
+      assertThat(sql.rows("DELETE FROM t WHERE id = 1 RETURNING *")).containsExactly("1");
+    }
   }
 
   @Test
@@ -184,9 +197,12 @@ class StagedCommitsTest {
   @Tag("full")
   void delete_ofAParentWhoseLockDiedWithAPatch_findsTheNewChild() throws Exception {
     eu.run("CREATE TABLE child (id int REFERENCES t)");
-    crashGateway("CREATE TABLE other (); INSERT INTO child VALUES (1)", AFTER_DECISION);
+    var unused = hold(us, "CREATE TABLE other (); INSERT INTO child VALUES (1)", AFTER_DECISION);
+    var delete = cluster.startBlocked(eu, "DELETE FROM t WHERE id = 1");
+    cluster.kill(US);
+    cluster.restart(US);
 
-    assertThat(eu.state("DELETE FROM t WHERE id = 1")).isEqualTo("23503");
+    assertThat(delete.get()).isEqualTo("23503");
   }
 
   @ParameterizedTest
@@ -287,9 +303,16 @@ class StagedCommitsTest {
    */
   private CompletableFuture<String> hold(Sql sql, String statements, String step) {
     AtomicBoolean isHeld = new AtomicBoolean();
+    // The thread of a killed node may still try to apply its patch.
+    Set<Thread> uploaders = ConcurrentHashMap.newKeySet();
     cluster.onTicker(
         () -> {
-          if (!isHeld.get() && methodsOfCommit().containsAll(List.of(step, "finish"))) {
+          List<String> methods = isHeld.get() ? List.of() : methodsOfCommit();
+          if (methods.contains(BEFORE_DECISION)) {
+            uploaders.add(Thread.currentThread());
+          }
+          if (methods.containsAll(List.of(step, "finish"))
+              && uploaders.contains(Thread.currentThread())) {
             isHeld.set(true);
             resume.join();
           }

@@ -107,6 +107,20 @@ class ReleasedSqlTest {
     assertUndrops("early");
   }
 
+  @Order(1)
+  @Test
+  void largeTransaction_beforeFinalize_fillsTwoTablesInOneLoad() throws Exception {
+    shop.run("CREATE TABLE small (id int PRIMARY KEY)");
+    shop.run("CREATE TABLE large (id int PRIMARY KEY, body text)");
+
+    shop.run(
+        "INSERT INTO small VALUES (1); INSERT INTO large SELECT i, repeat('a', 100000) FROM generate_series(1, 340) i");
+
+    assertThat(released("get large 340")).contains("aaa");
+    assertThat(released("get small 1")).isNotEmpty();
+    shop.run("DROP TABLE small, large");
+  }
+
   @Order(2)
   @Test
   void backup_beforeFinalize_continuesAndStaysReadableForTheRelease() throws Exception {

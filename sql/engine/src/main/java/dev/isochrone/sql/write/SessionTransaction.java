@@ -411,8 +411,22 @@ public final class SessionTransaction implements StoreTransaction {
   public Guard searchChildren(
       TableSpec table, List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans) {
     return isOrdinary(table) && isOrdinary(children)
-        ? inner.searchChildren(table, parents, children, hasOrphans)
+        ? inner.searchChildren(
+            table,
+            parents,
+            children,
+            guard -> canSearchAgain(table, children) && hasOrphans.test(guard))
         : Guard.VALIDATE;
+  }
+
+  /** Later DDL may have given the rows another layout, or dropped the foreign key. */
+  private boolean canSearchAgain(TableSpec parents, TableSpec children) {
+    TableSpec now = workspace.schema().stored().byId().get(children.id());
+    return now != null
+        && !workspace.hasAllRows(parents)
+        && !workspace.hasAllRows(children)
+        && now.attributes().links().parents().size()
+            >= children.attributes().links().parents().size();
   }
 
   @Override
