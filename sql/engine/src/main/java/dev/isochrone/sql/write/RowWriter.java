@@ -45,6 +45,7 @@ public final class RowWriter {
   private final Schema schema;
   private final ForeignKeys foreignKeys;
   private final boolean isRefresh;
+  private @Nullable UUID lastHiddenKey;
   private final Map<Integer, RowProgress> written = new HashMap<>();
 
   public RowWriter(Library library, Context context) {
@@ -179,7 +180,17 @@ public final class RowWriter {
 
   private @Nullable Object[] prepare(Table table, @Nullable Object[] row) {
     RowChecks.of(library, context, table).check(null, row, context);
-    return table.codec().withKey(row, () -> randomKey(context));
+    return table.codec().withKey(row, () -> hiddenKey(table));
+  }
+
+  /** Private rows are cheapest in ascending order, so their keys count up from a random one. */
+  private KeyPart hiddenKey(Table table) {
+    UUID last = lastHiddenKey;
+    lastHiddenKey =
+        (last != null && context.transaction().isClosed(table.spec()))
+            ? new UUID(last.getMostSignificantBits(), last.getLeastSignificantBits() + 1)
+            : new UUID(context.random(), context.random());
+    return new KeyPart.Uuid(lastHiddenKey);
   }
 
   /** Checks the next version of a row, which keeps its hidden key. */
