@@ -160,7 +160,7 @@ class BulkWriterTest extends BankFixture {
     var late = new RowCommand.Bulk(/* isHidden= */ false, ((Call.Bulk) banks.sent.get(0)).block());
     banks.change(table);
 
-    assertThat(banks.asia.replicas.get(0).write(late, HlcTimestamp.MIN, banks.deadline()))
+    assertThat(banks.asia.replicas.get(0).write(late, banks.deadline()))
         .isCompletedWithValue(new ApplyResult.Refused(HomeRefusals.ROUTED_BEFORE_FREEZE));
   }
 

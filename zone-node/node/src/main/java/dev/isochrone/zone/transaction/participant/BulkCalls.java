@@ -1,6 +1,5 @@
 package dev.isochrone.zone.transaction.participant;
 
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
@@ -37,8 +36,7 @@ record BulkCalls(Homes homes, TransactionEnvironment environment) {
           .then(any -> serve(leader, call, deadline));
     }
     RowCommand.Bulk command = new RowCommand.Bulk(table.isHidden(), call.block());
-    return Participant.logged(
-            leader.write(command, table.patchedSince().orElse(HlcTimestamp.MIN), deadline))
+    return Participant.logged(leader.write(command, deadline))
         .then(
             at -> {
               Step.require(homes.checkFence(routes));

@@ -308,12 +308,9 @@ public final class PartitionReplica implements Replica, AutoCloseable {
 
   /**
    * Logs a block. A patch is decided, so it may use the room that a full disk keeps for deletions.
-   *
-   * @param after the rows get a later time
    */
-  public CompletableFuture<ApplyResult> write(
-      RowCommand.Bulk bulk, HlcTimestamp after, TimeLimit deadline) {
-    Optional<Refusal> refusal = checkWritable(!bulk.isHidden()).or(() -> advanceClock(after));
+  public CompletableFuture<ApplyResult> write(RowCommand.Bulk bulk, TimeLimit deadline) {
+    Optional<Refusal> refusal = checkWritable(!bulk.isHidden());
     return refusal.isPresent()
         ? CompletableFuture.completedFuture(new ApplyResult.Refused(refusal.get()))
         : commit.submit(bulk, deadline);
