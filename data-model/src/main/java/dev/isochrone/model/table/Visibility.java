@@ -1,6 +1,5 @@
 package dev.isochrone.model.table;
 
-import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
@@ -61,7 +60,8 @@ public record Visibility(TableSpec table) {
 
   /** The time of the last patch that a read as of this moment sees; MIN if there is none. */
   public HlcTimestamp lastPatchUpTo(HlcTimestamp moment) {
-    for (LoadState.Span span : Lists.reverse(table.load().patches())) {
+    for (int i = table.load().patches().size() - 1; i >= 0; i--) {
+      LoadState.Span span = table.load().patches().get(i);
       if (!span.to().isAfter(moment)) {
         return span.to();
       }
@@ -81,7 +81,8 @@ public record Visibility(TableSpec table) {
 
   /** The published patch that was begun before this time, and appeared after it. */
   public Optional<LoadState.Span> spanAround(HlcTimestamp time) {
-    for (LoadState.Span span : Lists.reverse(table.load().patches())) {
+    for (int i = table.load().patches().size() - 1; i >= 0; i--) {
+      LoadState.Span span = table.load().patches().get(i);
       if (time.isAfter(span.from())) {
         return span.to().isAfter(time) && !isForgotten(span) ? Optional.of(span) : Optional.empty();
       }
