@@ -84,10 +84,18 @@ final class NodeCommit implements StagedCommit {
     return steps;
   }
 
+  /** The id of a load names no connection, so only this commit can tell its own. */
+  private List<TableSpec> obstaclesAmong(List<TableSpec> tables) {
+    String own = steps == null ? "" : steps.id();
+    return closed.closedAmong(tables).stream()
+        .filter(table -> !table.load().open().orElseThrow().id().equals(own))
+        .toList();
+  }
+
   @Override
   public void close(List<TableSpec> tables) {
     tables.forEach(table -> grants.close(stored(table)));
-    closed.repeat(() -> closed.closedAmong(tables), waiter, () -> steps().close(tables));
+    closed.repeat(() -> obstaclesAmong(tables), waiter, () -> steps().close(tables));
   }
 
   @Override
@@ -100,7 +108,7 @@ final class NodeCommit implements StagedCommit {
     List<DirectoryChanges.Hidden> wanted = uploads.stream().map(this::admit).toList();
     List<TableSpec> hidden =
         closed.repeat(
-            () -> closed.closedAmong(Lists.transform(uploads, Upload::table)),
+            () -> obstaclesAmong(Lists.transform(uploads, Upload::table)),
             waiter,
             () -> steps().create(wanted));
     Map<TableSpec, Long> patchBytes = new HashMap<>();
@@ -232,7 +240,7 @@ final class NodeCommit implements StagedCommit {
         needs,
         waiter,
         () -> {
-          if (!closed.repeat(() -> closed.closedAmong(tables), waiter, () -> decide(change))) {
+          if (!closed.repeat(() -> obstaclesAmong(tables), waiter, () -> decide(change))) {
             throw SqlErrors.of(
                 Refusal.of(
                     RefusalCode.CONDITION_FAILED,
