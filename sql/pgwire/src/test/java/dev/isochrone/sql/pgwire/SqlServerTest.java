@@ -233,7 +233,8 @@ class SqlServerTest {
   }
 
   @Test
-  void rollback_warnsOfTheDefinitionsThatStay() throws IOException {
+  void rollback_duringAnUpgrade_warnsOfTheDefinitionsThatStay() throws IOException {
+    store.setFormatLevel(3);
     RawClient client = session();
 
     assertThat(client.query("BEGIN; CREATE TABLE t (k int); SAVEPOINT s; ROLLBACK TO s; ROLLBACK"))

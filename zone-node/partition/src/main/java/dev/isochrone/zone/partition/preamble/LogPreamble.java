@@ -45,7 +45,6 @@ public record LogPreamble(
   public LogPreamble {
     failed = List.copyOf(failed);
     peers = List.copyOf(peers);
-
     departures = List.copyOf(departures);
   }
 

@@ -68,6 +68,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -520,10 +522,13 @@ class PartitionReplicaTest {
     ActiveRule rule =
         new ActiveRule(
             1, 1, 1, TableLocality.REGIONAL_BY_ROW, Partitioning.HASH, 1, Optional.empty());
+    SortedMap<Integer, ActiveRule> rules = new TreeMap<>();
+    Lists.asList(rule, Samples.multiMaster(2, 1, 1, ConflictPolicy.LWW), more)
+        .forEach(each -> rules.put(each.tableId(), each));
     return new LogPreamble(
         new PartitionIdentity(new OriginPartition(LOCAL, 0), 1, List.of(SlotRange.ALL)),
         List.of(REMOTE),
-        Lists.asList(rule, Samples.multiMaster(2, 1, 1, ConflictPolicy.LWW), more),
+        List.copyOf(rules.values()),
         0,
         List.of(),
         HomeVersions.NONE,
