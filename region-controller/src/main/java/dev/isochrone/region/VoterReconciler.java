@@ -28,6 +28,7 @@ import dev.isochrone.region.membership.DirectorySeat;
 import dev.isochrone.region.restore.DirectoryRestore;
 import dev.isochrone.region.restore.GlobalRestore;
 import dev.isochrone.region.restore.RegionRestore;
+import dev.isochrone.region.tables.grpc.GrpcFreezeSurvey;
 import dev.isochrone.region.votes.ControllerReport;
 import dev.isochrone.region.votes.Electorate;
 import dev.isochrone.region.votes.Generation;
@@ -113,7 +114,8 @@ final class VoterReconciler {
     NodeCopyReader nodes = new NodeCopyReader(groups.channels());
     this.globalRestore =
         new DirectoryRestore<>(
-            new GlobalRestore(config, controlPlane, roster, nodes),
+            new GlobalRestore(
+                config, controlPlane, roster, nodes, GrpcFreezeSurvey.ofLoads(groups.channels())),
             globalSeat,
             roster,
             this::surveyNow,

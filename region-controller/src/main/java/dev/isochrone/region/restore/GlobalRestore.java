@@ -12,6 +12,8 @@ import dev.isochrone.region.directory.NodeCopy;
 import dev.isochrone.region.directory.PublishedRegion;
 import dev.isochrone.region.membership.ControllerRoster;
 import dev.isochrone.region.restore.DirectoryRestore.Known;
+import dev.isochrone.region.tables.FreezeSurvey;
+import dev.isochrone.region.tables.LostPublications;
 import dev.isochrone.region.votes.ControllerReport;
 import dev.isochrone.region.votes.Electorate;
 import dev.isochrone.region.votes.Seat;
@@ -30,7 +32,8 @@ public record GlobalRestore(
     RegionControllerConfig config,
     ControlPlane controlPlane,
     ControllerRoster roster,
-    NodeCopyReader nodes)
+    NodeCopyReader nodes,
+    FreezeSurvey freezes)
     implements DirectoryRestore.Subject<GlobalDirectoryCommand, GlobalDirectoryState> {
 
   /** Tables count first: publications also raise the version of a directory that went back. */
@@ -140,7 +143,8 @@ public record GlobalRestore(
   @Override
   public GlobalDirectoryState giveUp(GlobalDirectoryState copy, RestoreLosses losses)
       throws RefusedException {
-    return losses.applyTo(copy);
+    return losses.applyTo(
+        new LostPublications(freezes, losses.silent(), losses.named()).applyTo(copy));
   }
 
   /** If no controller remembered the lost disks, the new ones have their names. */

@@ -88,15 +88,7 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
   public CompletableFuture<Outcome<HlcTimestamp>> checkFence(
       GlobalDirectoryState state, String id, Set<Integer> others) {
     OpenCommit commit = state.commits().find(id).orElseThrow();
-    List<TableSpec> tables =
-        Stream.concat(
-                state.sqlTables().inLoads().stream(), state.sqlTables().inUse(others).stream())
-            .filter(
-                table ->
-                    others.contains(table.id())
-                        || (ClosedTables.belongsTo(id, table)
-                            && (!commit.isDecided() || isFencedAfterDecision(state, table))))
-            .toList();
+
     boolean mayLoseWrites =
         !state.homes().versions().openCuts().isEmpty() || !state.departures().pending().isEmpty();
     CompletableFuture<Outcome<HlcTimestamp>> time =
@@ -105,7 +97,8 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
                 Refusal.of(
                     RefusalCode.REGION_BUSY,
                     "the change waits until heirs serve the rows of a failed or departing region"))
-            : new Fences(survey, state).checkDurable(tables, commit.fence());
+            : new Fences(survey, state)
+                .checkDurable(fencedTables(state, id, others), commit.fence());
     return time.thenApply(
         outcome -> {
           contact(id).obstacle =
@@ -114,11 +107,22 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
         });
   }
 
+  static List<TableSpec> fencedTables(GlobalDirectoryState state, String id, Set<Integer> others) {
+    boolean isDecided = state.commits().find(id).orElseThrow().isDecided();
+    return Stream.concat(
+            state.sqlTables().inLoads().stream(), state.sqlTables().inUse(others).stream())
+        .filter(
+            table ->
+                others.contains(table.id())
+                    || (ClosedTables.belongsTo(id, table)
+                        && (!isDecided || isFencedAfterDecision(state, table))))
+        .toList();
+  }
+
   /**
    * A time after the seal and all changes of tables, except for those by a clock that was wrong.
    */
-  private static HlcTimestamp timeOfPublication(
-      GlobalDirectoryState state, String id, HlcTimestamp fence) {
+  static HlcTimestamp timeOfPublication(GlobalDirectoryState state, String id, HlcTimestamp fence) {
     return Stream.concat(
             ClosedTables.parts(state.tables(), id).stream()
                 .flatMap(part -> part.sealedAt().or(part::decidedAt).stream()),

@@ -37,6 +37,10 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
    */
   CompletableFuture<Outcome<HlcTimestamp>> checkDurable(List<TableSpec> tables, int homeVersion) {
     Directory directory = state.directory();
+    return check(directory, neededForDurability(directory, tables), homeVersion);
+  }
+
+  Set<Region> neededForDurability(Directory directory, List<TableSpec> tables) {
     Set<Region> regions = holders(directory, tables);
     if (regions.size() > 1 && regions.size() < directory.regions().size()) {
       Set<Region> homes = new HashSet<>();
@@ -51,7 +55,7 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
               .toList();
       regions.addAll(holders(directory, cutTogether));
     }
-    return check(directory, regions, homeVersion);
+    return regions;
   }
 
   private Set<Region> holders(Directory directory, List<TableSpec> tables) {

@@ -95,7 +95,7 @@ class StaleSurveyTest {
     var roster = new ControllerRoster(config, null);
     var plane = new HomeFixture().controlPlane(new Stalls(SELF, () -> 0));
     return new DirectoryRestore<>(
-        new GlobalRestore(config, plane, roster, null),
+        new GlobalRestore(config, plane, roster, null, null),
         null,
         roster,
         () -> Survey.NONE,

@@ -4,6 +4,7 @@ import static dev.isochrone.region.directory.Places.ASIA;
 import static dev.isochrone.region.directory.Places.EU;
 import static dev.isochrone.region.directory.Places.US;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.NodeId;
@@ -28,7 +29,9 @@ import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.HomeOverrides;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.placement.SlotRange;
 import dev.isochrone.region.departures.RestoreLosses;
 import dev.isochrone.region.directory.DirectoryLimits;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
@@ -43,9 +46,12 @@ import dev.isochrone.region.tables.CommitCommand.Publish;
 import dev.isochrone.region.tables.CommitCommand.RollBack;
 import dev.isochrone.region.tables.CommitCommand.Seal;
 import dev.isochrone.region.tables.CommitCommand.Stage;
+import dev.isochrone.region.tables.FreezeSurvey.Frozen;
 import dev.isochrone.server.Stalls;
 import dev.isochrone.wire.cluster.TableWire;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -236,6 +242,19 @@ class CommitsTest {
   }
 
   @Test
+  void restore_afterTheSeal_patchesAgainOnlyIfNobodyCanHaveWrittenSince() throws Exception {
+    hide(new Hidden(directory.table("a"), Role.PATCH));
+    decide(change(ID, List.of(table("c", 1)), List.of()));
+    directory.apply(new Seal(ID, open().step(), SEALED));
+
+    assertThat(restoreWithoutAsia(List.of(EU, US), List.of(SlotRange.ALL)))
+        .isEqualTo(Phase.PUBLISHED);
+    assertThat(restoreWithoutAsia(List.of(EU, US), List.of())).isEqualTo(Phase.PATCHING);
+    assertThatThrownBy(() -> restoreWithoutAsia(List.of(EU), List.of(SlotRange.ALL)))
+        .hasMessageContaining("not all nodes of " + US);
+  }
+
+  @Test
   void patch_whoseOnlyRegionIsLost_isNamedByStatus_andCanBeGivenUp() {
     hide(new Hidden(createInDomain(ASIA), Role.PATCH));
     decide(change(ID, List.of(table("c", 1)), List.of()));
@@ -360,6 +379,24 @@ class CommitsTest {
             new ResidencyDomain(domain, new TreeSet<>(List.of(regions)))));
     directory.apply(create(table("bound", 0).with(pinned(regions[0]).withResidency(domain))));
     return directory.table("bound");
+  }
+
+  private Phase restoreWithoutAsia(List<Region> answering, List<SlotRange> frozen)
+      throws RefusedException {
+    List<Frozen> answers = new ArrayList<>();
+    for (Region name : answering) {
+      RegionEntry region = directory.state.directory().region(name).orElseThrow();
+      answers.addAll(
+          Collections.nCopies(
+              region.nodes().size(), new Frozen(region.origin(), frozen, PUBLISHED)));
+    }
+    var losses = new RestoreLosses(List.of(ASIA), Set.of(ASIA.name()), Set.of());
+    var publications =
+        new LostPublications(
+            (cluster, regions, version) -> CompletableFuture.completedFuture(answers),
+            losses.silent(),
+            losses.named());
+    return new CommitChanges(losses.applyTo(publications.applyTo(directory.state)), ID).phase();
   }
 
   private DefinitionCommand create(TableSpec... tables) {

@@ -1,0 +1,82 @@
+package dev.isochrone.region.tables;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.tables.FreezeSurvey.Frozen;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Repeats the publications that a restored directory may lack. Lost nodes may have known of them,
+ * and taken later writes, which a patch would undo if it were applied again. Its calls block.
+ *
+ * <p>A publication follows the fence of the seal. So either the remaining regions have all rows of
+ * the commit, or nobody has written its tables since.
+ *
+ * @param silent the regions that the restore forgets
+ * @param named the names of the nodes and regions that are lost for good
+ */
+public record LostPublications(FreezeSurvey survey, List<Region> silent, Set<String> named) {
+
+  /** Refused if a node that could tell does not answer. */
+  public GlobalDirectoryState applyTo(GlobalDirectoryState copy) throws RefusedException {
+    GlobalDirectoryState state = copy;
+    for (String id : copy.commits().byId().keySet()) {
+      if (!named.isEmpty() && new CommitChanges(state, id).phase() == CommitChanges.Phase.PATCHED) {
+        state = publishIfFenced(state, id);
+      }
+    }
+    return state;
+  }
+
+  private GlobalDirectoryState publishIfFenced(GlobalDirectoryState state, String id)
+      throws RefusedException {
+    int fence = state.commits().find(id).orElseThrow().fence();
+    Directory directory = state.directory();
+    List<RegionEntry> regions =
+        new Fences(survey, state)
+            .neededForDurability(directory, CommitDriver.fencedTables(state, id, Set.of())).stream()
+                .map(name -> directory.region(name).orElseThrow())
+                .toList();
+    List<Frozen> answers = survey.ask(directory.cluster().id(), regions, fence).join();
+    List<Region> behind =
+        FreezeSurvey.behind(regions, answers).stream()
+            .filter(region -> !silent.contains(region))
+            .toList();
+    for (Region region : behind) {
+      requireAllAnswers(directory.region(region).orElseThrow(), answers);
+    }
+    if (!behind.isEmpty()) {
+      return state;
+    }
+    HlcTimestamp at =
+        CommitDriver.timeOfPublication(
+            state,
+            id,
+            answers.stream().map(Frozen::time).reduce(HlcTimestamp.MIN, HlcTimestamp::max));
+    var publish =
+        new CommitCommand.Publish(
+            fence, new DefinitionCommand(id, 0, List.of(), List.of(), List.of(), at));
+    return state.apply(new GlobalDirectoryCommand.Timed(at, publish)).outcome().orThrow();
+  }
+
+  private void requireAllAnswers(RegionEntry region, List<Frozen> answers) throws RefusedException {
+    long nodes =
+        region.nodes().keySet().stream().filter(node -> !named.contains(node.name())).count();
+    if (answers.stream().filter(answer -> answer.region().equals(region.origin())).count()
+        < nodes) {
+      throw Refusal.of(
+              RefusalCode.NOT_READY,
+              "a migration was committing, and not all nodes of %s say how far it got; start them, or name them with --without"
+                  .formatted(region.region()))
+          .asException();
+    }
+  }
+}
