@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Converts the answers of {@code isochrone.v1.Access} to and from protobuf. */
 public final class AccessWire {
@@ -62,7 +63,8 @@ public final class AccessWire {
         .setEnabled(policy.isEnabled())
         .addAllUser(policy.users().keySet())
         .addAllRole(policy.roles())
-        .addAllGrant(texts(policy.grants()))
+        .addAllGrant(texts(PrefixGrants.removeFrom(policy).grants()))
+        .addAllPrefixGrant(PrefixGrants.textsOf(policy))
         .build();
   }
 
@@ -74,7 +76,14 @@ public final class AccessWire {
                 answer.getUserList(),
                 answer.getRoleList(),
                 FieldPath.of("grant")
-                    .construct(() -> answer.getGrantList().stream().map(Grant::parse).toList())));
+                    .construct(
+                        () ->
+                            Stream.concat(
+                                    answer.getGrantList().stream(),
+                                    answer.getPrefixGrantList().stream())
+                                .map(Grant::parse)
+                                .sorted()
+                                .toList())));
   }
 
   public static ListLossesAnswer toProto(Losses losses) {

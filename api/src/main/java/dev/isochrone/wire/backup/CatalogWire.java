@@ -14,6 +14,7 @@ import dev.isochrone.model.subject.SubjectCodec;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.access.PrefixGrants;
 import dev.isochrone.wire.cluster.DirectoryWire;
 import dev.isochrone.wire.cluster.TableWire;
 import java.util.ArrayList;
@@ -27,7 +28,9 @@ public final class CatalogWire {
   public static ReadCatalogAnswer toProto(Catalog catalog) {
     return ReadCatalogAnswer.newBuilder()
         .setDirectory(DirectoryWire.toProto(catalog.directory()))
-        .setAccess(ProtoBytes.toProto(AccessCodec.encode(catalog.access())))
+        .setAccess(
+            ProtoBytes.toProto(AccessCodec.encode(PrefixGrants.removeFrom(catalog.access()))))
+        .addAllPrefixGrant(PrefixGrants.textsOf(catalog.access()))
         .setSubjects(ProtoBytes.toProto(SubjectCodec.encode(catalog.subjects())))
         .setHlc(catalog.at().packed())
         .setVersion(catalog.version())
@@ -40,7 +43,9 @@ public final class CatalogWire {
         () ->
             new Catalog(
                 DirectoryWire.fromProto(answer.getDirectory()).orThrow(),
-                FieldPath.of("access").decode(answer.getAccess(), AccessCodec::decodePolicy),
+                PrefixGrants.addTo(
+                    FieldPath.of("access").decode(answer.getAccess(), AccessCodec::decodePolicy),
+                    answer.getPrefixGrantList()),
                 FieldPath.of("subjects").decode(answer.getSubjects(), SubjectCodec::decodeAll),
                 FieldPath.of("hlc").hlc(answer.getHlc()),
                 answer.getVersion(),
