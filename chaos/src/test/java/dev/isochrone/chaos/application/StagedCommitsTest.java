@@ -99,6 +99,10 @@ class StagedCommitsTest {
               AFTER_DECISION);
 
       assertThat(eu.rows("SELECT sum(v), max(n) FROM t, version")).containsExactly("5050 1");
+      TableName patch = loadOf("s" + schemas + ".t").open().orElseThrow().hiddenName();
+      run("get " + patch + " 1").requireRefused("uncommitted");
+      run("scan " + patch).requireRefused("uncommitted");
+      run("watch " + patch + " --until now").requireRefused("uncommitted");
       assertThat(eu.state("SET LOCAL lock_timeout = 20; INSERT INTO t VALUES (0, 0)"))
           .isEqualTo("55P03");
       eu.run("SET statement_timeout = 100");
@@ -238,8 +242,7 @@ class StagedCommitsTest {
     run("backup run --once --to " + backup).requireDone();
     var commit = hold(us, MIGRATION, AFTER_DECISION);
     run("backup run --once --to " + backup).requireDone();
-    run("watch " + loadOf(schema + ".t").open().orElseThrow().hiddenName() + " --until now")
-        .requireRefused("uncommitted");
+
     assertThat(run("scan " + schema + ".t -c snapshot --count").output()).contains("100 rows");
 
     resume.complete(true);

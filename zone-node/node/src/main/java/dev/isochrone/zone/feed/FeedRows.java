@@ -8,7 +8,6 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeVersions;
-import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.Visibility;
 import dev.isochrone.placement.Directory;
@@ -52,12 +51,7 @@ record FeedRows(
     if (refusal.isPresent()) {
       throw refusal.get().asException();
     }
-    if (table.isHidden() && table.role().orElseThrow() != LoadState.Role.LOAD) {
-      throw Refusal.of(
-              RefusalCode.NOT_SUPPORTED,
-              table.name() + " has uncommitted rows; watch " + table.visibleName())
-          .asException();
-    } else if (table.sealedAt().isPresent()) {
+    if (table.sealedAt().isPresent()) {
       throw SEALED.asException();
     }
     RangeLocation place = RangePlacement.place(directory, table, scope.range()).orThrow();

@@ -6,6 +6,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -42,6 +43,10 @@ public final class TableLookup {
     }
     if (table.isEmpty()) {
       return Outcome.refused(Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name));
+    } else if (table.get().isHidden() && table.get().role().orElseThrow() != LoadState.Role.LOAD) {
+      return Outcome.refused(
+          Refusal.of(
+              RefusalCode.NOT_SUPPORTED, name + " has the uncommitted rows of a transaction"));
     }
     return expectedId == 0 || expectedId == table.get().id()
         ? Outcome.done(table.get())
