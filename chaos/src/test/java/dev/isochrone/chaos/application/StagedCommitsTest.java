@@ -148,10 +148,21 @@ class StagedCommitsTest {
   @Tag("full")
   void commit_afterADeletedParentsKeyIsDropped_allowsItsOrphan() throws Exception {
     eu.run(
-        "CREATE TABLE child (id int CONSTRAINT up REFERENCES t)",
+        "CREATE TABLE child (id int CONSTRAINT up REFERENCES t, other int REFERENCES t)",
         "DELETE FROM t WHERE id = 1; ALTER TABLE child DROP CONSTRAINT up; INSERT INTO child VALUES (1)");
 
-    assertThat(us.rows("TABLE child")).containsExactly("1");
+    assertThat(us.rows("TABLE child")).containsExactly("1 null");
+  }
+
+  @Test
+  @Tag("full")
+  void commit_ofItsLockedSource_isAwaitedByCreateTableAs() throws Exception {
+    eu.run("BEGIN; TRUNCATE version; INSERT INTO version VALUES (2)");
+    var copy = cluster.startBlocked(us, "CREATE TABLE copied AS TABLE version");
+    eu.run("COMMIT");
+
+    assertThat(copy.get()).isEqualTo(DONE);
+    assertThat(us.rows("TABLE copied")).containsExactly("2");
   }
 
   @Test

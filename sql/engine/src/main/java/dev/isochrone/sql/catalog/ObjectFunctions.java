@@ -72,7 +72,7 @@ final class ObjectFunctions {
   private static void defineLookups(Overloads functions) {
     functions.scalar(
         "to_regclass(text) regclass",
-        call -> names(call).relation(ObjectNames.name(call.text(0))).orElse(null));
+        call -> names(call).relation(names(call).name(call.text(0))).orElse(null));
     functions.scalar(
         "to_regnamespace(text) regnamespace",
         call -> names(call).namespace(call.text(0)).orElse(null));

@@ -90,11 +90,13 @@ record ObjectNames(Visible visible) {
   }
 
   /** Parses a name that is a value, so an error has no position in the statement. */
-  static QualifiedName name(String text) {
+  QualifiedName name(String text) {
     try {
-      return Parser.name(text);
+      return Parser.name(text, visible.schema().database().name()::equals);
     } catch (SqlException e) {
-      throw SqlState.INVALID_NAME.error("invalid name syntax");
+      throw e.state() == SqlState.FEATURE_NOT_SUPPORTED
+          ? e.state().error("%s", e.getMessage())
+          : SqlState.INVALID_NAME.error("invalid name syntax");
     }
   }
 

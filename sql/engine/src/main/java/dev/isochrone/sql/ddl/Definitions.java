@@ -121,6 +121,10 @@ public final class Definitions {
     String name = create.name();
     if (name.startsWith("pg_") || name.equals("information_schema")) {
       throw SqlState.RESERVED_NAME.error("unacceptable schema name \"%s\"", name);
+    } else if (!create.ifNotExists()
+        && name.equals(Schema.PUBLIC)
+        && edit.schema().relations().stream().noneMatch(each -> each.schema().equals(name))) {
+      return; // DROP SCHEMA only empties it.
     } else if (edit.schema().hasSchema(name)) {
       edit.skipIf(
           create.ifNotExists(),

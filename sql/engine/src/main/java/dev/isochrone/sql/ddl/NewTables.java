@@ -1,7 +1,5 @@
 package dev.isochrone.sql.ddl;
 
-import com.google.common.collect.Iterators;
-import com.google.common.collect.Lists;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -17,6 +15,7 @@ import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.RowWriter;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -28,7 +27,6 @@ import java.util.Set;
 
 /** {@code CREATE TABLE}. */
 final class NewTables {
-  private static final int BATCH_ROWS_MAX = 2_000;
 
   private NewTables() {}
 
@@ -174,10 +172,7 @@ final class NewTables {
   private static long fill(RowWriter writer, Table table, Result result) {
     long count = 0;
     while (result.rows().hasNext()) {
-      count +=
-          writer
-              .insert(table, Lists.newArrayList(Iterators.limit(result.rows(), BATCH_ROWS_MAX)))
-              .size();
+      count += writer.insert(table, Batches.take(result.rows())).size();
     }
     writer.finish();
     return count;

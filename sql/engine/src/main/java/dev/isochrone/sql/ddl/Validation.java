@@ -79,12 +79,11 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
             .filter(
                 open ->
                     tables.stream()
-                        .map(Table::spec)
                         .anyMatch(
-                            spec ->
-                                open.dependsOn(spec)
-                                    || workspace.definitions().isEdited(spec)
-                                    || workspace.overlayOf(spec).isPresent()))
+                            each ->
+                                open.dependsOn(each.spec())
+                                    || open.isClosed(each.spec())
+                                    || workspace.definitions().involves(each.object())))
             .isPresent();
     (isUsed ? editor : new Editor(editor.library(), editor.context()))
         .run(edit -> tables.forEach(each -> edit.change(each, TableDefinition::revised)));

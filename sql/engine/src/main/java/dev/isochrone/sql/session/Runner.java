@@ -101,6 +101,10 @@ record Runner(
       checkAlone("CREATE INDEX CONCURRENTLY");
     } else if (definition instanceof Definition.Reindex reindex && reindex.isConcurrent()) {
       checkAlone("REINDEX CONCURRENTLY");
+    } else if (definition instanceof Definition.CreateTableAs create) {
+      lockSources(create);
+    } else if (definition instanceof Definition.CreateMaterializedView create) {
+      lockSources(create.table());
     }
     if (Definitions.isTransactional(context.library(), context, definition)) {
       return Definitions.run(context.library(), context, definition, () -> {});
@@ -113,6 +117,11 @@ record Runner(
       transactions.onDefinition(tag);
     }
     return tag;
+  }
+
+  private void lockSources(Definition.CreateTableAs create) {
+    Parsed query = new Parsed(create.query(), "", Optional.empty());
+    statements.lockTables(statements.plan("", Optional.of(query), List.of()));
   }
 
   private void beginWrite(String what) {

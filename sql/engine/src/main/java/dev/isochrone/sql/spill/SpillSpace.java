@@ -1,5 +1,6 @@
 package dev.isochrone.sql.spill;
 
+import com.google.common.math.LongMath;
 import dev.isochrone.sql.error.SqlState;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,6 +16,7 @@ public final class SpillSpace {
 
   private final Path directory;
   private final LongSupplier freeBytes;
+  private final LongSupplier roomBytes;
   private final AtomicLong usedBytes = new AtomicLong();
 
   public SpillSpace(Path directory) {
@@ -22,8 +24,14 @@ public final class SpillSpace {
   }
 
   public SpillSpace(Path directory, LongSupplier freeBytes) {
+    this(directory, freeBytes, freeBytes);
+  }
+
+  /** {@code roomBytes} is what the disk takes until the node refuses writes; negative beyond. */
+  public SpillSpace(Path directory, LongSupplier freeBytes, LongSupplier roomBytes) {
     this.directory = directory;
     this.freeBytes = freeBytes;
+    this.roomBytes = roomBytes;
   }
 
   /** The size of all open files. */
@@ -38,13 +46,19 @@ public final class SpillSpace {
   /** A file may grow while it leaves as much of the quota free as it has. */
   void reserve(long fileBytes, long bytes) {
     long used = usedBytes.addAndGet(bytes);
-    if (used + fileBytes + bytes > (freeBytes.getAsLong() + used - bytes) / SHARE) {
+    if (used + fileBytes + bytes > quota(used - bytes)) {
       release(bytes);
       throw SqlState.CONFIGURATION_LIMIT_EXCEEDED
           .error("the temporary files of this node exceed their share of its free disk space")
           .withHint(
               "Read fewer rows or columns, use another node, or give this one a larger disk.");
     }
+  }
+
+  /** A node that refuses writes even without these files must still sort and delete rows. */
+  private long quota(long used) {
+    long room = LongMath.saturatedAdd(roomBytes.getAsLong(), used);
+    return (room > 0 ? room : freeBytes.getAsLong() + used) / SHARE;
   }
 
   void release(long bytes) {

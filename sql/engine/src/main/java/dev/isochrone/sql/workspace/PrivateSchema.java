@@ -8,6 +8,7 @@ import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Dependency;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Relation;
@@ -95,6 +96,23 @@ public final class PrivateSchema {
   /** Whether the transaction has created or changed a table. */
   public boolean isEdited(TableSpec table) {
     return !after.isEmpty() && after.containsKey(table.id());
+  }
+
+  /** Whether these edits would conflict with a change of an object outside their transaction. */
+  public boolean involves(SqlObject object) {
+    Dependencies graph = schema.dependencies();
+    return isEdited(object.spec())
+        || graph.on(object.oid()).stream()
+            .anyMatch(
+                edge -> edge.kind() == Dependency.Kind.QUERY && isEdited(edge.dependent().spec()))
+        || graph.of(object).stream().anyMatch(edge -> isRenamed(edge.target()));
+  }
+
+  private boolean isRenamed(SqlObject object) {
+    return basis
+        .object(stored(object.spec()).name())
+        .filter(old -> !old.name().equals(object.name()))
+        .isPresent();
   }
 
   public boolean isNew(TableSpec table) {

@@ -9,6 +9,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Schema;
@@ -284,9 +285,22 @@ final class ForeignKeys {
             parents.stream().map(RowCodec::keyOf).toList(),
             reference.child().spec(),
             guard ->
-                references
-                    .children(references.gone(parents, reader, guard), reader, guard)
-                    .hasNext());
+                isInForce(reference)
+                    && references
+                        .children(references.gone(parents, reader, guard), reader, guard)
+                        .hasNext());
+  }
+
+  /** Later statements may have dropped or renamed a foreign key, and reused its number. */
+  private boolean isInForce(Reference reference) {
+    Part.ForeignKey key = reference.key();
+    return context.schema().table(reference.child().id()).stream()
+        .flatMap(child -> child.parts(Part.ForeignKey.class).stream())
+        .anyMatch(
+            now ->
+                now.parent() == key.parent()
+                    && now.columns().equals(key.columns())
+                    && now.parentColumns().equals(key.parentColumns()));
   }
 
   /** Returns a child as it is once a transaction that is removing it has ended. */

@@ -289,8 +289,8 @@ public final class Sequences {
           draft.put(sequence.object(), definition.restartedAt(value, isCalled));
           return sequence;
         };
-    TableSpec table = find(context, schema(context), oid).spec();
-    if (Temporary.has(table) || context.workspace().definitions().isEdited(table)) {
+    SqlObject object = find(context, schema(context), oid).object();
+    if (Temporary.has(object.spec()) || context.workspace().definitions().involves(object)) {
       StoreTransaction unused = context.transaction(); // Only its end commits or undoes the edit.
 
       context.workspace().edit(any -> {}, edit);

@@ -95,6 +95,9 @@ public final class SessionTransaction implements StoreTransaction {
 
   private boolean isWriting;
 
+  /** A commit may search for children again. If that closed a table, it would wait for itself. */
+  private boolean isCommitting;
+
   /** Null unless the running statement may run again. */
   private @Nullable Savepoint beforeAttempt;
 
@@ -354,7 +357,9 @@ public final class SessionTransaction implements StoreTransaction {
       validated.add(table.id());
       // Written tables go first, which leaves room for the parents of their rows.
       long rowsMax = hasHeld(table) ? ROWS_BEFORE_CLOSING_MAX : TransactionLimits.ROWS_MAX;
-      if ((isWriting || !held.isEmpty()) && inner.size().rows() + ranges.size() > rowsMax) {
+      if (!isCommitting
+          && (isWriting || !held.isEmpty())
+          && inner.size().rows() + ranges.size() > rowsMax) {
         enlarge(List.of(table));
       }
     }
@@ -419,14 +424,9 @@ public final class SessionTransaction implements StoreTransaction {
         : Guard.VALIDATE;
   }
 
-  /** Later DDL may have given the rows another layout, or dropped the foreign key. */
+  /** Later DDL may have given the rows another layout. */
   private boolean canSearchAgain(TableSpec parents, TableSpec children) {
-    TableSpec now = workspace.schema().stored().byId().get(children.id());
-    return now != null
-        && !workspace.hasAllRows(parents)
-        && !workspace.hasAllRows(children)
-        && now.attributes().links().parents().size()
-            >= children.attributes().links().parents().size();
+    return !workspace.hasAllRows(parents) && !workspace.hasAllRows(children);
   }
 
   @Override
@@ -647,6 +647,7 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   private void commitToCluster() {
+    isCommitting = true;
     if (!workspace.needsStages()) {
       inner.commit();
       return;

@@ -39,6 +39,21 @@ class DatabasesTest {
   }
 
   @Test
+  void createSchema_publicAfterItsDrop_succeeds() {
+    admin.run("CREATE TABLE t ()");
+    assertThat(admin.stateOf("CREATE SCHEMA public")).isEqualTo("42P06");
+    assertThat(admin.stateOf("DROP SCHEMA public CASCADE; CREATE SCHEMA public"))
+        .isEqualTo("00000");
+  }
+
+  @Test
+  void regclass_ofAnotherDatabase_isRefused() {
+    admin.run("CREATE TABLE t ()");
+    assertThat(admin.run("SELECT 'isochrone.public.t'::regclass")).containsExactly("t");
+    assertThat(admin.stateOf("SELECT 'other.public.t'::regclass")).isEqualTo("0A000");
+  }
+
+  @Test
   void connect_byTheLifeOfTheName_reachesTheDefaultOrTheDatabaseOrNothing() {
     TestSession early = connect("shop");
     assertThat(early.run("SELECT current_database()")).containsExactly("isochrone");

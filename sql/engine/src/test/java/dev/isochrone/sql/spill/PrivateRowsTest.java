@@ -47,6 +47,16 @@ class PrivateRowsTest {
     assertThat(space.usedBytes()).isZero();
   }
 
+  @Test
+  void files_nearTheMarkForWrites_stayBelowIt_unlessTheNodeIsFull() {
+    SpillSpace near = new SpillSpace(space.directory(), () -> 8_000, () -> 100);
+    assertThatThrownBy(() -> near.reserve(0, 100)).hasMessageContaining("share");
+
+    SpillSpace full = new SpillSpace(space.directory(), () -> 7_000, () -> -900);
+    full.reserve(0, 100);
+    assertThat(full.usedBytes()).isEqualTo(100);
+  }
+
   @ForSeeds(10)
   void reads_amongRandomWritesAndRollbacks_equalThoseOfALog(long seed) {
     Random random = new Random(seed);

@@ -7,6 +7,8 @@ import dev.isochrone.sql.store.MemoryStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("ci")
 class SessionTransactionTest {
@@ -24,6 +26,18 @@ class SessionTransactionTest {
     session.run(
         "CREATE TABLE t (id int PRIMARY KEY, a int UNIQUE, up int REFERENCES t); CREATE INDEX ON t (up)");
     session.run("CREATE TABLE log (n int)");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"CREATE VIEW v AS TABLE s.child", "ALTER TABLE s.parent RENAME TO renamed"})
+  void commit_afterStatementsThatUsuallyActAtOnce_hasNoConflictWithThem(String edit) {
+    session.run("CREATE SCHEMA s; SET search_path = s; CREATE TABLE parent (id serial UNIQUE)");
+    session.run("CREATE TABLE child (id int REFERENCES parent (id))");
+    session.run("ALTER TABLE child ADD CONSTRAINT c CHECK (id > 0) NOT VALID; BEGIN; " + edit);
+    session.run("SELECT setval('parent_id_seq', 7); ALTER TABLE child VALIDATE CONSTRAINT c");
+
+    assertThat(session.run("COMMIT; SELECT nextval('parent_id_seq')")).containsExactly("8");
   }
 
   @Test

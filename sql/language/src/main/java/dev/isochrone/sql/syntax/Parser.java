@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Parses PostgreSQL 15's SQL by recursive descent. What is valid there but has no tree here fails
@@ -60,20 +61,25 @@ public final class Parser {
   }
 
   public static Expr expression(String text) {
-    return whole(text, ExprParser::expression);
+    return whole(new Tokens(text), ExprParser::expression);
   }
 
   public static TypeName typeName(String text) {
-    return whole(text, TypeParser::type);
+    return whole(new Tokens(text), TypeParser::type);
   }
 
   /** Reads a name as {@code regclass} does: keywords need no quotes. */
   public static QualifiedName name(String text) {
-    return whole(text, in -> in.qualifiedName(in.at(), in.dotted(in.label())));
+    return name(text, any -> true);
   }
 
-  private static <T> T whole(String text, Function<Tokens, T> part) {
-    Tokens in = new Tokens(text);
+  /** The same, but it refuses other databases. */
+  public static QualifiedName name(String text, Predicate<String> isDatabase) {
+    return whole(
+        new Tokens(text, isDatabase), in -> in.qualifiedName(in.at(), in.dotted(in.label())));
+  }
+
+  private static <T> T whole(Tokens in, Function<Tokens, T> part) {
     T result = part.apply(in);
     in.require(in.is(Kind.END));
     return result;

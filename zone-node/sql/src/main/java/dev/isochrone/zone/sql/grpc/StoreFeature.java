@@ -7,6 +7,7 @@ import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.zone.boot.SqlLayer;
+import dev.isochrone.zone.disk.DiskSpace;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
@@ -25,6 +26,7 @@ import dev.isochrone.zone.sql.StoreContext;
 import dev.isochrone.zone.sql.Undrops;
 import dev.isochrone.zone.sql.fragment.FragmentThreads;
 import dev.isochrone.zone.sql.fragment.Fragments;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -60,7 +62,12 @@ final class StoreFeature implements NodeFeature {
     this.spread = new DirectorySpread(node);
     this.changes = new GrpcDirectoryChanges(node, spread);
     node.stalls().addSource(changes::findIdleLoads);
-    SpillSpace spillSpace = new SpillSpace(node.data().root());
+    Path root = node.data().root();
+    SpillSpace spillSpace =
+        new SpillSpace(
+            root,
+            root.toFile()::getUsableSpace,
+            () -> DiskSpace.bytesBelow(root, node.config().disk().refuse()));
     this.engine = new Engine(node.physicalClock(), node.ticker(), node.random(), spillSpace);
     this.backends =
         new GrpcBackendCalls(
