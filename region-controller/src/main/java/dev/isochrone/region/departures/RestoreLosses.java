@@ -3,6 +3,7 @@ package dev.isochrone.region.departures;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -38,11 +39,10 @@ public record RestoreLosses(List<Region> silent, Set<String> named, Set<TableNam
       if (table == null) {
         throw refused("the newest copy has no table " + name);
       }
-      state =
-          CommitChanges.without(state, table)
-              .apply(new DropTable(name, table.id()))
-              .outcome()
-              .orThrow();
+      state = drop(state, table);
+      for (TableSpec linked : copy.sqlTables().linkedTo(name)) {
+        state = linked.attributes().links().isOwnedBy(name) ? drop(state, linked) : state;
+      }
     }
     Optional<Region> joining = copy.joiningRegion().map(region -> region.spec().region());
     if (joining.isPresent() && named.contains(joining.get().name())) {
@@ -59,6 +59,20 @@ public record RestoreLosses(List<Region> silent, Set<String> named, Set<TableNam
       }
     }
     return state;
+  }
+
+  /** SQL can't run without a directory, so this also drops the tables that SQL defines. */
+  private static GlobalDirectoryState drop(GlobalDirectoryState state, TableSpec table)
+      throws RefusedException {
+    return CommitChanges.without(state, table)
+        .copy(
+            next ->
+                next.tables.computeIfPresent(
+                    table.name(),
+                    (name, found) -> found.with(found.attributes().withDefinition(Bytes.EMPTY))))
+        .apply(new DropTable(table.name(), table.id()))
+        .outcome()
+        .orThrow();
   }
 
   /** The others relay all versions of the region, because no survey says which they share. */

@@ -1,19 +1,20 @@
 package dev.isochrone.region.directory;
 
-import com.google.common.collect.ForwardingSortedMap;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import java.util.AbstractMap;
+import java.util.Collection;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The mutable tables of a draft, which copies only what it changes. Its views are immutable. */
-public final class DraftTables extends ForwardingSortedMap<TableName, TableSpec> {
+public final class DraftTables extends AbstractMap<TableName, TableSpec> {
   private SharedMap<TableName, TableSpec> tables;
 
   DraftTables(SortedMap<TableName, TableSpec> tables) {
@@ -24,29 +25,42 @@ public final class DraftTables extends ForwardingSortedMap<TableName, TableSpec>
     tables = others;
   }
 
-  @Override
-  protected SortedMap<TableName, TableSpec> delegate() {
+  SharedMap<TableName, TableSpec> build() {
     return tables;
   }
 
   @Override
+  public Set<Map.Entry<TableName, TableSpec>> entrySet() {
+    return tables.entrySet();
+  }
+
+  @Override
+  public Collection<TableSpec> values() {
+    return tables.values();
+  }
+
+  @Override
+  public boolean containsKey(Object name) {
+    return tables.containsKey(name);
+  }
+
+  @Override
+  public @Nullable TableSpec get(Object name) {
+    return tables.get(name);
+  }
+
+  @Override
   @CanIgnoreReturnValue
-  public @Nullable TableSpec put(@Nullable TableName name, @Nullable TableSpec table) {
-    Objects.requireNonNull(table);
-    TableSpec old = tables.get(Objects.requireNonNull(name));
+  public @Nullable TableSpec put(TableName name, TableSpec table) {
+    TableSpec old = tables.get(name);
     tables = table.equals(old) ? tables : tables.with(name, table);
     return old;
   }
 
   @Override
-  public void putAll(Map<? extends TableName, ? extends TableSpec> others) {
-    standardPutAll(others);
-  }
-
-  @Override
   @CanIgnoreReturnValue
-  public @Nullable TableSpec remove(@Nullable Object key) {
-    TableName name = (TableName) Objects.requireNonNull(key);
+  public @Nullable TableSpec remove(Object key) {
+    TableName name = (TableName) key;
     TableSpec old = tables.get(name);
     tables = tables.without(name);
     return old;

@@ -66,7 +66,7 @@ public final class GlobalDraft {
         version,
         cluster,
         regions,
-        tables.delegate(),
+        tables.build(),
         domains,
         numbers,
         controllers,

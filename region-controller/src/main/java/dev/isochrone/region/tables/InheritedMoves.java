@@ -1,6 +1,5 @@
 package dev.isochrone.region.tables;
 
-import com.google.common.collect.Maps;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.home.ScopeId;
@@ -9,6 +8,7 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.HomeScopes;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The moves that a hidden table of a staged commit takes over from its closed table: docs/adr/0145.
@@ -39,10 +39,10 @@ record InheritedMoves(GlobalDirectoryState state, TableSpec old, TableSpec hidde
             : scopes.value(hidden, name);
     // No former home has any rows. But only during a failover may they count as begun at an heir,
     // which keeps the old table until the failback.
-    SortedMap<Region, Integer> former =
-        Maps.filterKeys(
-            moved.former(),
-            home -> moved.takenFrom().contains(home) && !state.homes().isFailedOver(home));
+    SortedMap<Region, Integer> former = new TreeMap<>(moved.former());
+    former
+        .keySet()
+        .removeIf(home -> !moved.takenFrom().contains(home) || state.homes().isFailedOver(home));
     return new MovedScope(
         hidden.name(),
         scope,

@@ -20,9 +20,9 @@ import dev.isochrone.region.directory.IdCounters;
 import dev.isochrone.region.directory.Overlaps;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -237,7 +237,7 @@ record TableChanges(GlobalDirectoryState state) {
   }
 
   private CommandResult<GlobalDirectoryState> withTables(
-      Consumer<SortedMap<TableName, TableSpec>> change, IdCounters idCounters) {
+      Consumer<Map<TableName, TableSpec>> change, IdCounters idCounters) {
     return state.validated(
         state.change(
             next -> {

@@ -13,6 +13,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.home.HomeScope;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.KeyColumn;
@@ -23,6 +24,7 @@ import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.Ttl;
+import dev.isochrone.region.departures.RestoreLosses;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.Places;
 import dev.isochrone.region.homes.HomeFixture;
@@ -34,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -253,6 +256,13 @@ class DefinitionsTest {
                 false)),
         NOT_SUPPORTED,
         "relocation");
+  }
+
+  @Test
+  void restore_dropsATableOfSql_withItsIndexes() throws RefusedException {
+    RestoreLosses losses = new RestoreLosses(List.of(), Set.of(), Set.of(USERS));
+
+    assertThat(losses.applyTo(directory.state).tables()).isEmpty();
   }
 
   @Test

@@ -602,7 +602,12 @@ public final class SessionTransaction implements StoreTransaction {
     Savepoint savepoint = popTo(name);
     checks.restore(savepoint.checks());
     truncated.clear(); // The rows may be back.
-    workspace.rollBackTo(savepoint.workspace());
+    if (isValidated()) {
+      workspace.undo(
+          savepoint.workspace()); // Only their closing protects the reads of closed tables.
+    } else {
+      workspace.rollBackTo(savepoint.workspace());
+    }
   }
 
   /** Frees the locks and tables after a savepoint when a statement has failed. */

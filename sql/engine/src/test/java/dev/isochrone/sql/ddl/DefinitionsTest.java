@@ -168,6 +168,15 @@ class DefinitionsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"READ COMMITTED, 00000", "SERIALIZABLE, 55P03"})
+  void rollBackTo_afterReadsOfAClosedTable_opensItUnlessTheyMustHold(String level, String state) {
+    session.run("CREATE TABLE t (a int); BEGIN ISOLATION LEVEL " + level);
+    session.run("SAVEPOINT s; CREATE INDEX ON t (a); TABLE t; ROLLBACK TO s");
+
+    assertThat(new TestSession(store, engine).stateOf("DROP TABLE t")).isEqualTo(state);
+  }
+
   @Test
   void rewrite_atFormatLevel3_takesEffectAtOnce() {
     store.setFormatLevel(3);

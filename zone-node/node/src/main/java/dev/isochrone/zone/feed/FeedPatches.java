@@ -5,7 +5,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedPosition;
 import dev.isochrone.model.feed.FeedToken;
-import dev.isochrone.model.table.Visibility;
+import dev.isochrone.model.request.Visibility;
 
 /**
  * Lets a feed return all changes of a patch after its publication, with that time. Positions keep

@@ -11,7 +11,7 @@ import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.VersionPage;
 import dev.isochrone.model.request.VersionsRequest;
-import dev.isochrone.model.table.Visibility;
+import dev.isochrone.model.request.Visibility;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.zone.health.traffic.TrafficMeter;
 import dev.isochrone.zone.partition.replica.PartitionReplica;

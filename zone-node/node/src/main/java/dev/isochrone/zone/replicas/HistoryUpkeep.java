@@ -1,9 +1,9 @@
 package dev.isochrone.zone.replicas;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.request.Visibility;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.model.table.Visibility;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.Threads;

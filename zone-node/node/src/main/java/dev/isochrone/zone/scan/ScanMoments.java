@@ -4,7 +4,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.table.Visibility;
+import dev.isochrone.model.request.Visibility;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.Moments;

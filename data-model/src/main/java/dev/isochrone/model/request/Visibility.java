@@ -1,8 +1,8 @@
-package dev.isochrone.model.table;
+package dev.isochrone.model.request;
 
 import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.model.request.Consistency;
-import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableSpec;
 import java.util.List;
 import java.util.Optional;
 
