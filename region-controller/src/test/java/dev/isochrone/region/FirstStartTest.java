@@ -104,6 +104,7 @@ class FirstStartTest {
 
   /** An empty disk and a controller that lacks the last command must not form a majority. */
   @Test
+  @Tag("full")
   void acknowledgedTable_survivesLossOfOneDisk() throws IOException {
     try (Controllers controllers = threeRegions().startAll()) {
       String cluster = createCluster(controllers);

@@ -109,6 +109,7 @@ class ReleasedSqlTest {
 
   @Order(1)
   @Test
+  @Tag("full")
   void largeTransaction_beforeFinalize_fillsTwoTablesInOneLoad() throws Exception {
     shop.run("CREATE TABLE small (id int PRIMARY KEY)");
     shop.run("CREATE TABLE large (id int PRIMARY KEY, body text)");

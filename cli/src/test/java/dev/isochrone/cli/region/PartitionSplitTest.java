@@ -193,6 +193,7 @@ class PartitionSplitTest {
   }
 
   @Test
+  @Tag("full")
   void merge_linksPausedAndNodeKilled_keepsChangesAndConflicts() throws Exception {
     done(run("table create drafts --key id:int64 --locality multi-master --policy lww"));
     done(run("table create orders --key region,id:int64"));

@@ -1,6 +1,5 @@
 package dev.isochrone.model.table;
 
-
 /**
  * A table name in the form {@code namespace.table}.
  *

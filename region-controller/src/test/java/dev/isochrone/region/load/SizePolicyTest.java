@@ -98,7 +98,7 @@ class SizePolicyTest {
 
   /** The shared log can't be divided, and its partitions are small enough to merge. */
   @Test
-  @Tag("ci")
+  @Tag("full")
   void partitions_smallOneWasSplitForAnEmptyNode_isNotMergedAgain() {
     state = LogMovesTest.placed(3);
     bytes = 150L << 20;
@@ -120,6 +120,7 @@ class SizePolicyTest {
   }
 
   @Test
+  @Tag("full")
   void partitions_rowsThatNoSplitDivides_areSplitOnce() {
     bytesInFirstSlot = 10 * GIB;
 

@@ -64,6 +64,7 @@ class BackupModelTest {
   }
 
   @ForSeeds(3)
+  @Tag("full")
   void backUp_killedAtEachCallOfTheStore_restoresEachListedMoment(long seed) throws Exception {
     Life whole = new Life(seed, /* crashAt= */ 0);
     whole.run(/* rounds= */ 4);
