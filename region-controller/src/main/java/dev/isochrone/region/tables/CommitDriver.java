@@ -58,6 +58,7 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
   private final FreezeSurvey survey;
   private final Ticker ticker;
   private final Map<String, Contact> contacts = new ConcurrentHashMap<>();
+  private final AtomicLong lastRoundNanos = new AtomicLong();
 
   public CommitDriver(ControlPlane controlPlane, FreezeSurvey survey, Ticker ticker) {
     super(controlPlane);
@@ -76,7 +77,7 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
     AtomicLong last = contact(id).lastNanos;
     long heard = last.get();
     return state.commits().find(id).filter(OpenCommit::isDecided).isPresent()
-        && isSilentSince(heard)
+        && isSilent(heard, ticker.nanos())
         && last.compareAndSet(heard, ticker.nanos());
   }
 
@@ -151,12 +152,18 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
   @Override
   protected void attemptAll(GlobalDirectoryState state) {
     contacts.keySet().retainAll(state.commits().byId().keySet());
+    long now = ticker.nanos();
+    if (isSilent(lastRoundNanos.getAndSet(now), now)) {
+      contacts
+          .keySet()
+          .forEach(this::renew); // This leader has paused, and heard no node meanwhile.
+    }
     state
         .commits()
         .byId()
         .forEach(
             (id, commit) -> {
-              if (isSilentSince(contact(id).lastNanos.get())
+              if (isSilent(contact(id).lastNanos.get(), now)
                   && !new CommitChanges(state, id).needsNode()) {
                 attempt("the end of commit " + id, () -> end(state, id, commit));
               }
@@ -184,8 +191,8 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
     return contacts.computeIfAbsent(id, any -> new Contact(ticker.nanos()));
   }
 
-  private boolean isSilentSince(long nanos) {
-    return ticker.nanos() - nanos > SILENCE_MAX.toNanos();
+  private static boolean isSilent(long fromNanos, long toNanos) {
+    return toNanos - fromNanos > SILENCE_MAX.toNanos();
   }
 
   private List<Stall> findLasting() {

@@ -290,6 +290,7 @@ class CommitsTest {
     directory.apply(
         new Stage("other", 0, 1, List.of(directory.table("b").id()), List.of(), List.of()));
     pass(Duration.ZERO);
+    pass(Duration.ofMinutes(1)); // A pause of the leader is no silence of the nodes.
     pass(CommitDriver.SILENCE_MAX);
     assertThat(directory.table("b").isClosed()).isTrue();
     assertThat(driver.takeOver(directory.state, ID)).isFalse();
