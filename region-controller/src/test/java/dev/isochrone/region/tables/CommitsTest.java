@@ -262,7 +262,8 @@ class CommitsTest {
     advanceCuts(directory);
     advanceCuts(directory);
     assertThat(obstacle()).contains(ASIA.name());
-    pass(Stalls.PATIENCE);
+    pass(CommitDriver.SILENCE_MAX);
+    pass(CommitDriver.SILENCE_MAX);
     assertThat(stalls.list())
         .singleElement()
         .asString()
