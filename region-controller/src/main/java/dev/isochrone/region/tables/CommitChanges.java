@@ -289,7 +289,7 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
             });
   }
 
-  /** An operator can drop only a patch that no heir has. Its commit would wait for ever. */
+  /** Drops a patch whose rows have no heir, so that its commit can end. Refuses other tables. */
   static CommandResult<GlobalDirectoryState> drop(GlobalDirectoryState state, TableSpec table) {
     return new ClosedTables(state).isLostPatch(table)
         ? CommandResult.done(state.change(next -> release(next, table)))

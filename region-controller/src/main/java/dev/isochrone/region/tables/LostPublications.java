@@ -18,7 +18,7 @@ import java.util.Set;
  * and taken later writes, which a patch would undo if it were applied again. Its calls block.
  *
  * <p>A publication follows the fence of the seal. So either the remaining regions have all rows of
- * the commit, or nobody has written its tables since.
+ * the commit, or its tables have no later writes.
  *
  * @param silent the regions that the restore forgets
  * @param named the names of the nodes and regions that are lost for good
