@@ -81,7 +81,7 @@ public final class PrivateSchema {
     return schema;
   }
 
-  Schema basis() {
+  public Schema basis() {
     return basis;
   }
 

@@ -23,6 +23,7 @@ import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.workspace.PrivateSchema;
 import dev.isochrone.sql.workspace.PrivateSequences;
 import java.math.BigInteger;
 import java.util.List;
@@ -159,6 +160,7 @@ public final class Sequences {
                   / BLOCKS_MIN);
       long further = Math.min(size - 1, steps(definition, first));
       long last = first + further * definition.increment();
+      checkForward(context, sequence, position.value(), last);
       commitPosition(transaction, sequence, position.generation(), last);
       block.next = first;
       block.left = further + 1;
@@ -172,6 +174,20 @@ public final class Sequences {
           : e;
     } finally {
       transaction.rollBack();
+    }
+  }
+
+  /**
+   * Uncommitted settings must not set the counter back, because a rollback would leave it there.
+   */
+  private static void checkForward(Context context, Sequence sequence, long from, long to) {
+    PrivateSchema edits = context.workspace().definitions();
+    if (edits.isEdited(sequence.spec())
+        && edits.basis().relation(sequence.oid()).orElse(null) instanceof Sequence committed
+        && !committed.definition().isCycle()
+        && committed.definition().later(from, to) != to) {
+      throw SqlException.notSupported("turning a sequence back before its new settings commit")
+          .withHint("Commit first, or add RESTART to ALTER SEQUENCE.");
     }
   }
 
