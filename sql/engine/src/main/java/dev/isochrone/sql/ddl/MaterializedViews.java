@@ -9,6 +9,7 @@ import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.bind.Queries;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Materialization;
@@ -19,6 +20,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Type;
@@ -143,6 +145,7 @@ final class MaterializedViews {
   }
 
   static void refresh(Editor editor, QualifiedName name, Runnable onFilled) {
+    lockSources(editor, name);
     editor.run(edit -> relink(edit, find(edit, name))); // 0.3.0 may have missed a source.
     boolean wasPopulated = viewOf(editor.view(), name).definition().isPopulated();
     if (!wasPopulated) {
@@ -156,6 +159,21 @@ final class MaterializedViews {
       }
       throw e;
     }
+  }
+
+  /** A source may have been replaced during a wait for its lock. */
+  private static void lockSources(Editor editor, QualifiedName name) {
+    SessionLocks locks = editor.context().locks();
+    int lockCount;
+    do {
+      lockCount = locks.savepoint();
+      Edit now = editor.view();
+      for (Table source : now.schema().dependencies().sourcesOf(viewOf(now, name).query())) {
+        if (now.store().canSee(source.spec())) {
+          locks.lockTable(source.spec(), LockMode.ACCESS_SHARE);
+        }
+      }
+    } while (locks.savepoint() != lockCount);
   }
 
   private static void setPopulated(Edit edit, QualifiedName name, boolean isPopulated) {
