@@ -44,6 +44,7 @@ public final class HeaderWire {
       RoutedBy routedBy = header.routedBy().get();
       proto
           .setExpectedTableId(routedBy.tableId())
+          .setExpectedSchemaVersion(routedBy.schemaVersion())
           .setRuleVersion(routedBy.ruleVersion())
           .setHomeEpoch(routedBy.homeEpoch())
           .setRepeatsUnknown(routedBy.repeatsUnknown())
@@ -118,6 +119,8 @@ public final class HeaderWire {
     int rule = path.field("rule_version").nonNegative(header.getRuleVersion());
     int epoch = path.field("home_epoch").nonNegative(header.getHomeEpoch());
     int table = path.field("expected_table_id").nonNegative(header.getExpectedTableId());
+    int schema =
+        path.field("expected_schema_version").nonNegative(header.getExpectedSchemaVersion());
     path.field("rule_version")
         .require(
             rule > 0 || (epoch == 0 && table == 0),
@@ -125,7 +128,8 @@ public final class HeaderWire {
     return rule == 0
         ? Optional.empty()
         : Optional.of(
-            new RoutedBy(table, rule, epoch, header.getRepeatsUnknown(), header.getFollowsMoves()));
+            new RoutedBy(
+                table, rule, epoch, header.getRepeatsUnknown(), header.getFollowsMoves(), schema));
   }
 
   private static Optional<SessionSequence> session(

@@ -2,6 +2,7 @@ package dev.isochrone.model.request;
 
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableSpec;
 import java.util.Optional;
 
 /**
@@ -34,9 +35,21 @@ public record RequestHeader(
    *     row has moved since, its former home says whether that attempt took effect
    * @param followsMoves whether the caller's directory shows it every move. That of the first
    *     release doesn't, so such callers keep an old epoch for rows that are back at their home
+   * @param schemaVersion that of the definition by which the caller will decode the row; 0: any
    */
   public record RoutedBy(
-      int tableId, int ruleVersion, int homeEpoch, boolean repeatsUnknown, boolean followsMoves) {
+      int tableId,
+      int ruleVersion,
+      int homeEpoch,
+      boolean repeatsUnknown,
+      boolean followsMoves,
+      int schemaVersion) {
+    /** Creates the routing of a caller that needs no definition. */
+    public RoutedBy(
+        int tableId, int ruleVersion, int homeEpoch, boolean repeatsUnknown, boolean followsMoves) {
+      this(tableId, ruleVersion, homeEpoch, repeatsUnknown, followsMoves, 0);
+    }
+
     /** Creates the routing of a first attempt. */
     public RoutedBy(int tableId, int ruleVersion, int homeEpoch) {
       this(tableId, ruleVersion, homeEpoch, /* repeatsUnknown= */ false, /* followsMoves= */ false);
@@ -45,13 +58,13 @@ public record RequestHeader(
     /** The same routing after an attempt with an unknown outcome. */
     public RoutedBy repeatingUnknown() {
       return new RoutedBy(
-          tableId, ruleVersion, homeEpoch, /* repeatsUnknown= */ true, followsMoves);
+          tableId, ruleVersion, homeEpoch, /* repeatsUnknown= */ true, followsMoves, schemaVersion);
     }
 
     /** The same routing by a caller that sees every move. */
     public RoutedBy followingMoves() {
       return new RoutedBy(
-          tableId, ruleVersion, homeEpoch, repeatsUnknown, /* followsMoves= */ true);
+          tableId, ruleVersion, homeEpoch, repeatsUnknown, /* followsMoves= */ true, schemaVersion);
     }
   }
 
@@ -116,6 +129,19 @@ public record RequestHeader(
   /** A copy that does not allow forwarding. */
   public RequestHeader withoutForwarding() {
     return new RequestHeader(id, callerRegion, true, routedBy, session, sessionToken);
+  }
+
+  /** A copy that nodes refuse if they know a successor or a newer definition of the table. */
+  public RequestHeader expecting(TableSpec table) {
+    var by =
+        new RoutedBy(
+            table.id(),
+            table.versions().rule(),
+            0,
+            /* repeatsUnknown= */ false,
+            /* followsMoves= */ false,
+            table.versions().schema());
+    return new RequestHeader(id, callerRegion, noForward, Optional.of(by), session, sessionToken);
   }
 
   /** A copy with a session token. */

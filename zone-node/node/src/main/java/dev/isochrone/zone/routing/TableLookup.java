@@ -48,6 +48,13 @@ public final class TableLookup {
           Refusal.of(
               RefusalCode.NOT_SUPPORTED, name + " has the uncommitted rows of a transaction"));
     }
+    int expectedSchema = routedBy.map(RequestHeader.RoutedBy::schemaVersion).orElse(0);
+    if (expectedSchema > 0 && expectedSchema < table.get().versions().schema()) {
+      return Outcome.refused(
+          Refusal.of(
+              RefusalCode.RULE_CHANGED,
+              "table " + name + " has a newer definition; refresh the directory"));
+    }
     return expectedId == 0 || expectedId == table.get().id()
         ? Outcome.done(table.get())
         : Outcome.refused(

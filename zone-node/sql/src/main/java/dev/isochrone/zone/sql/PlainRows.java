@@ -3,6 +3,7 @@ package dev.isochrone.zone.sql;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -186,26 +187,10 @@ final class PlainRows {
 
   private List<ReadAnswer> readAll(TableSpec table, List<Key> keys, Optional<ReadLevel> level) {
     level.ifPresent(known -> requireLoaded(table, known));
-    RequestHeader header = header(level);
+
     long start = waiter.ticker().nanos();
     List<ReadAnswer> answers =
-        SqlErrors.valueOf(
-            waiter.repeat(
-                deadline ->
-                    all(
-                        keys.stream()
-                            .map(
-                                key ->
-                                    context
-                                        .gateway()
-                                        .read(
-                                            new ReadRequest(
-                                                header,
-                                                table.name(),
-                                                new KeyForm.Typed(key),
-                                                level),
-                                            deadline))
-                            .toList())));
+        SqlErrors.valueOf(waiter.repeat(deadline -> attempt(table, keys, level, deadline)));
     count(answers.stream().map(answer -> answer.header().served()));
     noteLevel(level.orElse(table.placement().reads()));
     if (traffic.isPresent()) {
@@ -216,6 +201,19 @@ final class PlainRows {
                   note(region, some.stream().flatMap(answer -> answer.document().stream()), start));
     }
     return answers;
+  }
+
+  /** A leader that knows of a later migration refuses, until this node has learned of it too. */
+  private CompletableFuture<Outcome<List<ReadAnswer>>> attempt(
+      TableSpec table, List<Key> keys, Optional<ReadLevel> level, TimeLimit deadline) {
+    RequestHeader header =
+        header(level).expecting(context.directory().table(table.id()).orElse(table));
+    context.requireCurrent(table);
+    return all(
+        keys.stream()
+            .map(key -> new ReadRequest(header, table.name(), new KeyForm.Typed(key), level))
+            .map(request -> context.gateway().read(request, deadline))
+            .toList());
   }
 
   private static <T> CompletableFuture<Outcome<List<T>>> all(
