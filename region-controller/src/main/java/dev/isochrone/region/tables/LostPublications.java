@@ -1,6 +1,7 @@
 package dev.isochrone.region.tables;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -10,15 +11,19 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.tables.FreezeSurvey.Frozen;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Repeats the publications that a restored directory may lack. Lost nodes may have known of them,
  * and taken later writes, which a patch would undo if it were applied again. Its calls block.
  *
  * <p>A publication follows the fence of the seal. So either the remaining regions have all rows of
- * the commit, or its tables have no later writes.
+ * the commit, or its tables have no later writes. A partition that has lost its majority may have
+ * passed the fence, so only the others count. The homes have acknowledged all rows before the seal,
+ * so that partition lacks them only as it may lack any write.
  *
  * @param silent the regions that the restore forgets
  * @param named the names of the nodes and regions that are lost for good
@@ -46,8 +51,10 @@ public record LostPublications(FreezeSurvey survey, List<Region> silent, Set<Str
                 .map(name -> directory.region(name).orElseThrow())
                 .toList();
     List<Frozen> answers = survey.ask(directory.cluster().id(), regions, fence).join();
+    List<Frozen> possible =
+        Stream.concat(answers.stream(), regions.stream().flatMap(this::lostPartitions)).toList();
     List<Region> behind =
-        FreezeSurvey.behind(regions, answers).stream()
+        FreezeSurvey.behind(regions, possible).stream()
             .filter(region -> !silent.contains(region))
             .toList();
     for (Region region : behind) {
@@ -67,11 +74,21 @@ public record LostPublications(FreezeSurvey survey, List<Region> silent, Set<Str
     return state.apply(new GlobalDirectoryCommand.Timed(at, publish)).outcome().orThrow();
   }
 
+  private Stream<Frozen> lostPartitions(RegionEntry region) {
+    return region.layout().partitions().stream()
+        .filter(
+            partition -> 2 * countRemaining(partition.replicas()) <= partition.replicas().size())
+        .map(partition -> new Frozen(region.origin(), partition.slots(), HlcTimestamp.MIN));
+  }
+
+  private long countRemaining(Collection<NodeId> nodes) {
+    return nodes.stream().filter(node -> !named.contains(node.name())).count();
+  }
+
   private void requireAllAnswers(RegionEntry region, List<Frozen> answers) throws RefusedException {
-    long nodes =
-        region.nodes().keySet().stream().filter(node -> !named.contains(node.name())).count();
+
     if (answers.stream().filter(answer -> answer.region().equals(region.origin())).count()
-        < nodes) {
+        < countRemaining(region.nodes().keySet())) {
       throw Refusal.of(
               RefusalCode.NOT_READY,
               "a migration was committing, and not all nodes of %s say how far it got; start them, or name them with --without"

@@ -6,6 +6,7 @@ import static dev.isochrone.region.directory.Places.US;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
@@ -252,6 +253,20 @@ class CommitsTest {
     assertThat(restoreWithoutAsia(List.of(EU, US), List.of())).isEqualTo(Phase.PATCHING);
     assertThatThrownBy(() -> restoreWithoutAsia(List.of(EU), List.of(SlotRange.ALL)))
         .hasMessageContaining("not all nodes of " + US);
+    List<NodeId> replicas =
+        directory
+            .state
+            .directory()
+            .region(US)
+            .orElseThrow()
+            .layout()
+            .partitions()
+            .get(0)
+            .replicas();
+    String[] majority =
+        replicas.stream().limit(replicas.size() / 2 + 1).map(NodeId::name).toArray(String[]::new);
+    assertThat(restoreWithoutAsia(List.of(EU), List.of(SlotRange.ALL), majority))
+        .isEqualTo(Phase.PUBLISHED);
   }
 
   @Test
@@ -383,8 +398,8 @@ class CommitsTest {
     return directory.table("bound");
   }
 
-  private Phase restoreWithoutAsia(List<Region> answering, List<SlotRange> frozen)
-      throws RefusedException {
+  private Phase restoreWithoutAsia(
+      List<Region> answering, List<SlotRange> frozen, String... lostNodes) throws RefusedException {
     List<Frozen> answers = new ArrayList<>();
     for (Region name : answering) {
       RegionEntry region = directory.state.directory().region(name).orElseThrow();
@@ -392,7 +407,9 @@ class CommitsTest {
           Collections.nCopies(
               region.nodes().size(), new Frozen(region.origin(), frozen, PUBLISHED)));
     }
-    var losses = new RestoreLosses(List.of(ASIA), Set.of(ASIA.name()), Set.of());
+    var losses =
+        new RestoreLosses(
+            List.of(ASIA), Set.copyOf(Lists.asList(ASIA.name(), lostNodes)), Set.of());
     var publications =
         new LostPublications(
             (cluster, regions, version) -> CompletableFuture.completedFuture(answers),

@@ -106,6 +106,12 @@ final class NodeCommit implements StagedCommit {
   @Override
   public void upload(List<Upload> uploads) {
     List<DirectoryChanges.Hidden> wanted = uploads.stream().map(this::admit).toList();
+    PatchRecovery.checkPossible(
+        context,
+        uploads.stream()
+            .filter(upload -> upload.role() == Role.PATCH)
+            .map(upload -> stored(upload.table()))
+            .toList());
     List<TableSpec> hidden =
         closed.repeat(
             () -> obstaclesAmong(Lists.transform(uploads, Upload::table)),

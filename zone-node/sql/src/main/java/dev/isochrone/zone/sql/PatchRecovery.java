@@ -1,6 +1,7 @@
 package dev.isochrone.zone.sql;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -37,6 +38,33 @@ public final class PatchRecovery implements AutoCloseable {
     this.changes = changes;
     this.threads =
         Threads.workers("sql-patches-" + context.node().self().id(), THREADS_MAX, WAITING_MAX);
+  }
+
+  /**
+   * Refuses patches whose domains overlap only in part. The loss of the common regions would leave
+   * all rows, but no node that may apply them.
+   */
+  static void checkPossible(StoreContext context, List<TableSpec> patched) {
+    Directory directory = context.directory();
+    Region here = context.gateway().localRegion();
+    Map<Set<Region>, TableSpec> byDomain = new HashMap<>();
+    for (TableSpec table : patched) {
+      Set<Region> domain =
+          Set.copyOf(
+              Sets.filter(
+                  directory.regions().keySet(), region -> directory.mayHold(table, here, region)));
+      byDomain.forEach(
+          (other, its) -> {
+            if (!domain.containsAll(other) && !other.containsAll(domain)) {
+              throw SqlException.notSupported(
+                      "a migration or large transaction that writes both %s and %s"
+                          .formatted(its.visibleName(), table.visibleName()))
+                  .withDetail("Their residency domains overlap only in part.")
+                  .withHint("Write them in separate transactions.");
+            }
+          });
+      byDomain.putIfAbsent(domain, table);
+    }
   }
 
   /** Call it about once a second. */
