@@ -20,6 +20,7 @@ import dev.isochrone.zone.boot.ZoneNode;
 import dev.isochrone.zone.config.NodeFile;
 import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.disk.DataDirectory;
+import dev.isochrone.zone.grpc.ControllerLink;
 import dev.isochrone.zone.sql.grpc.NodeSql;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -115,6 +116,11 @@ public final class InProcessCluster implements AutoCloseable {
     /** Returns the node's wall clock; by default that of the cluster. */
     default PhysicalClock wallClock(NodeId node, PhysicalClock defaultClock) {
       return defaultClock;
+    }
+
+    /** Returns the link on which a node calls the controllers. */
+    default ControllerLink controllers(ControllerLink defaultLink) {
+      return defaultLink;
     }
 
     /** Returns the clock of all nodes' timeouts. */
@@ -326,7 +332,8 @@ public final class InProcessCluster implements AutoCloseable {
             onFault);
     memberships.put(id, membership);
     data.bind(membership.awaitDirectory().cluster().id());
-    return new NodeContext(data, self, new NodeView(id, membership), membership.controllers());
+    return new NodeContext(
+        data, self, new NodeView(id, membership), overrides.controllers(membership.controllers()));
   }
 
   /** Applies the overrides once to each directory that a node receives. */

@@ -7,6 +7,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The steps that are transaction blocks. */
 final class Blocks {
@@ -70,8 +71,40 @@ final class Blocks {
     }
   }
 
+  static List<String> migration(Life life) {
+    return life.choose.oneIn(2)
+        ? replaceColumn(life)
+        : Stream.concat(replaceTable(life).stream(), Stream.of(Writes.any(life, life.table())))
+            .toList();
+  }
+
+  /** Replaces a table by a copy or a rewrite, which needs no patch. */
+  static List<String> replaceTable(Life life) {
+    Relation table = life.table();
+    String copy =
+"""
+CREATE TABLE saved AS SELECT * FROM %1$s WHERE id <> %2$s
+DROP TABLE %1$s
+ALTER TABLE saved RENAME TO %1$s
+COMMENT ON TABLE %1$s IS '%3$s'
+ALTER TABLE %1$s ADD PRIMARY KEY (id)
+""";
+    String rewrite =
+"""
+ALTER TABLE %1$s ADD rewritten float DEFAULT random()
+INSERT INTO %1$s (id) VALUES (20 + %2$s)
+SET CONSTRAINTS ALL IMMEDIATE
+ALTER TABLE %1$s DROP rewritten
+""";
+    return life.choose
+        .of(copy, rewrite)
+        .formatted(table.name(), life.choose.below(ColumnType.IDS), life.model.descend(""))
+        .lines()
+        .toList();
+  }
+
   /** Replaces a column by a copy, by way of another table, between two writes. */
-  private static List<String> migration(Life life) {
+  static List<String> replaceColumn(Life life) {
     Relation table = life.table();
     Relation.Column column = life.pick(table.fields(), each -> each.type().isInteger());
     String steps =

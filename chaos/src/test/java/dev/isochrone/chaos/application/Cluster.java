@@ -25,6 +25,7 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.wire.cluster.PartitionSplit;
 import dev.isochrone.zone.boot.ZoneNode;
 import dev.isochrone.zone.config.ZoneNodeConfig;
+import dev.isochrone.zone.grpc.ControllerLink;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -40,6 +41,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.awaitility.core.ConditionFactory;
@@ -56,8 +58,15 @@ final class Cluster implements AutoCloseable {
 
   private static final class Overrides implements InProcessCluster.NodeOverrides {
     final AtomicLong skippedMillis = new AtomicLong();
-    volatile Runnable onTicker = () -> {};
+
     UnaryOperator<ZoneNodeConfig> settings = UnaryOperator.identity();
+    volatile BiFunction<NodeId, Directory, Directory> view = (node, directory) -> directory;
+    final CommitTrap.Registry traps = new CommitTrap.Registry();
+
+    @Override
+    public ControllerLink controllers(ControllerLink link) {
+      return traps.around(link);
+    }
 
     @Override
     public ZoneNodeConfig settings(ZoneNodeConfig node) {
@@ -66,7 +75,7 @@ final class Cluster implements AutoCloseable {
 
     @Override
     public Directory directory(NodeId node, Directory directory) {
-      return directory;
+      return view.apply(node, directory);
     }
 
     @Override
@@ -77,7 +86,7 @@ final class Cluster implements AutoCloseable {
     @Override
     public Ticker ticker() {
       return () -> {
-        onTicker.run();
+        traps.onTicker();
         return Ticker.system().nanos() + skippedMillis.get() * 1_000_000;
       };
     }
@@ -220,9 +229,15 @@ final class Cluster implements AutoCloseable {
     overrides.skippedMillis.addAndGet(time.toMillis());
   }
 
-  /** Runs an action whenever a thread of a node reads the time, which lets a test hold it there. */
-  void onTicker(Runnable action) {
-    overrides.onTicker = action;
+  /** Sets a trap for the next staged commit of a connection. */
+  CommitTrap trap(Sql sql, CommitTrap.Point point) throws SQLException {
+    return new CommitTrap(overrides.traps, sql, point);
+  }
+
+  /** Changes the directories that a region's node receives from now on. */
+  void distort(Region region, UnaryOperator<Directory> change) {
+    NodeId id = node(region).id();
+    overrides.view = (node, directory) -> node.equals(id) ? change.apply(directory) : directory;
   }
 
   void stop(Region region) {

@@ -21,6 +21,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,7 @@ final class Life {
   private Region region = Cluster.EU;
   private @Nullable Sql sql;
   private @Nullable Throwable failure;
+  private Optional<HeldMigration> held = Optional.empty();
 
   /** Ends a step for which the schema has nothing to work on. */
   private static final class NothingToPick extends RuntimeException {
@@ -74,14 +77,42 @@ final class Life {
         take(Step.CREATE_TABLE);
         take(Step.CREATE_TABLE);
       }
+      if (held.isPresent()) {
+        held.get().finish();
+        held = Optional.empty();
+      }
       compare();
       for (int end = taken.size() + steps; taken.size() < end; ) {
         take(choose.of(repertoire));
       }
     } catch (Throwable e) {
-      failure = e;
-      System.out.println(describeFailure()); // A long run reports only at its end.
+      fail(e);
     }
+  }
+
+  /** Begins a migration, which is held until {@link #release}. The next steps check its outcome. */
+  void hold(Callable<HeldMigration> migration) {
+    try {
+      held = failure == null ? Optional.of(migration.call()) : Optional.empty();
+    } catch (NothingToPick e) {
+      note("-- there is nothing to migrate");
+    } catch (Throwable e) {
+      fail(e);
+    }
+  }
+
+  void release() {
+    held.ifPresent(migration -> migration.trap().release());
+  }
+
+  private void fail(Throwable cause) {
+    failure = cause;
+    System.out.println(describeFailure()); // A long run reports only at its end.
+  }
+
+  /** Makes the next comparison include the definitions. */
+  void onMigration() {
+    isCatalogCompared = false;
   }
 
   private void take(Step step) throws Exception {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 
 /**
  * Runs the cluster that several lives share, and its backup. It disturbs the cluster and repairs it
- * while the lives pause, so that each of their requests has a known outcome.
+ * while the lives pause at a point of a commit, so that each of their requests has a known outcome.
  */
 final class Operator implements AutoCloseable {
   /** What happens to one region. Splits go on beside the lives. */
@@ -27,6 +27,7 @@ final class Operator implements AutoCloseable {
     KILL
   }
 
+  private static final String UNDISTURBED = "undisturbed";
   private static final List<Region> REGIONS = List.of(Cluster.EU, Cluster.US);
 
   final Cluster cluster;
@@ -39,7 +40,7 @@ final class Operator implements AutoCloseable {
   private final Region victim;
   private final Region other;
   private List<Region> serving = REGIONS;
-  private String state = "undisturbed";
+  private String state = UNDISTURBED;
   private HlcTimestamp backedUp = HlcTimestamp.MIN;
 
   /** The number of the round decides on the story and its region. */
@@ -59,6 +60,11 @@ final class Operator implements AutoCloseable {
 
   List<Region> serving() {
     return serving;
+  }
+
+  /** The region that is disturbed next. */
+  Region target() {
+    return state.equals(UNDISTURBED) ? victim : other;
   }
 
   boolean areAllServing() {

@@ -67,8 +67,12 @@ class RandomApplicationTest {
 
   private static void play(Operator operator, List<Life> lives) throws Exception {
     live(lives);
+    hold(lives);
     operator.disturb();
     live(lives);
+    if (operator.areAllServing()) {
+      hold(lives);
+    }
     operator.proceed();
     live(lives);
     System.out.println(
@@ -76,7 +80,22 @@ class RandomApplicationTest {
             + TreeMultiset.create(lives.stream().flatMap(life -> life.taken().stream()).toList()));
   }
 
+  /**
+   * A decided commit holds up other DDL, so only the last life of a round stays at such a point.
+   */
+  private static void hold(List<Life> lives) {
+    for (Life life : lives) {
+      int turn = roundOf((int) life.seed) / Operator.Story.values().length;
+      life.hold(
+          () ->
+              life.seed % SEEDS_PER_ROUND == 0
+                  ? HeldMigration.whileDecided(life, turn)
+                  : HeldMigration.besideOthers(life));
+    }
+  }
+
   private static void live(List<Life> lives) throws InterruptedException {
+    lives.forEach(Life::release);
 
     List<Thread> threads =
         lives.stream()

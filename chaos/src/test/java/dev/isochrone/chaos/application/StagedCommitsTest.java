@@ -4,23 +4,28 @@ import static dev.isochrone.chaos.application.Cluster.EU;
 import static dev.isochrone.chaos.application.Cluster.US;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.api.internal.v1.StepCommitRequest;
 import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.chaos.application.CommitTrap.Point;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.server.encryption.WrappingKeys;
 import dev.isochrone.zone.disk.DiskWatermarks;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,14 +36,13 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Staged commits on real nodes, held up before or after their decision. The tables' home is EU. */
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StagedCommitsTest {
   private static final String DONE = "00000";
-  private static final String BEFORE_DECISION = "upload";
-  private static final String AFTER_DECISION = "applyPatches";
   private static final String MIGRATION =
       """
       BEGIN;
@@ -53,7 +57,7 @@ class StagedCommitsTest {
   private Sql eu;
   private Sql us;
   private int schemas;
-  private CompletableFuture<Boolean> resume;
+  private final List<CommitTrap> traps = new ArrayList<>();
 
   @BeforeAll
   void start(@TempDir Path dir) throws Exception {
@@ -68,7 +72,6 @@ class StagedCommitsTest {
   @BeforeEach
   void createTables() throws SQLException {
     schemas++;
-    resume = new CompletableFuture<>();
     eu = connect(EU);
     us = connect(US);
     eu.run(
@@ -80,8 +83,8 @@ class StagedCommitsTest {
 
   @AfterEach
   void disconnect() throws SQLException {
-    cluster.onTicker(() -> {});
-    resume.complete(true);
+    traps.forEach(CommitTrap::close);
+    traps.clear();
     eu.close();
     us.close();
   }
@@ -96,7 +99,7 @@ class StagedCommitsTest {
           hold(
               us,
               "CREATE TABLE other (); UPDATE t SET v = -v; UPDATE version SET n = 2",
-              AFTER_DECISION);
+              Point.APPLYING);
 
       assertThat(eu.rows("SELECT sum(v), max(n) FROM t, version")).containsExactly("5050 1");
       TableName patch = loadOf("s" + schemas + ".t").open().orElseThrow().hiddenName();
@@ -114,7 +117,7 @@ class StagedCommitsTest {
               cluster.startBlocked(early, "COMMIT"),
               cluster.startBlocked(serializable, "COMMIT"),
               cluster.startBlocked(eu, "UPDATE version SET n = n * 10"));
-      resume.complete(true);
+      resume();
 
       assertThat(all).extracting(CompletableFuture::join).containsOnly(DONE);
       assertThat(eu.rows("SELECT sum(v), max(n) FROM t, version")).containsExactly("-4649 20");
@@ -127,9 +130,9 @@ class StagedCommitsTest {
     eu.run(
         "BEGIN; CREATE TABLE a (); SELECT FROM t WHERE id = 1 FOR SHARE; INSERT INTO version VALUES (2)");
     us.run("BEGIN; CREATE TABLE b (); SELECT FROM version FOR SHARE; DELETE FROM t WHERE id = 2");
-    var first = hold(us, "COMMIT", BEFORE_DECISION);
+    var first = hold(us, "COMMIT", Point.UPLOADING);
     var second = cluster.startBlocked(eu, "COMMIT");
-    resume.complete(true);
+    resume();
 
     assertThat(List.of(first.get(), second.get())).containsExactlyInAnyOrder(DONE, "40P01");
   }
@@ -184,9 +187,9 @@ class StagedCommitsTest {
   @Test
   @Tag("full")
   void migration_throughASplit_commits() throws Exception {
-    var commit = hold(us, MIGRATION, AFTER_DECISION);
+    var commit = hold(us, MIGRATION, Point.APPLYING);
     cluster.split(EU);
-    resume.complete(true);
+    resume();
 
     assertThat(commit.get()).isEqualTo(DONE);
     assertMigrated(eu);
@@ -195,7 +198,7 @@ class StagedCommitsTest {
   @Test
   @Tag("full")
   void migration_gatewayDiesBeforeTheDecision_hasNoEffect() throws Exception {
-    crashGateway(MIGRATION, BEFORE_DECISION);
+    crashGateway(MIGRATION, Point.UPLOADING);
 
     assertNotMigrated(eu);
   }
@@ -203,7 +206,7 @@ class StagedCommitsTest {
   @Test
   @Tag("full")
   void migration_gatewayDiesAfterTheDecision_isFinished() throws Exception {
-    crashGateway(MIGRATION, AFTER_DECISION);
+    crashGateway(MIGRATION, Point.APPLYING);
 
     assertMigrated(eu);
   }
@@ -212,7 +215,7 @@ class StagedCommitsTest {
   @Tag("full")
   void delete_ofAParentWhoseLockDiedWithAPatch_findsTheNewChild() throws Exception {
     eu.run("CREATE TABLE child (id int REFERENCES t)");
-    var unused = hold(us, "CREATE TABLE other (); INSERT INTO child VALUES (1)", AFTER_DECISION);
+    var unused = hold(us, "CREATE TABLE other (); INSERT INTO child VALUES (1)", Point.APPLYING);
     var delete = cluster.startBlocked(eu, "DELETE FROM t WHERE id = 1");
     cluster.kill(US);
     cluster.restart(US);
@@ -226,11 +229,11 @@ class StagedCommitsTest {
   void migration_throughAFailoverOfItsHome_followsTheDecision(
       boolean isDecided, boolean losesGateway) throws Exception {
     var commit =
-        hold(losesGateway ? eu : us, MIGRATION, isDecided ? AFTER_DECISION : BEFORE_DECISION);
+        hold(losesGateway ? eu : us, MIGRATION, isDecided ? Point.APPLYING : Point.UPLOADING);
     cluster.kill(EU);
     try (Sql heir = connect(US)) {
       cluster.run(US, "region failover eu-west --isolated", any -> {}).requireDone();
-      resume.complete(true);
+      resume();
 
       assertThat(commit.get()).matches(losesGateway ? "08006|57P01" : (isDecided ? DONE : "40001"));
       if (isDecided) {
@@ -251,12 +254,12 @@ class StagedCommitsTest {
     eu.run(
         "CREATE MATERIALIZED VIEW total WITH (refresh = 'continuous') AS SELECT sum(n) FROM version");
     run("backup run --once --to " + backup).requireDone();
-    var commit = hold(us, MIGRATION, AFTER_DECISION);
+    var commit = hold(us, MIGRATION, Point.APPLYING);
     run("backup run --once --to " + backup).requireDone();
 
     assertThat(run("scan " + schema + ".t -c snapshot --count").output()).contains("100 rows");
 
-    resume.complete(true);
+    resume();
     assertThat(commit.get()).isEqualTo(DONE);
     Cluster.eagerly().until(() -> eu.rows("TABLE total").contains("2"));
     run("backup run --once --to " + backup).requireDone();
@@ -272,13 +275,149 @@ class StagedCommitsTest {
     assertMigrated(eu);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"INCREMENT -1", "MAXVALUE 5 CYCLE"})
+  void nextval_byUncommittedSettings_neverSetsTheCounterBack(String settings) throws Exception {
+    eu.run("CREATE SEQUENCE s MAXVALUE 100", "SELECT nextval('s') FROM generate_series(1, 5)");
+
+    assertThat(eu.state("ALTER SEQUENCE s " + settings + "; SELECT nextval('s')"))
+        .isEqualTo("0A000");
+    assertThat(eu.rows("SELECT nextval('s')")).containsExactly("6");
+  }
+
+  @Test
+  @Tag("full")
+  void refresh_ofALockedSource_awaitsItsCommit() throws Exception {
+    eu.run(
+        "CREATE MATERIALIZED VIEW m AS TABLE version",
+        "BEGIN; TRUNCATE version; INSERT INTO version VALUES (2)");
+    var refresh = cluster.startBlocked(us, "REFRESH MATERIALIZED VIEW m");
+    eu.run("COMMIT");
+
+    assertThat(refresh.get()).isEqualTo(DONE);
+    assertThat(us.rows("TABLE m")).containsExactly("2");
+  }
+
+  @Test
+  @Tag("full")
+  void loneSelect_atAGatewayThatMissedAMigration_waitsForItsDefinition() throws Exception {
+    eu.run("CREATE TABLE lone (id int PRIMARY KEY, v int); INSERT INTO lone VALUES (1, 1)");
+    String select = "SELECT v FROM lone WHERE id = 1";
+    TableSpec old = specOf("s" + schemas + ".lone");
+    cluster.distort(US, directory -> with(directory, old));
+    eu.run("ALTER TABLE lone DROP v, ADD v int; UPDATE lone SET v = 2");
+    us.run("SET statement_timeout = 500");
+    String whileBehind = us.state(select);
+    cluster.distort(US, directory -> directory);
+    eu.run("CREATE TABLE news ()");
+    us.run("RESET statement_timeout");
+
+    assertThat(whileBehind).isEqualTo("57014");
+    assertThat(us.rows(select)).containsExactly("2");
+  }
+
+  private static Directory with(Directory all, TableSpec table) {
+    var tables = new TreeMap<>(all.tables());
+    tables.put(table.name(), table);
+    return new Directory(
+        all.version(),
+        all.cluster(),
+        all.regions(),
+        tables,
+        all.domains(),
+        all.overrides(),
+        all.lastTableId(),
+        all.departures(),
+        all.joinedLater(),
+        all.copyPlan(),
+        all.relocation());
+  }
+
+  @Test
+  @Tag("full")
+  void migration_withoutAnyAnswerToItsDecision_commits() throws Exception {
+    CommitTrap trap = trap(us, Point.PUBLISHED);
+    trap.loseAnswers(StepCommitRequest::hasDecide);
+    var commit = trap.start(MIGRATION);
+    resume();
+
+    assertThat(commit.get()).isEqualTo(DONE);
+    assertMigrated(eu);
+  }
+
+  @Test
+  @Tag("full")
+  void applier_thatWakesAfterATakeover_undoesNoLaterWrite() throws Exception {
+    CommitTrap trap = trap(us, Point.APPLYING);
+    var commit =
+        trap.start("CREATE TABLE other (); INSERT INTO version VALUES (2)"); // It locks no row.
+    trap.silence();
+    Cluster.patiently().until(() -> eu.rows("TABLE version").contains("2"));
+    eu.run("UPDATE version SET n = 3");
+    resume();
+
+    assertThat(commit.get()).isEqualTo(DONE);
+    assertThat(us.rows("TABLE version")).containsExactly("3", "3");
+  }
+
+  @Test
+  @Tag("full")
+  void patch_ofSubjectsThatAnotherNodeFinishes_staysErasable(@TempDir Path dir) throws Exception {
+    eu.run("CREATE TABLE people (id int PRIMARY KEY, name text)");
+    run("subject create ann --rows s%s.people/1 --key %s"
+            .formatted(schemas, WrappingKeys.createFile(dir.resolve("key"))))
+        .requireDone();
+    crashGateway(
+        "CREATE TABLE other (); INSERT INTO people VALUES (1, 'Ann'), (2, 'Bob')", Point.DECIDED);
+    eu.run("INSERT INTO people VALUES (3, 'Cy')");
+
+    assertThat(eu.rows("SELECT name FROM people")).containsExactlyInAnyOrder("Ann", "Bob", "Cy");
+
+    Files.delete(dir.resolve("key"));
+    run("subject erase ann --yes").requireDone();
+
+    assertThat(eu.rows("SELECT name FROM people")).containsExactlyInAnyOrder("Bob", "Cy");
+  }
+
+  @Test
+  @Tag("full")
+  void patches_inDomains_surviveTheirGatewaysRegionOrAreRefused(@TempDir Path dir)
+      throws Exception {
+    try (Cluster world = new Cluster(dir, Set.of(EU, US, new Region("asia")), 1);
+        Sql gateway = world.connectSql(US);
+        Sql heir = world.connectSql(EU);
+        CommitTrap trap = world.trap(gateway, Point.DECIDED)) {
+      world.run(EU, "residency create atlantic --regions eu-west,us-east", any -> {}).requireDone();
+      world.run(US, "residency create pacific --regions asia,us-east", any -> {}).requireDone();
+      gateway.run(
+          "CREATE TABLE a (n int) WITH (residency = 'atlantic')",
+          "CREATE TABLE p (n int) WITH (residency = 'pacific')",
+          "CREATE TABLE anywhere (n int)");
+      String migration = "CREATE TABLE other (); INSERT INTO a VALUES (1); INSERT INTO ";
+
+      assertThat(gateway.state(migration + "p VALUES (2)")).isEqualTo("0A000");
+
+      assertThat(trap.start(migration + "anywhere VALUES (2)")).isNotDone();
+      world.kill(US);
+      world.run(EU, "region failover us-east --isolated", any -> {}).requireDone();
+      heir.run("INSERT INTO a VALUES (3)");
+
+      assertThat(heir.rows("TABLE a UNION ALL TABLE anywhere"))
+          .containsExactlyInAnyOrder("1", "2", "3");
+    }
+  }
+
   private Cluster.Result run(String command) {
     return cluster.run(EU, command, any -> {});
   }
 
   private LoadState loadOf(String table) throws RefusedException {
+    return specOf(table).load();
+  }
+
+  private TableSpec specOf(String table) throws RefusedException {
     try (IsochroneClient client = cluster.connect(US)) {
-      return client.directory().table(TableName.parse(table)).orElseThrow().load();
+      return client.directory().table(TableName.parse(table)).orElseThrow();
     }
   }
 
@@ -291,8 +430,8 @@ class StagedCommitsTest {
     cluster.run(US, "region failback eu-west", any -> {}).requireDone();
   }
 
-  private void crashGateway(String statements, String step) throws Exception {
-    var commit = hold(us, statements, step);
+  private void crashGateway(String statements, Point point) throws Exception {
+    var commit = hold(us, statements, point);
     cluster.kill(US);
     assertThat(commit.get()).isNotEqualTo(DONE);
     cluster.restart(US);
@@ -312,40 +451,21 @@ class StagedCommitsTest {
         .containsExactly("100 100 null");
   }
 
-  /**
-   * Starts a commit, and holds its thread in a method of NodeCommit, before its last table's rows.
-   */
-  private CompletableFuture<String> hold(Sql sql, String statements, String step) {
-    AtomicBoolean isHeld = new AtomicBoolean();
-    // The thread of a killed node may still try to apply its patch.
-    Set<Thread> uploaders = ConcurrentHashMap.newKeySet();
-    cluster.onTicker(
-        () -> {
-          List<String> methods = isHeld.get() ? List.of() : methodsOfCommit();
-          if (methods.contains(BEFORE_DECISION)) {
-            uploaders.add(Thread.currentThread());
-          }
-          if (methods.containsAll(List.of(step, "finish"))
-              && uploaders.contains(Thread.currentThread())) {
-            isHeld.set(true);
-            resume.join();
-          }
-        });
-    CompletableFuture<String> state = sql.start(statements);
-    Cluster.eagerly().until(() -> isHeld.get() || state.isDone());
+  private CommitTrap trap(Sql sql, Point point) throws SQLException {
+    CommitTrap trap = cluster.trap(sql, point);
+    traps.add(trap);
+    return trap;
+  }
+
+  private CompletableFuture<String> hold(Sql sql, String statements, Point point)
+      throws SQLException {
+    CompletableFuture<String> state = trap(sql, point).start(statements);
     assertThat(state).isNotDone();
     return state;
   }
 
-  private static List<String> methodsOfCommit() {
-    return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .limit(16)
-                    .filter(frame -> frame.getClassName().endsWith(".NodeCommit"))
-                    .map(StackWalker.StackFrame::getMethodName)
-                    .toList());
+  private void resume() {
+    traps.forEach(CommitTrap::release);
   }
 
   private Sql connect(Region region) throws SQLException {

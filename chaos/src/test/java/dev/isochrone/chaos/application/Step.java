@@ -24,6 +24,7 @@ enum Step {
   DEFER(3, Blocks::defer),
   MIGRATE(4, Blocks::migrate),
   ABANDON(1, Blocks::abandon),
+  INTERRUPT(4, HeldMigration::interrupt),
   LOCK_KEY(2, Blocks::lockKey),
   LOCK_ROW(2, Blocks::lockRow),
 
