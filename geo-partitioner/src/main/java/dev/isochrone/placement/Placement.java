@@ -2,7 +2,6 @@ package dev.isochrone.placement;
 
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyText;
@@ -62,7 +61,7 @@ public final class Placement {
     }
     int columns = table.partitionKeyColumns();
     boolean isWholeKey = columns == key.parts().size();
-    Slot slot = slot(isWholeKey ? tuple : KeyTuple.encode(key.prefix(columns)));
+    Slot slot = Slot.of(isWholeKey ? tuple : KeyTuple.encode(key.prefix(columns)));
     return HomeResolver.resolve(directory, table, key, writeRegion)
         .map(home -> new RowPlace(home, slot, StoredKey.row(table.id(), slot, tuple)));
   }
@@ -86,11 +85,6 @@ public final class Placement {
       }
     }
     return Optional.empty();
-  }
-
-  /** The slot of an encoded partition key: the first 14 bits of its murmur3_128 hash. */
-  static Slot slot(Bytes partitionKey) {
-    return new Slot((int) (Murmur3.of(partitionKey).high() >>> (Long.SIZE - 14)));
   }
 
   static Optional<Refusal> checkSupported(TableSpec table) {

@@ -77,7 +77,7 @@ public final class RangePlacement {
       Key prefix,
       RangeLocation.Tuples tuples,
       Optional<Region> writeRegion) {
-    Slot slot = Placement.slot(KeyTuple.encode(prefix.prefix(table.partitionKeyColumns())));
+    Slot slot = Slot.of(KeyTuple.encode(prefix.prefix(table.partitionKeyColumns())));
     StoredKeyRange all = StoredKeyRange.ofPrefix(table.id(), slot, tuples.prefix());
     StoredKeyRange above = all.atOrAbove(StoredKey.row(table.id(), slot, tuples.from()).bytes());
     StoredKeyRange between =

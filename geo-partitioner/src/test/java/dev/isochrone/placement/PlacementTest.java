@@ -198,7 +198,7 @@ class PlacementTest {
   })
   void slot_knownBytes_matchesReferenceHash(String key, String murmur, int slot) {
     assertThat(Long.parseUnsignedLong(murmur, 16) >>> 50).isEqualTo(slot);
-    assertThat(Placement.slot(Bytes.wrap(HexFormat.of().parseHex(key)))).isEqualTo(new Slot(slot));
+    assertThat(Slot.of(Bytes.wrap(HexFormat.of().parseHex(key)))).isEqualTo(new Slot(slot));
   }
 
   /**
@@ -215,7 +215,7 @@ class PlacementTest {
             Key.of(
                 new KeyPart.Text("C" + (char) ('A' + country)),
                 new KeyPart.Int64(2_980_000 + city));
-        perSlot[Placement.slot(KeyTuple.encode(key)).number()]++;
+        perSlot[Slot.of(KeyTuple.encode(key)).number()]++;
       }
     }
 

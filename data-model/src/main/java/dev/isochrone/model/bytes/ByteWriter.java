@@ -33,7 +33,7 @@ public final class ByteWriter {
 
   /** Creates a writer with an initial buffer of {@code expected} bytes. */
   public ByteWriter(int expected) {
-    buffer = new byte[Math.max(16, expected)];
+    buffer = new byte[Math.max(1, expected)];
   }
 
   /** The number of bytes that {@link #varint} writes for this value. */

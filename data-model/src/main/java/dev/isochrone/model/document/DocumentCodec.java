@@ -139,24 +139,28 @@ public final class DocumentCodec {
   }
 
   private static void value(ByteWriter out, Value value, int depth) throws FormatException {
-    ByteWriter content = new ByteWriter();
-    content(content, value, depth);
-    out.u8(value.tag()).bytes(content);
+    out.u8(value.tag());
+    if (value instanceof Value.Int64 number) {
+      out.varint(Long.BYTES).u64(number.value());
+    } else if (value instanceof Value.Text text) {
+      out.string(text.value());
+    } else {
+      ByteWriter content = new ByteWriter();
+      content(content, value, depth);
+      out.bytes(content);
+    }
   }
 
   private static void content(ByteWriter out, Value value, int depth) throws FormatException {
     if (value instanceof Value.Bool bool) {
       out.u8(bool.value() ? 1 : 0);
-    } else if (value instanceof Value.Int64 number) {
-      out.u64(number.value());
+
     } else if (value instanceof Value.Float64 number) {
       out.u64(Double.doubleToLongBits(number.value())); // all NaNs get the same bits
     } else if (value instanceof Value.Decimal decimal) {
       byte[] unscaled = decimal.value().unscaledValue().toByteArray();
       out.u32(decimal.value().scale()).raw(unscaled, 0, unscaled.length);
-    } else if (value instanceof Value.Text text) {
-      byte[] utf8 = Utf8.encode(text.value());
-      out.raw(utf8, 0, utf8.length);
+
     } else if (value instanceof Value.Binary binary) {
       out.raw(binary.value());
     } else if (value instanceof Value.Uuid uuid) {

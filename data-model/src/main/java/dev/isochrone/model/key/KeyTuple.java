@@ -38,8 +38,10 @@ public final class KeyTuple {
    * then.
    */
   public static Bytes encode(Key key) {
-    ByteWriter out = new ByteWriter();
-    key.parts().forEach(part -> encode(part, out));
+    ByteWriter out = new ByteWriter(32);
+    for (KeyPart part : key.parts()) {
+      encode(part, out);
+    }
     return out.toBytes();
   }
 

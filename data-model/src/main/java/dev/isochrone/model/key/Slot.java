@@ -1,5 +1,8 @@
 package dev.isochrone.model.key;
 
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.Murmur3;
+
 /**
  * A hash slot. Each partition key hashes to one slot, and slots are the unit in which
  * hash-partitioned data is placed and moved.
@@ -16,6 +19,11 @@ public record Slot(int number) implements Comparable<Slot> {
     if (number < 0 || number >= COUNT) {
       throw new IllegalArgumentException("slot " + number + " is not 0 to " + (COUNT - 1));
     }
+  }
+
+  /** The slot of an encoded partition key: the first 14 bits of its murmur3_128 hash. */
+  public static Slot of(Bytes partitionKey) {
+    return new Slot((int) (Murmur3.of(partitionKey).high() >>> (Long.SIZE - 14)));
   }
 
   @Override

@@ -30,7 +30,6 @@ import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.SessionTransaction;
 import dev.isochrone.sql.write.Violations;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -167,20 +166,23 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
           }
           insert(after, rows, transaction, context);
         });
+    Optional<Key> repeated =
+        workspace
+            .overlayOf(after.spec())
+            .orElseThrow()
+            .rows()
+            .findRepeatedKey(context::checkCancelled);
+    if (repeated.isPresent()) {
+      throw Violations.existingDuplicate(
+          after.primary(), after.codec().decode(repeated.get(), Document.EMPTY), context);
+    }
   }
 
   private static void insert(
       Table table, List<@Nullable Object[]> rows, StoreTransaction transaction, Context context) {
-    List<Key> keys = rows.stream().map(RowCodec::keyOf).toList();
-    List<Optional<Document>> earlier = transaction.get(table.spec(), keys, Guard.LOCK);
-    Set<Key> distinct = new HashSet<>();
+
     WriteBatcher batcher = new WriteBatcher(transaction, table.spec());
-    for (int i = 0; i < rows.size(); i++) {
-      if (earlier.get(i).isPresent() || !distinct.add(keys.get(i))) {
-        throw Violations.existingDuplicate(table.primary(), rows.get(i), context);
-      }
-      batcher.put(table.codec().encode(rows.get(i)));
-    }
+    rows.forEach(row -> batcher.put(table.codec().encode(row)));
     batcher.flush();
     table.allIndexes().stream()
         .filter(index -> !index.isKey())

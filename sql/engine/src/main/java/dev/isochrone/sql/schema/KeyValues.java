@@ -88,8 +88,15 @@ public final class KeyValues {
 
   /** Whether a key is short enough to be stored. */
   public static boolean fits(Key key) {
-    return key.parts().stream()
-            .noneMatch(part -> part instanceof KeyPart.Text || part instanceof KeyPart.Binary)
-        || KeyTuple.encode(key).length() <= KeyTuple.BYTES_MAX;
+    long length = 0;
+    for (KeyPart part : key.parts()) {
+      if (part instanceof KeyPart.Text text) {
+        length += text.value().length();
+      } else if (part instanceof KeyPart.Binary binary) {
+        length += binary.value().length();
+      }
+    }
+    // A character takes at most three bytes, which leaves a quarter for all the rest.
+    return length <= KeyTuple.BYTES_MAX / 4 || KeyTuple.encode(key).length() <= KeyTuple.BYTES_MAX;
   }
 }

@@ -1,18 +1,23 @@
 package dev.isochrone.sql.session;
 
+import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.sql.bind.Resolver;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Write;
 import dev.isochrone.sql.type.Cast;
 import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.Defaults;
 import dev.isochrone.sql.write.RowWriter;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +44,11 @@ final class CopyIn {
   private List<@Nullable Object[]> batch = new ArrayList<>();
   private long batchBytes;
   private long rows;
+
+  /** The first batches, until it is known whether they close the table. Then they need no locks. */
+  private @Nullable RowSpool ahead;
+
+  private long aheadBytes;
 
   CopyIn(Control.CopyIn copy, SessionContext context) {
     if (!(new Resolver(context.library(), context).relation(copy.table()) instanceof Table found)) {
@@ -84,10 +94,11 @@ final class CopyIn {
       context.checkCancelled();
       batchBytes += data.endRow();
       if (batch.size() >= BATCH_ROWS_MAX || batchBytes >= BATCH_BYTES_MAX) {
-        insertBatch();
+        onBatchFull();
       }
     }
     data.skipRest();
+    insertAhead();
     insertBatch();
     writer.finish();
     return rows;
@@ -108,11 +119,39 @@ final class CopyIn {
         .formatted(table.name(), rows + (format.header() == CopyFormat.Header.NONE ? 1 : 2));
   }
 
+  private void onBatchFull() {
+    OptionalLong room = context.transaction().room(table.spec());
+    if (room.isPresent() && rows == batch.size()) {
+      ahead = new RowSpool(context.memory());
+    }
+    if (ahead == null) {
+      insertBatch();
+    } else {
+      batch.forEach(ahead::add);
+      aheadBytes += batchBytes;
+      if (rows > room.orElse(0)) {
+        context.transaction().enlarge(List.of(table.spec()));
+        insertAhead();
+      } else if (aheadBytes > TransactionLimits.BYTES_BEFORE_CLOSING_MAX) {
+        insertAhead();
+      }
+    }
+    batch = new ArrayList<>();
+    batchBytes = 0;
+  }
+
+  private void insertAhead() {
+    if (ahead != null) {
+      for (Iterator<@Nullable Object[]> rest = ahead.iterator(); rest.hasNext(); ) {
+        writer.insert(table, Batches.take(rest));
+      }
+      ahead = null;
+    }
+  }
+
   private void insertBatch() {
     if (!batch.isEmpty()) {
-      var unused = writer.insert(table, batch);
-      batch = new ArrayList<>();
-      batchBytes = 0;
+      writer.insert(table, batch);
     }
   }
 

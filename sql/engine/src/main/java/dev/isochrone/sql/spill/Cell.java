@@ -6,10 +6,10 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.StoreTransaction.Write;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Iterator;
 import java.util.Optional;
 
 /**
@@ -64,16 +64,36 @@ record Cell(Bytes key, long sequence, Bytes document) implements Comparable<Cell
     out.bytes(key).varint(sequence).bytes(document);
   }
 
-  static List<Cell> readAll(ByteReader in) {
-    try {
-      List<Cell> cells = new ArrayList<>();
-      while (in.remaining() > 0) {
-        cells.add(new Cell(in.bytes(), in.varint(), in.bytes()));
+  /** Decodes cells as they are taken. */
+  static Iterator<Cell> readAll(ByteReader in) {
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        return in.remaining() > 0;
       }
-      return cells;
-    } catch (FormatException e) {
-      throw damaged(e);
-    }
+
+      @Override
+      public Cell next() {
+        try {
+          return new Cell(in.bytes(), in.varint(), in.bytes());
+        } catch (FormatException e) {
+          throw damaged(e);
+        }
+      }
+    };
+  }
+
+  /** A copy whose key begins with its slot. */
+  Cell withSlot(int partitionKeyColumns, long newSequence) {
+    Slot slot = Slot.of(KeyTuple.encode(toWrite().key().prefix(partitionKeyColumns)));
+    return new Cell(
+        new ByteWriter(Short.BYTES + key.length()).u16(slot.number()).raw(key).toBytes(),
+        newSequence,
+        document);
+  }
+
+  Cell withoutSlot() {
+    return new Cell(key.slice(Short.BYTES, key.length()), sequence, document);
   }
 
   Write toWrite() {

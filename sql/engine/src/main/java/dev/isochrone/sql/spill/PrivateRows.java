@@ -3,6 +3,7 @@ package dev.isochrone.sql.spill;
 import static dev.isochrone.model.key.ScanDirection.ASCENDING;
 
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Range;
@@ -14,14 +15,14 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.StoreTransaction.Write;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +35,17 @@ public final class PrivateRows {
   /** A run is merged with the newer ones when they are so many times as large. */
   private static final int MERGE_RATIO = 3;
 
+  /** A few passes are cheaper than a merge, so it waits for this read after a flush. */
+  private static final int READS_BEFORE_MERGE = 16;
+
+  /**
+   * A pass holds a block of each run. Runs of one size are merged before their blocks exceed this.
+   */
+  private static final int PASS_BYTES_MAX = 4 << 20;
+
   private final Scratch scratch;
   private final SegmentFiles files;
-  private final NavigableSet<Cell> memtable = new TreeSet<>();
+  private CellBuffer memtable = new CellBuffer();
 
   /** From the newest writes to the oldest. */
   private final List<SortedRun> runs = new ArrayList<>();
@@ -46,6 +55,9 @@ public final class PrivateRows {
   private long lastWrite;
   private long memoryBytes;
   private long compactedBytes;
+  private long readsSinceFlush;
+  private int largestBlockBytes;
+  private Bytes highestKey = Bytes.EMPTY;
 
   /** Changes with the runs, so that scans find their place again. */
   private long generation;
@@ -66,12 +78,17 @@ public final class PrivateRows {
       compact();
     }
     for (Write write : writes) {
-      scratch.beforeWrite(this);
-      Cell cell = Cell.of(write, scratch.nextSequence());
-      add(cell);
-      lastWrite = cell.sequence();
-      firstWrite = Math.min(firstWrite, lastWrite);
+      append(Cell.of(write, scratch.nextSequence()));
     }
+  }
+
+  private void append(Cell cell) {
+    scratch.beforeWrite(this);
+    add(cell);
+    lastWrite = cell.sequence();
+    firstWrite = Math.min(firstWrite, lastWrite);
+    highestKey = Comparators.max(highestKey, cell.key());
+    largestBlockBytes = Math.max(largestBlockBytes, Segment.blockBytes(cell) + cell.memoryBytes());
   }
 
   /** The last write of a key up to a mark. */
@@ -88,13 +105,75 @@ public final class PrivateRows {
 
   /** Reads the last write of each key up to a mark. It is lazy, but shows no later write. */
   public Iterator<Write> scan(ScanRange range, ScanDirection direction, long mark) {
+    beforeRead();
     return mark < firstWrite
         ? Collections.emptyIterator()
         : Iterators.transform(new Scan(range, direction, Math.min(mark, lastWrite)), Cell::toWrite);
   }
 
+  /** Whether some writes are in files. */
+  public boolean hasSpilled() {
+    return !runs.isEmpty();
+  }
+
+  /**
+   * Copies the last write of each key, and orders the copies by slot, as partitions store them.
+   * They last until the transaction ends.
+   */
+  public Iterable<Write> sortBySlot(int partitionKeyColumns, Runnable checkCancelled) {
+    PrivateRows sorted = scratch.newRows();
+    for (Iterator<Cell> cells = newestCells(); cells.hasNext(); ) {
+      checkCancelled.run();
+      sorted.append(cells.next().withSlot(partitionKeyColumns, scratch.nextSequence()));
+    }
+    return () -> Iterators.transform(sorted.allCells(), cell -> cell.withoutSlot().toWrite());
+  }
+
+  /** The first key that was written twice, among rows that no rollback has touched. */
+  public Optional<Key> findRepeatedKey(Runnable checkCancelled) {
+    Bytes previous = Bytes.EMPTY;
+    for (Iterator<Cell> cells = allCells(); cells.hasNext(); ) {
+      checkCancelled.run();
+      Cell cell = cells.next();
+      if (cell.key().equals(previous)) {
+        return Optional.of(cell.toWrite().key());
+      }
+      previous = cell.key();
+    }
+    return Optional.empty();
+  }
+
+  private Iterator<Cell> newestCells() {
+    return new Scan(ScanRange.ALL, ASCENDING, lastWrite);
+  }
+
+  /**
+   * Also the replaced and undone ones. Valid until the next write in the scratch, or the next read.
+   */
+  private Iterator<Cell> allCells() {
+    return new CellMerge(
+        List.of(memtable.ascending().iterator(), merge(runs, Cell.before(Bytes.EMPTY), ASCENDING)),
+        ASCENDING);
+  }
+
+  private void beforeRead() {
+    if (++readsSinceFlush == READS_BEFORE_MERGE) {
+      try {
+        mergeRuns(MERGE_RATIO);
+      } catch (SqlException e) {
+        if (e.state() != SqlState.DISK_FULL) { // Without the merge, reads are only slower.
+          throw e;
+        }
+      }
+    }
+  }
+
   private @Nullable Cell findCell(Key key, long mark) {
     Cell start = Cell.at(KeyTuple.encode(key), mark);
+    if (start.key().compareTo(highestKey) > 0) {
+      return null;
+    }
+    beforeRead();
     Cell found = findInMemory(start);
     for (int i = 0; found == null && i < runs.size(); i++) {
       found = runs.get(i).mayContain(start) ? findIn(runs.get(i), start) : null;
@@ -103,8 +182,8 @@ public final class PrivateRows {
   }
 
   private @Nullable Cell findInMemory(Cell start) {
-    Cell cell = memtable.ceiling(start);
-    for (; cell != null && cell.key().equals(start.key()); cell = memtable.higher(cell)) {
+    Cell cell = memtable.tree().ceiling(start);
+    for (; cell != null && cell.key().equals(start.key()); cell = memtable.tree().higher(cell)) {
       if (!isUndone(cell)) {
         return cell;
       }
@@ -146,16 +225,22 @@ public final class PrivateRows {
 
   /** Moves the memtable to a file. Ascending keys extend one run, which is never merged. */
   void flush() {
-    if (!runs.isEmpty() && runs.get(0).endsBefore(memtable.first())) {
-      runs.get(0).append(memtable.iterator());
+    List<Cell> cells = memtable.ascending();
+    if (!runs.isEmpty() && runs.get(0).endsBefore(cells.get(0))) {
+      runs.get(0).append(cells.iterator());
     } else {
-      runs.add(0, new SortedRun(files, memtable.iterator()));
+      runs.add(0, new SortedRun(files, cells.iterator()));
     }
     clearMemory();
+    readsSinceFlush = 0;
+    mergeRuns(Math.max(MERGE_RATIO, PASS_BYTES_MAX / largestBlockBytes));
+  }
+
+  private void mergeRuns(int ratio) {
     int merged = 0;
     long newerBytes = 0;
     for (int i = 0; i < runs.size(); newerBytes += runs.get(i++).bytes()) {
-      merged = newerBytes >= MERGE_RATIO * runs.get(i).bytes() ? i + 1 : merged;
+      merged = newerBytes >= ratio * runs.get(i).bytes() ? i + 1 : merged;
     }
     if (merged > 1) {
       List<SortedRun> newest = runs.subList(0, merged);
@@ -166,9 +251,7 @@ public final class PrivateRows {
 
   /** Keeps only the present rows. No mark may be older than the last write. */
   private void compact() {
-    Iterator<Cell> present =
-        Iterators.filter(
-            new Scan(ScanRange.ALL, ASCENDING, lastWrite), cell -> !cell.document().isEmpty());
+    Iterator<Cell> present = Iterators.filter(newestCells(), cell -> !cell.document().isEmpty());
     if (bytes() == memoryBytes) {
       List<Cell> cells = Lists.newArrayList(present);
       clearMemory();
@@ -192,7 +275,7 @@ public final class PrivateRows {
   }
 
   private void clearMemory() {
-    memtable.clear();
+    memtable = new CellBuffer();
     scratch.addMemory(-memoryBytes);
     memoryBytes = 0;
     generation++;
@@ -202,6 +285,7 @@ public final class PrivateRows {
     SortedRun run = new SortedRun(files, cells);
     free(old);
     old.add(run);
+    generation++;
   }
 
   private static void free(List<SortedRun> old) {
@@ -210,8 +294,7 @@ public final class PrivateRows {
   }
 
   private static Iterator<Cell> merge(List<SortedRun> runs, Cell start, ScanDirection direction) {
-    return Iterators.mergeSorted(
-        Lists.transform(runs, run -> run.from(start, direction)), direction.<Cell>order());
+    return new CellMerge(Lists.transform(runs, run -> run.from(start, direction)), direction);
   }
 
   /** The newest visible cell of each key in a range. */
@@ -288,7 +371,8 @@ public final class PrivateRows {
     }
 
     private void advanceInMemory() {
-      nextInMemory = direction == ASCENDING ? memtable.higher(low) : memtable.lower(high);
+      nextInMemory =
+          direction == ASCENDING ? memtable.tree().higher(low) : memtable.tree().lower(high);
     }
   }
 }

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  * their size in the heap. Only lookups build the filter, so rows that are only scanned have none.
  */
 final class Segment {
-  private static final int BYTES_MAX = 512 << 10;
+  /** With its last block, it mostly stays below the size that G1 treats as humongous. */
+  private static final int BYTES_MAX = 480 << 10;
+
   private static final int BLOCK_BYTES_MIN = 8 << 10;
   private static final int BLOCK_BYTES_PER_KEY_BYTE = 100;
   private static final double FALSE_POSITIVES = 0.005;
@@ -40,17 +42,22 @@ final class Segment {
 
   /** Writes some of these sorted cells, and at least one. */
   Segment(Iterator<Cell> cells, SegmentFiles files) {
-    ByteWriter out = new ByteWriter();
+    ByteWriter out = new ByteWriter(BYTES_MAX + 2 * BLOCK_BYTES_MIN);
     while (cells.hasNext() && bytes() < BYTES_MAX) {
       Cell cell = cells.next();
       cell.writeTo(out);
-      int blockBytes = BLOCK_BYTES_MIN + BLOCK_BYTES_PER_KEY_BYTE * cell.key().length();
-      if (out.size() - bytes() >= blockBytes || !cells.hasNext()) {
+
+      if (out.size() - bytes() >= blockBytes(cell) || !cells.hasNext()) {
         lasts.add(cell.position());
         offsets.add(out.size());
       }
     }
     this.place = files.write(out.toBytes());
+  }
+
+  /** The size from which a block ends with this cell. */
+  static int blockBytes(Cell cell) {
+    return BLOCK_BYTES_MIN + BLOCK_BYTES_PER_KEY_BYTE * cell.key().length();
   }
 
   SegmentFiles.Place place() {
@@ -68,7 +75,7 @@ final class Segment {
   boolean mayContain(Bytes key) {
     BloomFilter<byte[]> keys = filter == null ? null : filter.get();
     if (keys == null) {
-      List<Cell> cells = read(0, bytes());
+      List<Cell> cells = Lists.newArrayList(read(0, lasts.size()));
       keys = BloomFilter.create(Funnels.byteArrayFunnel(), cells.size(), FALSE_POSITIVES);
       for (Cell cell : cells) {
         keys.put(cell.key().shared());
@@ -85,6 +92,11 @@ final class Segment {
         start,
         direction,
         number -> {
+          if (direction == ScanDirection.ASCENDING
+              && number > 0
+              && start.isBefore(lasts.get(number - 1))) {
+            return read(number, number + 1);
+          }
           List<Cell> cells = block(number);
           int at = search(cells, start);
           return direction == ScanDirection.ASCENDING
@@ -113,13 +125,16 @@ final class Segment {
   private List<Cell> block(int number) {
     Block block = lastRead == null ? null : lastRead.get();
     if (block == null || block.number() != number) {
-      block = new Block(number, read(offsets.get(number), offsets.get(number + 1)));
+      block = new Block(number, Lists.newArrayList(read(number, number + 1)));
       lastRead = new WeakReference<>(block);
     }
     return block.cells();
   }
 
-  private List<Cell> read(int from, int to) {
-    return Cell.readAll(place.file().read(place.from() + from, place.from() + to));
+  private Iterator<Cell> read(int fromBlock, int toBlock) {
+    return Cell.readAll(
+        place
+            .file()
+            .read(place.from() + offsets.get(fromBlock), place.from() + offsets.get(toBlock)));
   }
 }

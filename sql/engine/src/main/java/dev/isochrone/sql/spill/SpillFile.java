@@ -26,6 +26,7 @@ import javax.crypto.spec.SecretKeySpec;
 public final class SpillFile implements AutoCloseable {
   private static final int AES_BYTES = 16;
   private static final int BUFFER_BYTES = 64 << 10;
+  private static final int PIECE_BYTES = 2 << 10;
 
   private final SpillSpace space;
   private final FileChannel channel;
@@ -83,7 +84,7 @@ public final class SpillFile implements AutoCloseable {
         }
       }
       decryption.init(Cipher.DECRYPT_MODE, key, counter(from / AES_BYTES));
-      return new ByteReader(decryption.doFinal(stored.array()), lead, (int) (to - from));
+      return new ByteReader(crypt(decryption, stored.array()), lead, (int) (to - from));
     } catch (IOException | GeneralSecurityException e) {
       throw failed(e);
     }
@@ -100,14 +101,25 @@ public final class SpillFile implements AutoCloseable {
     buffer = new ByteWriter();
     space.reserve(flushed, plain.length);
     flushed += plain.length;
-    ByteBuffer encrypted = ByteBuffer.wrap(encryption.update(plain));
     try {
+      ByteBuffer encrypted = ByteBuffer.wrap(crypt(encryption, plain));
       while (encrypted.hasRemaining()) {
         channel.write(encrypted, flushed - encrypted.remaining());
       }
-    } catch (IOException e) {
+    } catch (IOException | GeneralSecurityException e) {
       throw failed(e);
     }
+  }
+
+  /**
+   * Works in pieces, because the JVM uses the processor's fast counter mode only after many calls.
+   */
+  private static byte[] crypt(Cipher cipher, byte[] in) throws GeneralSecurityException {
+    byte[] out = new byte[in.length];
+    for (int at = 0; at < in.length; at += PIECE_BYTES) {
+      cipher.update(in, at, Math.min(PIECE_BYTES, in.length - at), out, at);
+    }
+    return out;
   }
 
   private static IvParameterSpec counter(long block) {

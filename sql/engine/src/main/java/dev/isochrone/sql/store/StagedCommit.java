@@ -26,7 +26,8 @@ public interface StagedCommit {
   /**
    * The rows for one table.
    *
-   * @param writes each key once, in any order. They can be read again until the commit ends
+   * @param writes each key once, fastest in the order of slots. They can be read again until the
+   *     commit ends
    */
   record Upload(TableSpec table, Role role, Iterable<Write> writes) {}
 

@@ -7,6 +7,7 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.spill.PrivateRows;
 import dev.isochrone.sql.spill.Scratch;
 import dev.isochrone.sql.store.StoreTransaction.Order;
@@ -77,8 +78,12 @@ public record Overlay(PrivateRows rows, boolean isWhole) {
   }
 
   /** What a commit must store, with the writes from before the table was closed. */
-  Iterable<Write> writes(Supplier<List<Write>> earlier) {
-    Iterable<Write> own = () -> rows.scan(ScanRange.ALL, ScanDirection.ASCENDING, Scratch.NEWEST);
+  Iterable<Write> writes(TableSpec table, Supplier<List<Write>> earlier, Runnable checkCancelled) {
+    // The entries of an index begin with their few buckets, so they are grouped by slot already.
+    Iterable<Write> own =
+        (rows.hasSpilled() && table.attributes().links().owner().isEmpty())
+            ? rows.sortBySlot(table.partitionKeyColumns(), checkCancelled)
+            : () -> rows.scan(ScanRange.ALL, ScanDirection.ASCENDING, Scratch.NEWEST);
     return isWhole
         ? Iterables.filter(own, Overlay::isPut)
         : Iterables.concat(

@@ -336,7 +336,9 @@ public final class Workspace {
     return new Upload(
         table,
         hasAllRows(table) ? ofWhole : Role.PATCH,
-        overlayOf(table).map(overlay -> overlay.writes(buffered)).orElseGet(buffered));
+        overlayOf(table)
+            .map(overlay -> overlay.writes(table, buffered, checkCancelled))
+            .orElseGet(buffered));
   }
 
   /** The loads of an earlier format level can only close what they replace. */

@@ -12,6 +12,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.store.StoreTransaction.Write;
@@ -19,6 +20,7 @@ import dev.isochrone.testing.ForSeeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +104,36 @@ class PrivateRowsTest {
       assertThat(rows.isEmpty()).isEqualTo(log.isEmpty());
     }
     assertThat(space.usedBytes()).isPositive();
+  }
+
+  @Test
+  void sortBySlot_hasTheLastWriteOfEachKey() {
+    List<Write> log =
+        new Random(1)
+            .ints(3_000, 0, 2_000)
+            .mapToObj(id -> id % 9 == 0 ? Write.delete(Key.of(id)) : put(id, names.nextInt(50)))
+            .toList();
+    rows.write(log);
+    long mark = scratch.mark();
+    rows.write(List.of(put(-1, 1)));
+    scratch.rollBackTo(mark);
+
+    assertThat(Lists.newArrayList(rows.sortBySlot(1, () -> {})))
+        .isEqualTo(
+            replay(log).values().stream()
+                .sorted(Comparator.comparing(write -> Slot.of(KeyTuple.encode(write.key()))))
+                .toList());
+  }
+
+  @Test
+  void write_unreadRows_areFiledOnce_andTheirRepeatedKeyIsFound() {
+    rows.write(IntStream.range(0, 1_000).mapToObj(n -> put(n * 7 % 1_000, 1_000)).toList());
+    assertThat(rows.findRepeatedKey(() -> {})).isEmpty();
+
+    rows.write(List.of(put(7, 1)));
+
+    assertThat(rows.findRepeatedKey(() -> {})).contains(Key.of(7));
+    assertThat(space.usedBytes()).isLessThan(1_100_000);
   }
 
   @Test

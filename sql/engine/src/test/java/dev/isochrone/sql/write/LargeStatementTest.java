@@ -78,6 +78,17 @@ class LargeStatementTest {
   }
 
   @Test
+  void rewrite_keyRepeatsInSpilledRows_isRefused() {
+    session.run(
+        "CREATE TABLE t AS SELECT g % 59 AS id, g, repeat('x', 100000) AS s FROM generate_series(1, 60) g");
+
+    assertThat(session.stateOf("ALTER TABLE t ADD PRIMARY KEY (id)")).isEqualTo("23505");
+
+    session.run("ALTER TABLE t ADD PRIMARY KEY (g)");
+    assertThat(session.run("SELECT sum(g) FROM t")).containsExactly("1830");
+  }
+
+  @Test
   void upsert_intoAClosedTable_seesStoredAndPrivateRows() {
     session.run(
         "CREATE TABLE t (id int PRIMARY KEY, u int UNIQUE, n int); INSERT INTO t VALUES (1, 1, 0), (2, 2, 0)");

@@ -66,6 +66,27 @@ class BulkWriterTest extends BankFixture {
     assertRowsInEachRegion(404);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void hiddenTable_largeBlockIsRepeated_countsItsRowOnce(boolean isFlushed)
+      throws RefusedException {
+    hide();
+    Optional<Document> large = Optional.of(Document.of(Map.of("filler", "x".repeat(20_000))));
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      writer.write(table, Key.of(EU.name(), 1_000), large);
+      assertThat(writer.finish()).hasSize(1);
+      for (int partition = 0; isFlushed && partition < 2; partition++) {
+        PartitionStore store = banks.eu.replicas.get(partition).store();
+        var flushed = store.flush();
+        while (store.flushStep()) {}
+        assertThat(flushed).isCompleted();
+      }
+    }
+
+    assertRowsInEachRegion(5);
+  }
+
   @Test
   void chunk_layoutChangesBeforeItIsSent_isDividedAgain() throws RefusedException {
     hide();

@@ -2,7 +2,9 @@ package dev.isochrone.zone.store;
 
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.store.history.HistoryConfig;
 import dev.isochrone.zone.store.history.HistoryLog;
@@ -282,6 +284,19 @@ public final class PartitionStore implements AutoCloseable {
       if (view.installCount() == source.view().installCount()) {
         return row;
       }
+    }
+  }
+
+  /**
+   * Apply thread: false if {@link #newest} is empty for all keys of a range. It sorts the new rows
+   * of the memtables, so it only pays for many keys.
+   */
+  public boolean mayHaveRows(StoredKeyRange range) {
+    if (source.readableView().hasRows(range)) {
+      return true;
+    }
+    try (KvSnapshot stored = flushed()) {
+      return stored.rows(range, ScanDirection.ASCENDING).hasNext();
     }
   }
 

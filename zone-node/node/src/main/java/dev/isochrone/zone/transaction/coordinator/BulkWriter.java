@@ -50,11 +50,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BulkWriter implements AutoCloseable {
 
-  /** The heap of the rows that are sorted together, as one chunk. */
-  private static final int CHUNK_BYTES = 2 << 20;
+  /** The heap of the rows that are sorted together, as one chunk. The collector would copy more. */
+  private static final int CHUNK_BYTES = 384 << 10;
 
   private static final int ROW_HEAP_BYTES = 96;
-  private static final int UNANSWERED_CHUNKS_MAX = 3;
+  private static final int UNANSWERED_CHUNKS_MAX = 8;
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(10);
   private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(30);
 

@@ -2,6 +2,7 @@ package dev.isochrone.zone.transaction.coordinator;
 
 import static dev.isochrone.model.request.TransactionLimits.ROWS_PER_STATEMENT_MAX;
 
+import com.google.common.collect.Maps;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
@@ -39,10 +40,9 @@ import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import dev.isochrone.zone.write.WriteCommandBuilder;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -253,22 +253,25 @@ record Statements(
 
   Transaction.Page page(ScanCursor cursor, Reads.Scanned scanned, int rowsMax)
       throws RefusedException {
-    Map<StoredKey, StoredRow> found = new HashMap<>();
+    Map<StoredKey, StoredRow> found = Maps.newLinkedHashMapWithExpectedSize(scanned.rows().size());
     scanned.rows().forEach(row -> found.put(row.key(), row.row()));
-    NavigableSet<StoredKey> keys = new TreeSet<>(found.keySet());
+    List<StoredKey> keys = new ArrayList<>(found.keySet());
     Optional<StoredKey> cutAfter = scanned.cutAfter();
     int ownCount = 0;
     for (StoredKey own : writes.within(scanned.covered())) {
-      if (calls.routes().locate(own).home().region().equals(cursor.home().region())) {
+      if (!found.containsKey(own)
+          && calls.routes().locate(own).home().region().equals(cursor.home().region())) {
         keys.add(own);
       }
       if (++ownCount > ROWS_PER_STATEMENT_MAX) { // Or each page would pass them all.
-        keys.tailSet(own, /* inclusive= */ false).clear();
+        keys.removeIf(key -> key.compareTo(own) > 0);
         cutAfter = Optional.of(own);
         break;
       }
     }
     keys.removeIf(key -> !cursor.location().contains(key));
+    Collections.sort(keys); // Mostly they are in order.
+
     List<Transaction.Row> rows = new ArrayList<>();
     long bytes = 0;
     for (StoredKey key : keys) {
@@ -277,7 +280,7 @@ record Statements(
           .ifPresent(rows::add);
       bytes += sizeOf(key, found);
       if ((rows.size() == rowsMax || bytes > TransactionLimits.ANSWER_BYTES_MAX)
-          && !key.equals(keys.last())) {
+          && !key.equals(keys.get(keys.size() - 1))) {
         return new Transaction.Page(rows, cursor.afterRow(key));
       }
     }

@@ -5,6 +5,7 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.row.ConflictCodec;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
@@ -54,9 +55,9 @@ public final class PartitionRows {
     return isDetached(key) ? Optional.empty() : store.newestToReplace(key);
   }
 
-  /** The same, but it caches the row's neighbours, for a caller whose keys ascend. */
-  Optional<StoredRow> newestInOrder(StoredKey key) {
-    return isDetached(key) ? Optional.empty() : store.newest(key);
+  /** See {@link PartitionStore#mayHaveRows}. */
+  boolean mayHaveRows(StoredKeyRange range) {
+    return store.mayHaveRows(range);
   }
 
   /** The conflict record of a version, if there is one. */

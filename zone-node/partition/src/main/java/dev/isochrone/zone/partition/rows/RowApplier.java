@@ -40,6 +40,9 @@ import java.util.Optional;
  */
 public record RowApplier(
     PartitionRows rows, OutboxAppender outbox, RowLocks locks, RowEvents events) {
+  /** From this size of a block, one seek in its range is cheaper than a get of each row. */
+  private static final int SEEK_BYTES_MIN = 16 << 10;
+
   private static final Refusal MORE_LATE_CHANGES =
       Refusal.later(
           RefusalCode.OVERLOADED,
@@ -69,10 +72,14 @@ public record RowApplier(
   ApplyResult bulk(RowCommand.Bulk bulk, RoutingRules rules, HlcTimestamp at) {
     boolean hasPeers = rules.hasPeers();
     boolean keepsHistory = hasPeers || !bulk.isHidden(); // A cut needs that of hidden tables too.
+    boolean isNew =
+        bulk.isHidden()
+            && bulk.block().rows().length() >= SEEK_BYTES_MIN
+            && !rows.mayHaveRows(bulk.block().range());
     for (Mutation mutation : bulk.block()) {
       StoredKey key = mutation.key();
       Version version = rules.versionAt(mutation, at);
-      Optional<StoredRow> newest = bulk.isHidden() ? rows.newest(key) : rows.newestInOrder(key);
+      Optional<StoredRow> newest = isNew ? Optional.empty() : rows.newest(key);
       Optional<Refusal> refusal = checkWritable(mutation, version, newest, rules, locks);
       if (refusal.isPresent()) {
         return new ApplyResult.Refused(refusal.get());

@@ -7,6 +7,7 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.RowVersion;
 import java.util.Comparator;
@@ -50,6 +51,19 @@ public record RowBlock(Mutation.RoutedBy routedBy, RowVersion.WrittenBy writtenB
     return iterator().next().key();
   }
 
+  /** The smallest range with all its keys. */
+  StoredKeyRange range() {
+    try {
+      Bytes last = Bytes.EMPTY;
+      for (ByteReader in = new ByteReader(rows); in.remaining() > 0; in.skip(in.count(1))) {
+        last = in.bytes();
+      }
+      return new StoredKeyRange(firstKey().bytes(), new ByteWriter().raw(last).u8(0).toBytes());
+    } catch (FormatException e) {
+      throw damaged(e);
+    }
+  }
+
   @Override
   public Iterator<Mutation> iterator() {
     ByteReader in = new ByteReader(rows);
@@ -73,8 +87,12 @@ public record RowBlock(Mutation.RoutedBy routedBy, RowVersion.WrittenBy writtenB
           writtenBy,
           Optional.empty());
     } catch (FormatException e) {
-      throw new IllegalStateException("a block that was checked can't be decoded", e);
+      throw damaged(e);
     }
+  }
+
+  private static IllegalStateException damaged(FormatException cause) {
+    return new IllegalStateException("a block that was checked can't be decoded", cause);
   }
 
   public ByteWriter write(ByteWriter out) {

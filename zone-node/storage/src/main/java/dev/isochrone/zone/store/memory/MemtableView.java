@@ -1,7 +1,9 @@
 package dev.isochrone.zone.store.memory;
 
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.RecordKeyspace;
 import dev.isochrone.zone.store.record.StoredRecord;
@@ -61,6 +63,14 @@ public record MemtableView(
       row = frozen.get(i).newest(key);
     }
     return row;
+  }
+
+  /** Whether a row of a range has a state in memory, which may be removed. */
+  public boolean hasRows(StoredKeyRange range) {
+    return oldestFirst().stream()
+        .anyMatch(
+            memtable ->
+                !memtable.rows().range(range, ScanDirection.ASCENDING, Long.MAX_VALUE).isEmpty());
   }
 
   /** The newest state of a record in memory, which may be removed. */

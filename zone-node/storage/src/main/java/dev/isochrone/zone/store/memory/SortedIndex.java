@@ -62,16 +62,23 @@ final class SortedIndex {
   }
 
   private static long[] merge(long[] ascending, long[] added, Keys keys, Runnable step) {
+    if (added.length == 0) {
+      return ascending;
+    }
     long[] sorted = added.clone();
-    sort(sorted, 0, sorted.length, keys, step);
+    if (!ascends(sorted, keys, step)) {
+      sort(sorted, 0, sorted.length, keys, step);
+    }
     if (ascending.length == 0) {
       return sorted;
     }
     long[] merged = new long[ascending.length + added.length];
     int taken = 0;
     int filled = 0;
+    int end = keys.firstAtOrAfter(ascending, 0, keys.keyOf(sorted[sorted.length - 1]));
     for (long next : sorted) {
-      int smaller = keys.firstAtOrAfter(ascending, taken, keys.keyOf(next)) - taken;
+      int smaller =
+          taken == end ? 0 : keys.firstAtOrAfter(ascending, taken, keys.keyOf(next)) - taken;
       System.arraycopy(ascending, taken, merged, filled, smaller);
       taken += smaller;
       filled += smaller;
@@ -79,6 +86,19 @@ final class SortedIndex {
     }
     System.arraycopy(ascending, taken, merged, filled, ascending.length - taken);
     return merged;
+  }
+
+  private static boolean ascends(long[] rows, Keys keys, Runnable step) {
+    Bytes previous = Bytes.EMPTY;
+    for (long row : rows) {
+      Bytes key = keys.keyOf(row);
+      if (key.compareTo(previous) < 0) {
+        return false;
+      }
+      previous = key;
+      step.run();
+    }
+    return true;
   }
 
   /**

@@ -1,14 +1,17 @@
 package dev.isochrone.zone.store.runs;
 
+import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.zone.store.kv.KvEntry;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +24,11 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
   /** Ascending entries, of which the next one can be seen before it is taken. */
   private static final class Input {
     private final Iterator<KvEntry> rest;
+    private final Queue<KvEntry> ahead = new ArrayDeque<>();
     private @Nullable KvEntry head;
+
+    /** The last key for which {@link #hasBelow} was false. */
+    private Bytes nearEnd = Bytes.EMPTY;
 
     Input(Iterator<KvEntry> entries) {
       this.rest = entries;
@@ -38,8 +45,44 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
 
     KvEntry take() {
       KvEntry taken = Objects.requireNonNull(head);
-      head = rest.hasNext() ? rest.next() : null;
+      head = (ahead.isEmpty() && rest.hasNext()) ? rest.next() : ahead.poll();
       return taken;
+    }
+
+    /** Whether the entries after the next one and below a key have at least this size. */
+    boolean hasBelow(Bytes end, long bytes) {
+      if (end.equals(nearEnd)) {
+        return false;
+      }
+      Iterator<KvEntry> known = List.copyOf(ahead).iterator();
+      for (long found = 0; found < bytes; ) {
+        KvEntry entry = known.hasNext() ? known.next() : readAhead();
+        if (entry == null || entry.key().compareTo(end) >= 0) {
+          nearEnd = end;
+          return false;
+        }
+        found += entry.key().length() + entry.value().length();
+      }
+      return true;
+    }
+
+    private @Nullable KvEntry readAhead() {
+      if (!rest.hasNext()) {
+        return null;
+      }
+      KvEntry entry = rest.next();
+      ahead.add(entry);
+      return entry;
+    }
+
+    /** Takes the entries below a key, lazily. */
+    Iterator<KvEntry> below(Bytes end) {
+      return new AbstractIterator<>() {
+        @Override
+        protected @Nullable KvEntry computeNext() {
+          return (head != null && key().compareTo(end) < 0) ? take() : endOfData();
+        }
+      };
     }
   }
 
@@ -54,15 +97,36 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
     if (list.stacks().isEmpty()) {
       return list.replace(0, 0, cut(list, entries));
     }
-    List<RunStack> stacks = new ArrayList<>(list.stacks());
-    for (Input input = new Input(entries); input.hasNext(); ) {
-      int position = list.positionOf(input.key());
-      Bytes end = position + 1 < stacks.size() ? stacks.get(position + 1).from() : RunKeys.END;
-      stacks.set(
-          position,
-          stacks.get(position).with(write(input, (key, bytes) -> key.compareTo(end) < 0), 0));
+    List<RunStack> stacks = new ArrayList<>();
+    Input input = new Input(entries);
+    for (int i = 0; i < list.stacks().size(); i++) {
+      RunStack stack = list.stacks().get(i);
+      Bytes end = i + 1 < list.stacks().size() ? list.stacks().get(i + 1).from() : RunKeys.END;
+      stacks.addAll(
+          (input.hasNext() && input.key().compareTo(end) < 0)
+              ? extend(list, stack, input, end)
+              : List.of(stack));
     }
     return new RunList(stacks, list.unconverted(), list.cleared());
+  }
+
+  /**
+   * Many entries beyond the last key of a large stack begin new stacks, so a sorted load needs no
+   * merges.
+   */
+  private List<RunStack> extend(RunList list, RunStack stack, Input input, Bytes end)
+      throws IOException {
+    // New stacks could outrun the scrub that ends a conversion.
+    Bytes last =
+        (list.isComplete() && stack.bytes() >= policy.sharedBytesMax(list)) ? stack.lastKey() : end;
+    Fit joins =
+        (key, bytes) ->
+            key.compareTo(end) < 0
+                && (key.compareTo(last) <= 0 || !input.hasBelow(end, policy.smallBytes()));
+    List<RunStack> stacks = new ArrayList<>();
+    stacks.add(joins.takes(input.key(), 0) ? stack.with(write(input, joins), 0) : stack);
+    stacks.addAll(cut(list, input.below(end)));
+    return stacks;
   }
 
   RunList merge(RunList list, MergePolicy.Merge merge) throws IOException {

@@ -10,6 +10,7 @@ import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -32,6 +33,9 @@ final class Run {
   /** A longer scan reads past the cache, so that it does not evict what gets need. */
   private static final int CACHED_BLOCKS_PER_SCAN = 8;
 
+  /** Gets count as ascending if each block begins at most so far after the previous one. */
+  private static final int STRIDE_BYTES_MAX = 16 << 10;
+
   /** An overwrite reads a block for one row. New arrays for these would be most of its garbage. */
   private static final ThreadLocal<byte[]> REUSED =
       ThreadLocal.withInitial(() -> new byte[8 << 10]);
@@ -51,6 +55,8 @@ final class Run {
     }
   }
 
+  private record Kept(BlockHandle handle, Block block) {}
+
   private record Section(Block index, BloomFilter filter) {}
 
   /** Has null for the sections that the cache does not hold. */
@@ -63,6 +69,10 @@ final class Run {
 
   /** Null until its first use, so that a damaged root fails only the reads of this run. */
   private volatile @Nullable Root loadedRoot;
+
+  // The last read past the cache, and its block if the reads ascend.
+  private volatile long lastOffset = -STRIDE_BYTES_MAX - 1;
+  private volatile @Nullable WeakReference<Kept> kept;
 
   Run(RunFiles files, Description description, BlockEnvelope envelope) {
     this.files = files;
@@ -100,7 +110,8 @@ final class Run {
     if (section == null || !section.filter().mayContain(hash)) {
       return null;
     }
-    Block data = data(childOf(section.index(), section.index().seek(key)), caches);
+    BlockHandle handle = childOf(section.index(), section.index().seek(key));
+    Block data = caches ? data(handle) : dataPastCache(handle);
     int position = data.seek(key);
     return data.key(position).equals(key) ? data.value(position) : null;
   }
@@ -167,6 +178,17 @@ final class Run {
     }
   }
 
+  /** Its last key, or one above all keys if its root is damaged. */
+  Bytes lastKey() {
+    try {
+      Block root = root().index();
+      return root.key(root.size() - 1);
+    } catch (StoreException e) {
+      e.throwUnlessDamage();
+      return RunKeys.END;
+    }
+  }
+
   void verifyRoot() {
     Root unused = root();
   }
@@ -230,14 +252,35 @@ final class Run {
             stored -> new BloomFilter(envelope.open(filter.offset(), stored))));
   }
 
-  private Block data(BlockHandle handle, boolean caches) {
+  private Block data(BlockHandle handle) {
     Block block = files.cache().find(number(), handle);
     if (block == null) {
-      block = caches ? read(handle) : peek(handle);
-      if (caches) {
-        files.cache().add(number(), handle, block);
-      }
+      block = read(handle);
+      files.cache().add(number(), handle, block);
     }
+    return block;
+  }
+
+  /**
+   * Adds nothing to the cache. Overwrites in the order of their keys still read each block once.
+   */
+  private Block dataPastCache(BlockHandle handle) {
+    WeakReference<Kept> reference = kept;
+    Kept last = reference == null ? null : reference.get();
+    Block block =
+        (last != null && last.handle().equals(handle))
+            ? last.block()
+            : files.cache().find(number(), handle);
+    if (block != null) {
+      return block;
+    }
+    long stride = handle.offset() - lastOffset;
+    lastOffset = handle.offset();
+    if (stride < 0 || stride > STRIDE_BYTES_MAX) {
+      return peek(handle);
+    }
+    block = read(handle);
+    kept = new WeakReference<>(new Kept(handle, block));
     return block;
   }
 
@@ -300,10 +343,7 @@ final class Run {
         } else if (blocksRead++ >= CACHED_BLOCKS_PER_SCAN) {
           enter(read(childOf(block, position)));
         } else {
-          enter(
-              level == 0
-                  ? section(position).index()
-                  : data(childOf(block, position), /* caches= */ true));
+          enter(level == 0 ? section(position).index() : data(childOf(block, position)));
         }
       }
       return endOfData();

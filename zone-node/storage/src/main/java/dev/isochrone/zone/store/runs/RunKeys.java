@@ -4,6 +4,7 @@ import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Range;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.SortBuffer;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.store.kv.ColumnFamily;
@@ -112,7 +113,7 @@ final class RunKeys {
   /** Passes entries on at once, except those of tuples, which are sorted after the last row. */
   private static final class Entries extends AbstractIterator<KvEntry> {
     private final Iterator<KvChange> changes;
-    private final TupleSort tuples = new TupleSort();
+    private final SortBuffer tuples = new SortBuffer();
     private @Nullable Iterator<KvEntry> sortedTuples;
     private @Nullable KvChange next;
 
@@ -133,7 +134,7 @@ final class RunKeys {
         return row(change);
       }
       if (sortedTuples == null) {
-        sortedTuples = tuples.ascending();
+        sortedTuples = tuples.ascending((index, key, value) -> new KvEntry(key, value)).iterator();
       }
       if (sortedTuples.hasNext()) {
         return sortedTuples.next();

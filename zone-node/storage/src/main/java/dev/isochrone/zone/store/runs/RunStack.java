@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.runs;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.bytes.Bytes;
@@ -28,6 +29,11 @@ record RunStack(Bytes from, List<Run> runs) {
 
   long bytes() {
     return runs.stream().mapToLong(Run::bytes).sum();
+  }
+
+  /** No entry has a higher key. */
+  Bytes lastKey() {
+    return runs.stream().map(Run::lastKey).reduce(from, Comparators::max);
   }
 
   /** The stack in which a run replaces this many of the newest ones. */

@@ -225,6 +225,31 @@ class RunEngineTest {
     files.close();
   }
 
+  @Test
+  void add_ascendingEntriesAfterALateOne_beginNewStacks() throws IOException {
+    RandomGenerator random = Samples.random(1);
+    List<KvEntry> entries =
+        IntStream.range(0, 302)
+            .mapToObj(
+                n -> new KvEntry(new ByteWriter().u8(1).u32(1).u32(n).toBytes(), bytes(random, 60)))
+            .toList();
+    RunFiles files = files();
+    ListEditor editor = new ListEditor(files, new MergePolicy(16 << 10), () -> {});
+
+    RunList list = editor.add(RunList.EMPTY, entries.subList(0, 100).iterator());
+    list = editor.add(list, entries.subList(100, 200).iterator());
+    list = editor.add(list, entries.subList(199, 300).iterator());
+    list = editor.add(list, entries.subList(300, 302).iterator());
+
+    assertThat(list.stacks())
+        .extracting(stack -> Lists.transform(stack.runs(), Run::entries).toString())
+        .containsExactly("[100]", "[1, 100]", "[2, 100]");
+    assertThat(list.scan(Bytes.EMPTY, RunKeys.END, ScanDirection.ASCENDING))
+        .toIterable()
+        .containsExactlyElementsOf(entries);
+    files.close();
+  }
+
   private static boolean maintain(RunEngine engine) {
     boolean hasWorked = engine.maintain(() -> {});
     assertThat(engine.runStatus().obstacle()).as("each scrub finds the digest").isEmpty();

@@ -1,0 +1,41 @@
+package dev.isochrone.sql.spill;
+
+import dev.isochrone.model.bytes.SortBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/** The memtable of {@link PrivateRows}. Its cells stay packed and unsorted until they are read. */
+final class CellBuffer {
+  private final NavigableSet<Cell> tree = new TreeSet<>();
+  private SortBuffer unread = new SortBuffer();
+  private long[] sequences = new long[1];
+
+  /** Adds a cell that is newer than the others of its key. */
+  void add(Cell cell) {
+    if (unread.size() == sequences.length) {
+      sequences = Arrays.copyOf(sequences, 2 * sequences.length);
+    }
+    sequences[unread.size()] = cell.sequence();
+    unread.add(cell.key(), cell.document());
+  }
+
+  /** All cells, for searches. */
+  NavigableSet<Cell> tree() {
+    if (unread.size() > 0) {
+      tree.addAll(sortUnread());
+      unread = new SortBuffer();
+    }
+    return tree;
+  }
+
+  /** All cells, for one pass. */
+  List<Cell> ascending() {
+    return tree.isEmpty() ? sortUnread() : List.copyOf(tree());
+  }
+
+  private List<Cell> sortUnread() {
+    return unread.ascending((index, key, document) -> new Cell(key, sequences[index], document));
+  }
+}
