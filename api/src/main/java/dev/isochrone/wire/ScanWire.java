@@ -46,6 +46,7 @@ public final class ScanWire {
             .setLimit(request.limits().rows())
             .setPageRows(request.limits().pageRows())
             .setPacked(true);
+    scan.getHeaderBuilder().setSqlColumns(!request.hasChunks());
     request.range().prefix().map(ScanWire::components).ifPresent(scan::setPrefix);
     request.range().from().map(ScanWire::components).ifPresent(scan::setFrom);
     request.range().to().map(ScanWire::components).ifPresent(scan::setTo);
@@ -76,7 +77,9 @@ public final class ScanWire {
                     FieldPath.of("limit").nonNegative(scan.getLimit()),
                     FieldPath.of("page_rows").nonNegative(scan.getPageRows())),
                 resume(scan.getResumeToken()),
-                FieldPath.of("domain").optional(scan.getDomain(), DomainName::new)));
+                FieldPath.of("domain").optional(scan.getDomain(), DomainName::new),
+                Optional.empty(),
+                scan.getPacked() && !scan.getHeader().getSqlColumns()));
   }
 
   /** Converts a bound. */

@@ -111,6 +111,9 @@ public enum FormatFeature {
   /** SQL creates databases, and a grant can name the namespaces with a prefix. */
   DATABASES(4),
 
+  /** Values of SQL that don't fit their row are stored in chunks. */
+  LARGE_VALUES(4),
+
   /** DDL is transactional, and transactions can be large. */
   STAGED_COMMITS(4);
 

@@ -11,6 +11,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
@@ -53,7 +54,7 @@ public final class Placement {
     if (refusal.isPresent()) {
       return Outcome.refused(refusal.get());
     }
-    Bytes tuple = KeyTuple.encode(key);
+    Bytes tuple = Chunks.tupleOf(table, key);
     if (tuple.length() > KeyTuple.BYTES_MAX) {
       return refused(
           RefusalCode.TOO_LARGE,
@@ -97,17 +98,16 @@ public final class Placement {
   }
 
   private static Optional<Refusal> checkKey(TableSpec table, Key key) {
-    List<KeyPart> parts = key.parts();
+    List<KeyPart> parts = Chunks.rowOf(table, key).parts();
     if (parts.size() != table.key().size()) {
       return invalidKey(KeyText.miscount(table, parts.size()));
     }
     Optional<Refusal> mistyped = checkTypes(table, parts);
-    if (mistyped.isPresent()) {
-      return mistyped;
-    }
-    return isEmpty(parts.get(0)) && parts.stream().allMatch(Placement::isEmpty)
+    return mistyped.isEmpty()
+            && isEmpty(parts.get(0))
+            && parts.stream().allMatch(Placement::isEmpty)
         ? invalidKey("the key is empty; " + KeyText.describeKey(table))
-        : Optional.empty();
+        : mistyped;
   }
 
   /** Checks the components of a key, or of its beginning. */

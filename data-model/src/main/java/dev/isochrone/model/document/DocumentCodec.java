@@ -113,6 +113,28 @@ public final class DocumentCodec {
     return values;
   }
 
+  /** Whether a field has a value with this tag. It decodes no value. */
+  public static boolean hasTag(Document document, int tag) {
+    Bytes bytes = document.cachedBytes();
+    if (bytes == null) {
+      return document.fields().values().stream().anyMatch(value -> value.tag() == tag);
+    }
+    try {
+      ByteReader in = new ByteReader(bytes);
+      in.checkFormat(FORMAT, "document");
+      for (int left = in.count(1); left > 0; left--) {
+        in.skip(in.count(1));
+        if (in.u8() == tag) {
+          return true;
+        }
+        in.skip(in.count(1));
+      }
+      return false;
+    } catch (FormatException e) {
+      throw new IllegalStateException("a document from a verified record can't be decoded", e);
+    }
+  }
+
   static SortedMap<String, Value> decodeFields(Bytes checked) {
     try {
       return read(checked);

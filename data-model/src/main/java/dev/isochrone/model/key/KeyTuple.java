@@ -19,6 +19,12 @@ public final class KeyTuple {
   /** Maximum size of an encoded tuple. */
   public static final int BYTES_MAX = 4_096;
 
+  /** The end of the last component in the key of a chunk. */
+  public static final String CHUNK_SUFFIX = ".chunk";
+
+  /** Precedes the stored tuple of a chunk, of which that of its row would otherwise be a prefix. */
+  static final int CHUNK_MARK = 0xF0;
+
   private static final int BYTES = 0x01;
   private static final int STRING = 0x02;
   private static final int INT_ZERO = 0x14;
@@ -45,19 +51,36 @@ public final class KeyTuple {
     return out.toBytes();
   }
 
+  /** Encodes the key of a chunk, or its beginning, as a stored key has it. */
+  public static Bytes encodeMarked(Key key) {
+    return new ByteWriter().u8(CHUNK_MARK).raw(encode(key)).toBytes();
+  }
+
+  public static boolean isMarked(Bytes tuple) {
+    return !tuple.isEmpty() && tuple.at(0) == CHUNK_MARK;
+  }
+
+  public static Bytes withoutMark(Bytes tuple) {
+    return isMarked(tuple) ? tuple.slice(1, tuple.length()) : tuple;
+  }
+
   /** Decodes a whole tuple. */
   public static Key decode(Bytes bytes) throws FormatException {
     if (bytes.length() > BYTES_MAX) {
       throw FormatException.malformed(
           "the key has " + bytes.length() + " bytes, more than " + BYTES_MAX);
     }
-    ByteReader in = new ByteReader(bytes);
+    ByteReader in = new ByteReader(withoutMark(bytes));
     List<KeyPart> parts = new ArrayList<>();
     while (in.remaining() > 0) {
       parts.add(decodePart(in));
     }
     if (parts.isEmpty() || parts.size() > TableSpec.KEY_COLUMNS_MAX) {
       throw FormatException.malformed("the key has " + parts.size() + " components");
+    } else if (isMarked(bytes)
+        && !(parts.get(parts.size() - 1) instanceof KeyPart.Text last
+            && last.value().endsWith(CHUNK_SUFFIX))) {
+      throw FormatException.malformed("a key has the mark of a chunk, but not its end");
     }
     return new Key(parts);
   }

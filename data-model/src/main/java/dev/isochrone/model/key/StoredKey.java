@@ -64,7 +64,16 @@ public record StoredKey(Bytes bytes) implements Comparable<StoredKey> {
 
   /** The encoded key tuple. */
   public Bytes tuple() {
-    return bytes.slice(bytes.at(4) == ROW_WITH_SLOT ? 7 : 5, bytes.length());
+    return bytes.slice(tupleOffset(), bytes.length());
+  }
+
+  private int tupleOffset() {
+    return bytes.at(4) == ROW_WITH_SLOT ? 7 : 5;
+  }
+
+  /** Whether its row is a part of a large value. */
+  public boolean isChunk() {
+    return bytes.length() > tupleOffset() && bytes.at(tupleOffset()) == KeyTuple.CHUNK_MARK;
   }
 
   /** The key that the row would have without slots. Such keys are ordered by table and tuple. */

@@ -40,12 +40,15 @@ public record StoredKeyRange(Bytes from, Bytes to) {
   }
 
   /**
-   * The rows of all slots whose key begins with these components, ordered by tuple.
+   * The rows of all slots whose key begins with these components, ordered by tuple. It has no
+   * chunks.
    *
    * @param prefix encoded by {@link KeyTuple}; empty for the whole table
    */
   public static StoredKeyRange ofTuples(int tableId, Bytes prefix) {
-    return withPrefix(StoredKey.withoutSlot(tableId, prefix));
+    Bytes chunks =
+        StoredKey.withoutSlot(tableId, new ByteWriter(1).u8(KeyTuple.CHUNK_MARK).toBytes());
+    return withPrefix(StoredKey.withoutSlot(tableId, prefix)).below(chunks);
   }
 
   private static ByteWriter slotPrefix(int tableId, int number) {

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param resume the token of the last page received, to continue the same scan
  * @param domain in a table with residency by home, the domain whose rows to read
  * @param order empty for the order of stored keys
+ * @param hasChunks whether the chunks of large values count as rows, as backups need
  */
 public record ScanRequest(
     RequestHeader header,
@@ -28,7 +29,8 @@ public record ScanRequest(
     Limits limits,
     Optional<ResumeToken> resume,
     Optional<DomainName> domain,
-    Optional<Order> order) {
+    Optional<Order> order,
+    boolean hasChunks) {
 
   /** The order of the primary key. */
   public record Order(ScanDirection direction, Optional<Part> part) {
@@ -57,7 +59,16 @@ public record ScanRequest(
       Limits limits,
       Optional<ResumeToken> resume,
       Optional<DomainName> domain) {
-    this(header, table, range, level, limits, resume, domain, Optional.empty());
+    this(
+        header,
+        table,
+        range,
+        level,
+        limits,
+        resume,
+        domain,
+        Optional.empty(),
+        /* hasChunks= */ false);
   }
 
   /** A scan that names no domain. */
@@ -87,12 +98,13 @@ public record ScanRequest(
 
   /** A copy with this consistency. */
   public ScanRequest withLevel(ReadLevel other) {
-    return new ScanRequest(header, table, range, Optional.of(other), limits, resume, domain, order);
+    return new ScanRequest(
+        header, table, range, Optional.of(other), limits, resume, domain, order, hasChunks);
   }
 
   /** A copy that reads so many rows after this token. */
   public ScanRequest withRest(Limits rest, Optional<ResumeToken> token) {
-    return new ScanRequest(header, table, range, level, rest, token, domain, order);
+    return new ScanRequest(header, table, range, level, rest, token, domain, order, hasChunks);
   }
 
   /** A copy in the order of the primary key. */
@@ -101,7 +113,7 @@ public record ScanRequest(
   }
 
   public ScanRequest withOrder(Optional<Order> other) {
-    return new ScanRequest(header, table, range, level, limits, resume, domain, other);
+    return new ScanRequest(header, table, range, level, limits, resume, domain, other, hasChunks);
   }
 
   public Optional<ScanDirection> direction() {

@@ -34,7 +34,9 @@ public final class DeclaredColumns {
       Value value = fields.get(column.name());
       if (value != null) {
         declared++;
-        if (value != Value.Null.NULL && value.tag() != column.type().tag()) {
+        if (value != Value.Null.NULL
+            && value.tag() != column.type().tag()
+            && !Chunks.isReference(value)) {
           return Optional.of(typeMismatch(table, column, value));
         }
       }

@@ -46,6 +46,11 @@ final class ErasedRows {
         || byKey.stream().anyMatch(prefixes -> prefixes.contains(key, time));
   }
 
+  /** Whether a search has found a row's last version. Otherwise that may need older chunks. */
+  boolean containsLast(Key key) {
+    return HlcTimestamp.MAX.equals(found.get(key));
+  }
+
   boolean isEmpty() {
     return !hasAll && found.isEmpty() && byKey.isEmpty();
   }

@@ -13,6 +13,7 @@ import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.subject.Subject;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.encryption.WrappingKeyException;
 import java.io.IOException;
@@ -34,7 +35,7 @@ final class PartReader {
    */
   record Batch(Map<Key, List<Document>> rows, int erased, boolean isLast) {}
 
-  /** A version of a row with a home. A deletion has no document. */
+  /** A version of a row with a home, without its large values. A deletion has no document. */
   record Version(Key key, HlcTimestamp time, Optional<Document> document) {}
 
   private final HlcTimestamp moment;
@@ -60,7 +61,9 @@ final class PartReader {
       }
       Key key = KeyTuple.decode(row.key());
       Optional<Subject> subject = subjects.find(table, key, row);
-      if (subject.filter(subjects::isErased).isPresent() || erasedRows.contains(key, row.time())) {
+      if (subject.filter(subjects::isErased).isPresent()
+          || erasedRows.contains(key, row.time())
+          || (Chunks.isChunk(table, key) && erasedRows.containsLast(Chunks.rowOf(table, key)))) {
         erased += row.payloads().isEmpty() ? 0 : 1;
       } else {
         rows.put(key, documents(table, row, subject));
@@ -84,9 +87,12 @@ final class PartReader {
         if (times.contains(row.time())) {
           Key key = KeyTuple.decode(row.key());
           Optional<Subject> subject = subjects.find(table, key, row);
-          if (subject.filter(subjects::isErased).isEmpty()) {
+          if (subject.filter(subjects::isErased).isEmpty() && !Chunks.isChunk(table, key)) {
             action.accept(
-                new Version(key, row.time(), documents(table, row, subject).stream().findFirst()));
+                new Version(
+                    key,
+                    row.time(),
+                    documents(table, row, subject).stream().findFirst().map(Chunks::withNulls)));
           }
         }
       }

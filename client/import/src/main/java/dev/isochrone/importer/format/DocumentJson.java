@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.isochrone.model.document.ControlCharacters;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
+import dev.isochrone.model.table.Chunks;
 import java.util.SortedMap;
 
 /**
@@ -69,6 +70,8 @@ public final class DocumentJson {
       return array;
     } else if (value instanceof Value.Mapping map) {
       return toJson(map.fields());
+    } else if (Chunks.isReference(value)) {
+      return nodes.textNode("(a large value; read it with SQL)");
     } else if (value instanceof Value.Unknown unknown) {
       return nodes.textNode("(unsupported type " + unknown.tag() + " of a newer release)");
     }

@@ -7,6 +7,7 @@ import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyText;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableSpec;
@@ -194,7 +195,9 @@ public final class TabularRowWriter implements RowWriter {
               + KeyText.format(key)
               + ": field "
               + field
-              + " has a type of a newer release; export the table with that release");
+              + (Chunks.isReference(value)
+                  ? " has a large value; export the table with SQL's COPY"
+                  : " has a type of a newer release; export the table with that release"));
     }
   }
 

@@ -1,17 +1,20 @@
 package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Streams;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.KeptSchema;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.ChunkReader;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
@@ -86,14 +89,42 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
         what, table.name(), source.id());
   }
 
+  /** A row with large values is a batch of its own. */
   void forEachBatch(Consumer<List<Row>> action) {
-    Iterators.partition(begin().scan(source, ScanRange.ALL, Guard.NONE), BATCH_ROWS_MAX)
-        .forEachRemaining(action);
+    StoreTransaction transaction = begin();
+    ChunkReader chunks = new ChunkReader(transaction, source, Guard.NONE);
+    var batches =
+        Iterators.partition(transaction.scan(source, ScanRange.ALL, Guard.NONE), BATCH_ROWS_MAX);
+    while (batches.hasNext()) {
+      List<Row> rows = batches.next();
+      action.accept(rows.stream().filter(row -> !isLarge(row.document())).toList());
+      chunks
+          .read(Iterators.filter(rows.iterator(), row -> isLarge(row.document())))
+          .forEachRemaining(row -> action.accept(List.of(row)));
+    }
   }
 
-  /** Call it with the locks of the present rows, so that it sees every erasure that has ended. */
+  private static boolean isLarge(Document row) {
+    return !Chunks.references(row).isEmpty();
+  }
+
+  /**
+   * Call it with the locks of the present rows, so that it sees every erasure that has ended. It
+   * refuses several large rows, so that {@link Backfill} divides the keys.
+   */
   List<Optional<Document>> get(List<Key> keys) {
-    return keys.isEmpty() ? List.of() : begin().get(source, keys, Guard.NONE);
+    if (keys.isEmpty()) {
+      return List.of();
+    }
+    StoreTransaction transaction = begin();
+    List<Optional<Document>> rows = transaction.get(source, keys, Guard.NONE);
+    if (rows.stream().flatMap(Optional::stream).filter(PastRows::isLarge).count() > 1) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error("a batch has too many large values");
+    }
+    ChunkReader chunks = new ChunkReader(transaction, source, Guard.NONE);
+    return Streams.zip(
+            keys.stream(), rows.stream(), (key, row) -> row.map(stored -> chunks.read(key, stored)))
+        .toList();
   }
 
   /** An erasure hides the history of the present table, but only marks its predecessors. */

@@ -20,9 +20,9 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.store.ChunkWriter;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
-import dev.isochrone.sql.store.WriteBatcher;
 import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.IndexWriter;
 import dev.isochrone.sql.write.RowChecks;
@@ -181,7 +181,7 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
   private static void insert(
       Table table, List<@Nullable Object[]> rows, StoreTransaction transaction, Context context) {
 
-    WriteBatcher batcher = new WriteBatcher(transaction, table.spec());
+    ChunkWriter batcher = new ChunkWriter(context.store(), transaction, table.spec());
     rows.forEach(row -> batcher.put(table.codec().encode(row)));
     batcher.flush();
     table.allIndexes().stream()

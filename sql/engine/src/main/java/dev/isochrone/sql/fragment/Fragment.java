@@ -86,6 +86,10 @@ public final class Fragment {
    * @param skip the {@code unfinished} of the page before
    */
   public Page run(Partition partition, long skip, long rowsMax) {
+    return run(partition, skip, rowsMax, OUTPUT_BYTES_MAX);
+  }
+
+  Page run(Partition partition, long skip, long rowsMax, int bytesMax) {
     Memory memory = Memory.withoutFile();
     Outputs output = new Outputs();
     Pager pager =
@@ -103,13 +107,17 @@ public final class Fragment {
             new Object[] {pager},
             slotCount);
     Node paged = new Given(rows.outputs(), () -> pager.limit(rows.open(run)));
-    Bytes bytes = collect(reduction.map(each -> each.withInput(paged)).orElse(paged), run, output);
-    return new Page(bytes, pager.unfinished());
+    Bytes bytes =
+        collect(reduction.map(each -> each.withInput(paged)).orElse(paged), run, output, bytesMax);
+    return new Page(
+        pager.deferred().map(row -> Outputs.with(row, bytes)).orElse(bytes), pager.unfinished());
   }
 
   /** Combines the outputs of pages into one, if that can make them smaller and fits the memory. */
   public List<Bytes> merge(List<Bytes> pages) {
-    if (reduction.isEmpty() || pages.size() < 2) {
+    if (reduction.isEmpty()
+        || pages.size() < 2
+        || pages.stream().anyMatch(page -> Outputs.deferredIn(page).isPresent())) {
       return pages;
     }
     Execution run = new Execution(session, Memory.withoutFile(), new Object[0], slotCount);
@@ -117,16 +125,17 @@ public final class Fragment {
         new Given(
             outputs,
             () -> Cursors.over(Outputs.read(pages.iterator(), outputs.size()), outputs, run));
-    Bytes merged = collect(new Reduction(reduction.get()).merging(all), run, new Outputs());
+    Bytes merged =
+        collect(new Reduction(reduction.get()).merging(all), run, new Outputs(), OUTPUT_BYTES_MAX);
     return Outputs.isError(merged) ? pages : List.of(merged);
   }
 
-  private Bytes collect(Node node, Execution run, Outputs output) {
+  private Bytes collect(Node node, Execution run, Outputs output, int bytesMax) {
     try {
       for (Node.Cursor cursor = node.open(run); cursor.next(); ) {
         output.add(run.evaluate(outputs));
       }
-      if (output.size() > OUTPUT_BYTES_MAX) {
+      if (output.size() > bytesMax) {
         throw SqlState.PROGRAM_LIMIT_EXCEEDED
             .error("a partition has computed a row of more than 2 MiB")
             .withHint(HINT);

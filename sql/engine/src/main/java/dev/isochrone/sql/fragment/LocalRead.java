@@ -6,6 +6,7 @@ import com.google.common.collect.Iterators;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
@@ -49,7 +50,17 @@ sealed interface LocalRead extends Node {
   @Override
   default Cursor open(Execution run) {
     Partition partition = partition(run);
-    return () -> load(partition.next(), run);
+    return () -> {
+      Partition.Row row = partition.next();
+      while (row != null && skips(row)) {
+        row = partition.next();
+      }
+      return load(row, run);
+    };
+  }
+
+  default boolean skips(Partition.Row row) {
+    return KeyTuple.isMarked(row.key());
   }
 
   @Override
@@ -75,6 +86,11 @@ sealed interface LocalRead extends Node {
     @Override
     public @Nullable Object[] decode(Partition.Row row) {
       return new Object[] {row.key(), row.document()};
+    }
+
+    @Override
+    public boolean skips(Partition.Row row) {
+      return false;
     }
   }
 

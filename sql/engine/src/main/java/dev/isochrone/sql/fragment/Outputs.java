@@ -9,6 +9,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.spill.ValueCodec;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class Outputs {
   private static final int ROWS = 0;
   private static final int ERROR = 1;
+
+  /** A {@link DeferredRow}, followed by the output for the rows before it. */
+  private static final int DEFERRED = 2;
 
   private final ByteWriter rows = new ByteWriter();
   private int count;
@@ -48,6 +52,21 @@ public final class Outputs {
     return out.toBytes();
   }
 
+  static Bytes with(DeferredRow last, Bytes output) {
+    return isError(output)
+        ? output
+        : last.write(new ByteWriter().u8(DEFERRED)).raw(output).toBytes();
+  }
+
+  static Optional<DeferredRow> deferredIn(Bytes output) {
+    try {
+      ByteReader in = new ByteReader(output);
+      return in.u8() == DEFERRED ? Optional.of(DeferredRow.read(in)) : Optional.empty();
+    } catch (FormatException e) {
+      throw ValueCodec.damaged();
+    }
+  }
+
   public static boolean isError(Bytes output) {
     return output.at(0) == ERROR;
   }
@@ -78,7 +97,11 @@ public final class Outputs {
 
   private static ByteReader open(Bytes output) throws FormatException {
     ByteReader in = new ByteReader(output);
-    if (in.u8() == ERROR) {
+    int kind = in.u8();
+    if (kind == DEFERRED) {
+      DeferredRow unused = DeferredRow.read(in);
+      return open(in.rest());
+    } else if (kind == ERROR) {
       SqlException error = SqlState.valueOf(in.string()).error("%s", in.string());
       while (in.remaining() > 0) {
         error.with(SqlException.Field.valueOf(in.string()), in.string());

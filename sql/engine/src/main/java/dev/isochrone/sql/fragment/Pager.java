@@ -2,12 +2,16 @@ package dev.isochrone.sql.fragment;
 
 import dev.isochrone.model.key.Key;
 import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.schema.LargeValueException;
 import java.util.Iterator;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Ends a page when it is full: after a scanned row if possible, and else among that row's partners.
+ * It also ends at a row that needs a large value, and leaves that row to the gateway.
  */
 final class Pager implements Partition {
   private final Partition partition;
@@ -19,6 +23,8 @@ final class Pager implements Partition {
   /** The results of the current row so far. */
   private long results;
 
+  private @Nullable Row current;
+  private @Nullable DeferredRow deferred;
   private boolean hasBegun;
   private boolean isCut;
 
@@ -38,13 +44,14 @@ final class Pager implements Partition {
       }
     }
     hasBegun = true;
-    return partition.next();
+    current = partition.next();
+    return current;
   }
 
   /** The results that belong to this page. */
   Node.Cursor limit(Node.Cursor all) {
     return () -> {
-      while (!isCut && all.next()) {
+      while (!isCut && deferred == null && advance(all)) {
         isCut = results > skip && isFull.getAsBoolean();
         if (!isCut && ++results > skip) {
           return true;
@@ -52,6 +59,19 @@ final class Pager implements Partition {
       }
       return false;
     };
+  }
+
+  private boolean advance(Node.Cursor all) {
+    try {
+      return all.next();
+    } catch (LargeValueException e) {
+      deferred = new DeferredRow(Objects.requireNonNull(current), Math.max(skip, results));
+      return false;
+    }
+  }
+
+  Optional<DeferredRow> deferred() {
+    return Optional.ofNullable(deferred);
   }
 
   /** See {@link Fragment.Page}. */

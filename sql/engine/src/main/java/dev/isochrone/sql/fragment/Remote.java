@@ -1,6 +1,8 @@
 package dev.isochrone.sql.fragment;
 
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Sets;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Given;
 import dev.isochrone.sql.operator.Limit;
@@ -14,6 +16,7 @@ import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.store.Computation;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -69,7 +72,11 @@ public record Remote(Node input, Set<ValueSlot> needed) implements Stage {
   private Cursor read(Computation computation, List<ValueSlot> shipped, Execution run) {
     Computation.Pages pages = run.context().transaction().compute(computation);
     run.memory().open(source(input)).onClear(pages::close);
-    return Cursors.over(Outputs.read(pages, shipped.size()), shipped, run);
+    Iterator<Bytes> all =
+        Iterators.concat(
+            Iterators.transform(
+                pages, page -> DeferredRow.complete(page, computation, run.context())));
+    return Cursors.over(Outputs.read(all, shipped.size()), shipped, run);
   }
 
   @Override

@@ -2,11 +2,11 @@ package dev.isochrone.sql.operator;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
-import com.google.common.collect.Lists;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Costs;
 import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.LookupRanges;
@@ -14,6 +14,7 @@ import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * rows, and asks the table's sample only if there are more.
  */
 final class Trial {
+  private static final int FIRST_BYTES_MAX = 16 << 20;
+
   private final Table table;
   private final List<IndexPath> paths;
   private final Context context;
@@ -44,9 +47,16 @@ final class Trial {
     this.reader = TableScan.reader(run);
     this.lookups = paths.stream().map(path -> path.evaluate(run)).toList();
     Iterator<@Nullable Object[]> rows = read();
-    List<@Nullable Object[]> first =
-        Lists.newArrayList(Iterators.limit(rows, TableReader.FIRST_BATCH_ROWS));
-    this.hasEnded = first.size() < TableReader.FIRST_BATCH_ROWS;
+    List<@Nullable Object[]> first = new ArrayList<>();
+    for (long bytes = 0;
+        first.size() < TableReader.FIRST_BATCH_ROWS
+            && bytes < FIRST_BYTES_MAX
+            && rows.hasNext(); ) {
+      @Nullable Object[] row = rows.next();
+      first.add(row);
+      bytes += Memory.sizeOf(Arrays.asList(row));
+    }
+    this.hasEnded = first.size() < TableReader.FIRST_BATCH_ROWS && !rows.hasNext();
     this.begun = Iterators.concat(first.iterator(), rows);
   }
 

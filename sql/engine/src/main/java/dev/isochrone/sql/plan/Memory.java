@@ -27,6 +27,9 @@ public final class Memory {
   /** A statement takes memory from its node in blocks. Its first is free. */
   public static final int BLOCK_BYTES = 64 << 10;
 
+  /** The estimate for the largest {@code jsonb}. */
+  private static final long ROW_BYTES_MAX = 64 << 20;
+
   private static final int REFERENCE_BYTES = 8;
   private static final int OBJECT_BYTES = 24;
 
@@ -42,6 +45,9 @@ public final class Memory {
   private long total;
   private long peak;
   private int taken;
+
+  /** The largest row so far. Two of them may exceed the limit, because no part can spill less. */
+  private long rowBytes;
 
   /**
    * Takes its blocks from those of a node.
@@ -103,7 +109,7 @@ public final class Memory {
 
   private void grow() {
 
-    if (total > BYTES_MAX) {
+    if (total > BYTES_MAX + 2 * Math.min(rowBytes, ROW_BYTES_MAX)) {
       throw tooMuch("keep its rows")
           .withHint(
               "Read fewer rows or columns, or add a LIMIT. docs/queries.md lists what can't spill.");
@@ -136,7 +142,9 @@ public final class Memory {
 
     /** Counts a row, and returns it. */
     public @Nullable Object[] hold(@Nullable Object[] row) {
-      add(OBJECT_BYTES + sizeOf(Arrays.asList(row)));
+      long size = OBJECT_BYTES + sizeOf(Arrays.asList(row));
+      rowBytes = Math.max(rowBytes, size);
+      add(size);
       return row;
     }
 

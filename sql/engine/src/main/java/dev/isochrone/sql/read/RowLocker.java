@@ -13,8 +13,10 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.ChunkReader;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -201,8 +203,10 @@ public record RowLocker(StoreTransaction transaction, Table table) {
     }
   }
 
-  private Optional<@Nullable Object[]> decode(Key key, LockedRow row) {
-    return row.document().map(document -> table.codec().decode(key, document));
+  /** The values of a row that the store has returned for a lock. */
+  public Optional<@Nullable Object[]> decode(Key key, LockedRow row) {
+    ChunkReader chunks = new ChunkReader(transaction, table.spec(), Guard.LOCK);
+    return row.document().map(stored -> table.codec().decode(key, chunks.read(key, stored)));
   }
 
   private SqlException changed() {

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.read;
 
+import com.google.common.collect.ContiguousSet;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
@@ -14,6 +15,7 @@ import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.ChunkReader;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
@@ -93,7 +95,7 @@ public final class TableReader {
         .map(
             found ->
                 lookup.index().isKey()
-                    ? decode(table, found)
+                    ? decode(table, found, Guard.NONE)
                     : inBatches(
                         found,
                         rowsExpected,
@@ -121,17 +123,18 @@ public final class TableReader {
     return index.isKey() || (transaction.isStrong() && !transaction.isBeforeIndex(spec(index)));
   }
 
-  /** Returns the rows in the order of the keys. */
+  /** Returns the rows in the order of the keys. Each access decodes its row, which may be large. */
   public List<Optional<@Nullable Object[]>> get(Table table, List<Key> keys, Guard guard) {
     environment.checkCancelled();
     List<Optional<Document>> documents =
         keys.isEmpty() ? List.of() : transaction.get(table.spec(), keys, guard);
-    List<Optional<@Nullable Object[]>> rows = new ArrayList<>(keys.size());
-    for (int i = 0; i < keys.size(); i++) {
-      Key key = keys.get(i);
-      rows.add(documents.get(i).map(document -> table.codec().decode(key, document)));
-    }
-    return rows;
+    ChunkReader chunks = new ChunkReader(transaction, table.spec(), guard);
+    return Lists.transform(
+        ContiguousSet.closedOpen(0, keys.size()).asList(),
+        i ->
+            documents
+                .get(i)
+                .map(row -> table.codec().decode(keys.get(i), chunks.read(keys.get(i), row))));
   }
 
   /** The homes of the rows that a lookup can find. */
@@ -238,10 +241,11 @@ public final class TableReader {
   /** Reads at least the rows of these ranges, each once. */
   public Iterator<@Nullable Object[]> scan(Table table, List<ScanRange> ranges, Guard guard) {
 
-    return decode(table, read(table.spec(), ranges, guard));
+    return decode(table, read(table.spec(), ranges, guard), guard);
   }
 
-  private static Iterator<@Nullable Object[]> decode(Table table, Iterator<Row> rows) {
+  private Iterator<@Nullable Object[]> decode(Table table, Iterator<Row> stored, Guard guard) {
+    Iterator<Row> rows = new ChunkReader(transaction, table.spec(), guard).read(stored);
     return Iterators.transform(rows, row -> table.codec().decode(row.key(), row.document()));
   }
 

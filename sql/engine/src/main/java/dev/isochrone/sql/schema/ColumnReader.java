@@ -9,6 +9,7 @@ import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,9 @@ public final class ColumnReader {
 
   private final boolean needsKey;
 
+  /** Whether the row may be written next, which must delete the chunks of dropped columns too. */
+  private final boolean hasRowKey;
+
   public ColumnReader(List<Source> sources) {
     this.sources = sources;
     this.names = sources.stream().filter(Source::isField).map(ColumnReader::name).sorted().toList();
@@ -65,16 +69,21 @@ public final class ColumnReader {
         sources.stream()
             .mapToInt(each -> each.isField() ? names.indexOf(name(each)) : -1)
             .toArray();
-    this.needsKey =
-        sources.stream().anyMatch(each -> each.form() == Form.KEY || each.form() == Form.ROW_KEY);
+    this.hasRowKey = sources.stream().anyMatch(each -> each.form() == Form.ROW_KEY);
+    this.needsKey = hasRowKey || sources.stream().anyMatch(each -> each.form() == Form.KEY);
   }
 
   private static Bytes name(Source source) {
     return Bytes.wrap(source.field().getBytes(UTF_8));
   }
 
-  /** Takes an encoded key tuple and document. */
+  /**
+   * Takes an encoded key tuple and document. Throws {@link LargeValueException} if it needs chunks.
+   */
   public @Nullable Object[] read(Bytes tuple, Bytes document) throws FormatException {
+    if (hasRowKey && !Chunks.references(DocumentCodec.fromVerifiedRecord(document)).isEmpty()) {
+      throw new LargeValueException();
+    }
     Key key = needsKey ? KeyTuple.decode(tuple) : null;
     @Nullable Value[] values = DocumentCodec.decodeSome(document, names);
     @Nullable Object[] row = new Object[fields.length];
@@ -86,7 +95,8 @@ public final class ColumnReader {
               fields[i] >= 0
                   ? values[fields[i]]
                   : source.form() == Form.DOCUMENT
-                      ? new Value.Mapping(DocumentCodec.decode(document).fields())
+                      ? new Value.Mapping(
+                          DocumentCodec.decode(document, Chunks.ROW_BYTES_MAX).fields())
                       : null);
     }
     return row;

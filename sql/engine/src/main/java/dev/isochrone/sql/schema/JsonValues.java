@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import dev.isochrone.model.document.InvalidTextException;
 import dev.isochrone.model.document.ScalarText;
 import dev.isochrone.model.document.Value;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Json;
@@ -77,6 +78,8 @@ final class JsonValues {
       return marked("$timestamp", Instant.EPOCH.plus(at.micros(), ChronoUnit.MICROS));
     } else if (value instanceof Value.Date date) {
       return marked("$date", LocalDate.ofEpochDay(date.epochDay()));
+    } else if (Chunks.isReference(value)) {
+      throw new LargeValueException();
     }
     throw SqlException.notSupported("documents with values of a newer release");
   }

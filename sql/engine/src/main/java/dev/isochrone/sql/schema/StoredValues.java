@@ -5,6 +5,7 @@ import com.google.common.primitives.Ints;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.document.ValueType;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -177,6 +178,8 @@ public final class StoredValues {
       return timestamp(at.micros(), type.is(Types.TIMESTAMPTZ));
     } else if (value instanceof Value.Listing list) {
       return list(type, list.values());
+    } else if (Chunks.isReference(value)) {
+      throw new LargeValueException();
     }
     return null;
   }

@@ -4,12 +4,13 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.syntax.Parser;
 import java.util.Optional;
 
 /** The bytes of a {@code COPY FROM}, whatever the messages in which they arrive. */
 final class CopyData {
   static final int END = -1;
-  private static final int ROW_BYTES_MAX = 16 << 20;
+  private static final int ROW_BYTES_MAX = Parser.CHARACTERS_MAX;
 
   private final Client client;
   private byte[] chunk = new byte[0];

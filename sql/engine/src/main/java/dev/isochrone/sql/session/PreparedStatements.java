@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PreparedStatements {
   static final int COUNT_MAX = 10_000;
-  private static final long CHARACTERS_MAX = 2L * Parser.CHARACTERS_MAX;
+  private static final long CHARACTERS_MAX = Parser.CHARACTERS_MAX;
 
   private final SessionContext context;
   private final Portals portals;

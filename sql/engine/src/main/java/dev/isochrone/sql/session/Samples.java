@@ -4,6 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.schema.Table;
@@ -69,7 +70,7 @@ final class Samples {
         store.hasSubjects(table.spec())
             ? List.of()
             : first.rows().stream()
-                .map(row -> table.codec().decode(row.key(), row.document()))
+                .map(row -> table.codec().decode(row.key(), Chunks.withNulls(row.document())))
                 .toList(),
         first.rows().size() / first.share());
   }

@@ -9,7 +9,6 @@ import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.ddl.Definitions;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -86,7 +85,7 @@ public final class Session implements AutoCloseable {
             pid,
             this::storeTransaction,
             client::notice);
-    this.portals = new Portals(Memory.BYTES_MAX);
+    this.portals = new Portals(Parser.CHARACTERS_MAX);
     this.transactions = new TransactionBlocks(context, settings, portals);
     this.statements = new PreparedStatements(context, portals);
     this.runner = new Runner(context, client, settings, transactions, statements, portals);

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -266,6 +267,19 @@ public interface StoreTransaction {
   default void delete(TableSpec table, Key key) {
     write(table, List.of(Write.delete(key)));
   }
+
+  /**
+   * Gets the chunks of rows that are read with a guard, even if their table is rewritten meanwhile.
+   */
+  default Function<List<Key>, List<Optional<Document>>> chunkSource(TableSpec table, Guard guard) {
+    return keys -> get(table, keys, guard);
+  }
+
+  /**
+   * The keys of the rows, in any table, that it has read with large values. Rows are read before
+   * they change, so no other write needs to look for old chunks. Callers add to it.
+   */
+  Set<Key> largeRows();
 
   void savepoint(String name);
 

@@ -10,6 +10,7 @@ import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,7 +96,10 @@ public final class ViewStep {
     boolean hasAdvanced;
     do {
       page = context.store().changes(source, reached.next()).orElse(null);
-      if (page == null || after.size() > ROWS_MAX || memory.isFull()) {
+      if (page == null
+          || after.size() > ROWS_MAX
+          || memory.isFull()
+          || page.changes().stream().anyMatch(this::isLarge)) {
         return Result.NEEDS_REFRESH;
       }
       page.changes().forEach(change -> collect(change, memory));
@@ -112,6 +117,14 @@ public final class ViewStep {
     apply();
     transaction.put(view.state().spec(), reached.toRow());
     return after.isEmpty() ? Result.IDLE : Result.APPLIED;
+  }
+
+  /** A change lacks the chunks of the values that it has kept. */
+  private boolean isLarge(RowChange change) {
+    return Chunks.isChunk(query.source().spec(), change.key())
+        || Stream.of(change.before(), change.after())
+            .flatMap(Optional::stream)
+            .anyMatch(row -> !Chunks.references(row).isEmpty());
   }
 
   private void collect(RowChange change, Memory.Account memory) {

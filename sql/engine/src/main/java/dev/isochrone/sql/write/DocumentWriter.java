@@ -8,7 +8,9 @@ import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.DeclaredColumns;
 import dev.isochrone.model.table.KeyColumn;
@@ -19,7 +21,6 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.read.Lookup;
-import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
@@ -27,6 +28,7 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.ChunkReader;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.type.Casts;
@@ -80,10 +82,16 @@ public final class DocumentWriter {
     writer.apply(table, List.of(new RowEdit(lock(table, key).orElse(null), row)));
   }
 
+  /** Deletes a row, even if it has lost chunks. */
   public void delete(TableSpec spec, Key key) {
     Table table = table(spec);
-    new RowLocker(context.transaction(), table)
-        .lockIf(key, RowLockMode.KEY_WRITE, any -> true)
+    context
+        .transaction()
+        .lock(table.spec(), List.of(key), RowLockMode.KEY_WRITE, LockWait.WAIT)
+        .get(0)
+        .document()
+        .map(stored -> chunks(table).find(key, stored).orElseGet(() -> Chunks.withNulls(stored)))
+        .map(document -> table.codec().decode(key, document))
         .ifPresent(row -> writer.apply(table, List.of(new RowEdit(row, null))));
   }
 
@@ -143,7 +151,7 @@ public final class DocumentWriter {
     if (invalid.isPresent()) {
       throw SqlState.DATATYPE_MISMATCH.error("%s", invalid.get().message());
     }
-    Document document = view(table).toStored(given);
+    Document document = withLargeValues(table, key, view(table).toStored(given));
     checkFields(table, key, document);
     @Nullable Object[] row = table.codec().decode(key, document);
     Defaults defaults = new Defaults(library, context);
@@ -167,6 +175,20 @@ public final class DocumentWriter {
       }
     }
     return row;
+  }
+
+  /** A caller may write back the references that it has read. */
+  private Document withLargeValues(Table table, Key key, Document given) {
+    return chunks(table)
+        .find(key, given)
+        .orElseThrow(
+            () ->
+                SqlState.DATATYPE_MISMATCH.error(
+                    "the document refers to a large value that its row does not have; write that value with SQL"));
+  }
+
+  private ChunkReader chunks(Table table) {
+    return new ChunkReader(context.transaction(), table.spec(), Guard.LOCK);
   }
 
   private Object assign(Type from, Type to, Object value) {

@@ -53,9 +53,8 @@ record Duplicates(StoreTransaction transaction, Table table) {
       }
     }
     if (mode.isWrite() && arbiters.equals(List.of(table.primary()))) {
-      return lock(new Value(table.primary(), key), mode)
-          .document()
-          .map(document -> table.codec().decode(key, document));
+      return new RowLocker(transaction, table)
+          .decode(key, lock(new Value(table.primary(), key), mode));
     }
     do {
       for (Value value : values) {
@@ -155,11 +154,9 @@ record Duplicates(StoreTransaction transaction, Table table) {
 
   /** The newest version of a row, without waiting for its holder. */
   private Optional<@Nullable Object[]> peek(Key row) {
-    return transaction
-        .lock(table.spec(), List.of(row), RowLockMode.NONE, LockWait.SKIP_LOCKED)
-        .get(0)
-        .document()
-        .map(document -> table.codec().decode(row, document));
+    LockedRow newest =
+        transaction.lock(table.spec(), List.of(row), RowLockMode.NONE, LockWait.SKIP_LOCKED).get(0);
+    return new RowLocker(transaction, table).decode(row, newest);
   }
 
   private static Optional<Key> rowOf(Key entry, LockedRow found) {

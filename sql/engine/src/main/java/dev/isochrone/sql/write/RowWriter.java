@@ -18,8 +18,8 @@ import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.ChunkWriter;
 import dev.isochrone.sql.store.StoreTransaction;
-import dev.isochrone.sql.store.WriteBatcher;
 import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -233,7 +233,7 @@ public final class RowWriter {
 
   private void removeRows(Table table, List<RowEdit> changes) {
     lockKeys(table, changes);
-    WriteBatcher batcher = new WriteBatcher(context.transaction(), table.spec());
+    ChunkWriter batcher = new ChunkWriter(context.store(), context.transaction(), table.spec());
     for (RowEdit change : changes) {
       if (change.before() != null && change.affectsKey()) {
         batcher.delete(RowCodec.keyOf(change.before()));
@@ -250,7 +250,7 @@ public final class RowWriter {
       }
     }
     claimKeys(table, arriving);
-    WriteBatcher batcher = new WriteBatcher(context.transaction(), table.spec());
+    ChunkWriter batcher = new ChunkWriter(context.store(), context.transaction(), table.spec());
     for (RowEdit change : changes) {
       if (change.after() != null) {
         batcher.put(table.codec().encode(change.after()));

@@ -383,6 +383,21 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   @Override
+  public Function<List<Key>, List<Optional<Document>>> chunkSource(TableSpec table, Guard guard) {
+    Overlay overlay = workspace.overlayOf(table).orElse(null);
+    if (overlay == null) {
+      return keys -> get(table, keys, guard);
+    }
+    long mark = markFor(guard);
+    return keys -> overlay.get(keys, mark, rest -> getBelow(table, rest, guard));
+  }
+
+  @Override
+  public Set<Key> largeRows() {
+    return inner.largeRows();
+  }
+
+  @Override
   public List<LockedRow> lock(
       TableSpec table, List<Key> keys, RowLockMode mode, LockWait onLocked) {
     if (route(table, Lists.transform(keys, ScanRange::of), Guard.LOCK).isEmpty()) {

@@ -8,8 +8,8 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
-import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.fragment.Fragment;
 import dev.isochrone.sql.fragment.Partition;
@@ -66,7 +66,7 @@ final class MemoryPages extends AbstractIterator<Bytes> implements Computation.P
   private final class Rows implements Partition {
     @Override
     public @Nullable Row next() {
-      return position < pageEnd ? encode(rows.get(position++)) : null;
+      return position < pageEnd ? encode(computation.table(), rows.get(position++)) : null;
     }
 
     @Override
@@ -81,12 +81,15 @@ final class MemoryPages extends AbstractIterator<Bytes> implements Computation.P
           prefix.prefix(length).equals(rows.get(position - 1).key().prefix(length)),
           "the rows are not colocated");
       return Iterators.transform(
-          transaction.scan(table, ScanRange.of(prefix), Guard.NONE), this::encode);
+          Iterators.filter(
+              transaction.scan(table, ScanRange.of(prefix), Guard.NONE),
+              row -> !Chunks.isChunk(table, row.key())),
+          row -> encode(table, row));
     }
 
-    private Row encode(StoreTransaction.Row row) {
+    private Row encode(TableSpec table, StoreTransaction.Row row) {
       try {
-        return new Row(KeyTuple.encode(row.key()), DocumentCodec.encode(row.document()));
+        return new Row(Chunks.tupleOf(table, row.key()), DocumentCodec.encode(row.document()));
       } catch (FormatException e) {
         throw new AssertionError(e);
       }

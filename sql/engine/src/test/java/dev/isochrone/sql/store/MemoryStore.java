@@ -23,6 +23,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.request.AnswerHeader;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.DeclaredColumns;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
@@ -424,11 +425,13 @@ public final class MemoryStore implements Store {
   /** Refuses what a cluster would refuse. */
   void validate(TableSpec table, Row row) {
     Preconditions.checkArgument(
-        row.key().parts().stream()
+        Chunks.rowOf(table, row.key()).parts().stream()
             .map(KeyPart::type)
             .toList()
             .equals(table.key().stream().map(KeyColumn::type).toList()));
-    Preconditions.checkArgument(DeclaredColumns.validate(table, row.document()).isEmpty());
+    Preconditions.checkArgument(
+        Chunks.isChunk(table, row.key())
+            || DeclaredColumns.validate(table, row.document()).isEmpty());
     if (table.placement().rule() instanceof HomeRule.ByRegionColumn
         && homeOf(table, row.key()).isEmpty()) {
       throw SqlState.CHECK_VIOLATION.error("the row has no home");

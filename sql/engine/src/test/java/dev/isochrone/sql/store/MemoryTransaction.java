@@ -14,6 +14,7 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -46,6 +47,7 @@ final class MemoryTransaction implements StoreTransaction {
 
   private final MemoryStore store;
   private final Options options;
+  private final Set<Key> largeRows = new HashSet<>();
   private final Runnable checkCancelled;
   private final Map<Integer, NavigableMap<Bytes, Optional<Row>>> writes = new HashMap<>();
   private final Set<TableSpec> used = Sets.newIdentityHashSet();
@@ -109,7 +111,8 @@ final class MemoryTransaction implements StoreTransaction {
       for (Key key : keys) {
         Bytes bytes = KeyTuple.encode(key);
         Preconditions.checkArgument(
-            bytes.length() <= KeyTuple.BYTES_MAX && key.parts().size() == table.key().size());
+            bytes.length() <= KeyTuple.BYTES_MAX
+                && Chunks.rowOf(table, key).parts().size() == table.key().size());
         if (guard == Guard.LOCK) {
           lock(new RowId(table.id(), bytes));
         }
@@ -298,6 +301,11 @@ final class MemoryTransaction implements StoreTransaction {
     if (!table.attributes().isTransactional() && !options.isSingleStatement()) {
       throw SqlException.notSupported("transactions on a table that is not transactional");
     }
+  }
+
+  @Override
+  public Set<Key> largeRows() {
+    return largeRows;
   }
 
   @Override

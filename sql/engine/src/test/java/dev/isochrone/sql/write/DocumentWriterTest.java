@@ -96,6 +96,19 @@ class DocumentWriterTest {
   }
 
   @Test
+  void delete_rowHasLostAChunk_makesItsTableReadableAgain() {
+    session.run("UPDATE t SET j = to_jsonb(repeat('x', 1100000))");
+    StoreTransaction damage = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+    damage.delete(spec(), Key.of(1, "j.1.chunk"));
+    damage.commit();
+    assertThat(session.stateOf("TABLE t")).isEqualTo("40001");
+
+    run(writer -> writer.delete(spec(), Key.of(1)));
+
+    assertThat(session.run("TABLE t")).isEmpty();
+  }
+
+  @Test
   void delete_parent_cascades() {
     run(writer -> writer.delete(spec(), Key.of(1)));
 

@@ -15,7 +15,9 @@ import java.util.function.Predicate;
  * with {@code 0A000}, not as a syntax error.
  */
 public final class Parser {
-  public static final int CHARACTERS_MAX = 16 << 20;
+  /** Leaves room for the largest {@code bytea} in hex. */
+  public static final int CHARACTERS_MAX = 40 << 20;
+
   public static final int PARAMETERS_MAX = 65_535;
 
   /** Bounds the memory of a tree. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** What arrays and records share: their parts may be NULL. */
 final class Elements {
   /** The longest text of an array or record. Each level of records can double it by quoting. */
-  private static final int LENGTH_MAX = 16 << 20;
+  private static final int LENGTH_MAX = 40 << 20;
 
   private Elements() {}
 

@@ -2,6 +2,7 @@ package dev.isochrone.sql.pgwire;
 
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.syntax.Parser;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import java.util.concurrent.Semaphore;
  * {@link UncheckedIOException} if the connection ends.
  */
 final class MessageReader {
-  static final int MESSAGE_BYTES_MAX = 16 << 20;
+  static final int MESSAGE_BYTES_MAX = Parser.CHARACTERS_MAX;
 
   /** Larger messages take their bytes from the server's budget. */
   private static final int SMALL_BYTES_MAX = 64 << 10;

@@ -186,7 +186,8 @@ final class NodeFeatures {
         node.self().id(),
         () -> node.directory().get().region(region.region()).orElse(region),
         node.controllers()::checkLease,
-        new RowSealer(subjects));
+        new RowSealer(subjects),
+        node::formatLevel);
   }
 
   private static Gateway gateway(

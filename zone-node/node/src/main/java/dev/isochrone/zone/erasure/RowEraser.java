@@ -2,14 +2,17 @@ package dev.isochrone.zone.erasure;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.common.collect.Iterators;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -21,6 +24,7 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingCodec;
 import dev.isochrone.model.scan.ResumeToken;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
@@ -46,11 +50,14 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Erases the rows of a prefix that this region writes, one slice of a partition at a time. That
@@ -128,38 +135,60 @@ public record RowEraser(
             .orElseThrow(() -> gateway.notLeader(partition.id()).asException());
     try (StoreSnapshot snapshot = leader.store().snapshot()) {
       requireAllRows(directory, table, partition, leader, snapshot.metadata());
-      BoundedRows rows = new BoundedRows(snapshot.rows(segment.keys()), READ_MAX);
+      List<StoredKeyRange> ranges =
+          Stream.concat(Stream.of(segment.keys()), chunksBeside(place, range, resume).stream())
+              .filter(keys -> !keys.isEmpty())
+              .toList();
+      BoundedRows rows =
+          new BoundedRows(
+              Iterators.concat(Iterators.transform(ranges.iterator(), snapshot::rows)), READ_MAX);
       NavigableMap<StoredKey, Optional<StoredRow>> stored = new TreeMap<>();
-      leader
-          .store()
-          .conflicts()
-          .keys(segment.keys(), READ_MAX)
-          .forEach(key -> stored.put(key, Optional.empty()));
+      for (StoredKeyRange keys : ranges) {
+        leader
+            .store()
+            .conflicts()
+            .keys(keys, READ_MAX)
+            .forEach(key -> stored.put(key, Optional.empty()));
+      }
       rows.forEachRemaining(row -> stored.put(row.key(), Optional.of(row.row())));
       List<Trace> traces = new ArrayList<>();
+      Set<StoredKey> seen = new HashSet<>();
       int examined = 0;
       for (StoredKey key : stored.keySet()) {
-        if (place.contains(key)) {
+        // A row that was written since an earlier slice must not outlive its chunks.
+        StoredKey rowKey = key.isChunk() ? Chunks.rowOf(table, key) : key;
+        for (StoredKey each :
+            place.contains(rowKey) ? List.of(rowKey, key) : List.<StoredKey>of()) {
           RowPlace row =
-              Placement.place(directory, table, KeyTuple.decode(key.tuple()), region).orThrow();
-          if (row.home().region().equals(region)) {
+              Placement.place(directory, table, KeyTuple.decode(each.tuple()), region).orThrow();
+          if (seen.add(each) && row.home().region().equals(region)) {
             traces.add(
                 trace(
                     new LocatedRow(directory, table, row, partition),
-                    stored.getOrDefault(key, Optional.empty()),
+                    stored.getOrDefault(each, Optional.empty()),
                     leader));
           }
         }
         // Beyond the first two bounds, rows or conflict records have not been read.
         if (++examined == READ_MAX
             || rows.resumeAfter().equals(Optional.of(key))
-            || traces.size() == ERASURES_MAX) {
+            || traces.size() >= ERASURES_MAX) {
           return new Slice(leader, traces, Optional.of(new ResumeToken(table.id(), range, key)));
         }
       }
       return new Slice(
           leader, traces, segment.next().map(slot -> new ResumeToken(table.id(), range, slot)));
     }
+  }
+
+  /** Chunks follow all rows of their slot, so a range within a partition key lacks them. */
+  private static Optional<StoredKeyRange> chunksBeside(
+      RangeLocation place, ScanRange range, Optional<ResumeToken> resume) {
+    Bytes prefix = KeyTuple.encodeMarked(range.prefix().orElseThrow());
+    return place
+        .partitionKey()
+        .map(within -> StoredKeyRange.ofPrefix(place.keys().tableId(), within.slot(), prefix))
+        .map(keys -> resume.map(token -> token.remaining(keys)).orElse(keys));
   }
 
   /** A row that is still on its way here would be missed. */
@@ -210,6 +239,8 @@ public record RowEraser(
                 : Optional.of(SiblingCodec.decode(key, stored.get().record()).context()),
             Mutation.Effect.ERASURE);
     return new Trace(
-        row, erasure, stored.filter(it -> !RecordCodec.isTombstone(it.record())).isPresent());
+        row,
+        erasure,
+        stored.filter(it -> !RecordCodec.isTombstone(it.record())).isPresent() && !key.isChunk());
   }
 }

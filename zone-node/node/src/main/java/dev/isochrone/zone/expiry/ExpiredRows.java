@@ -1,17 +1,21 @@
 package dev.isochrone.zone.expiry;
 
+import com.google.common.collect.Iterators;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingCodec;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -85,12 +89,34 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock, IntSupp
         KeyedRow row = rows.next();
         if (!RecordCodec.isTombstone(row.row().record())
             && identity.contains(row.key())
-            && deadlines.hasExpired(row, now - delay.get().toMillis())) {
+            && (row.key().isChunk()
+                ? isLeftOver(table, row, snapshot)
+                : deadlines.hasExpired(row, now - delay.get().toMillis()))) {
           deletion(directory, table, row, leader).ifPresent(deletions::add);
         }
       }
       return new Slice(deletions, rows.resumeAfter().map(range::after));
     }
+  }
+
+  /**
+   * A chunk may be older than its row, so it goes only once a later version of the row lacks it.
+   */
+  private boolean isLeftOver(TableSpec table, KeyedRow chunk, StoreSnapshot snapshot)
+      throws FormatException, RefusedException {
+    Key key = KeyTuple.decode(chunk.key().tuple());
+    Key rowKey = Chunks.rowOf(table, key);
+    Slot slot = chunk.key().slot().orElseThrow();
+    KeyedRow row =
+        Iterators.getNext(
+            snapshot.rows(StoredKeyRange.ofPrefix(table.id(), slot, KeyTuple.encode(rowKey))),
+            null);
+    return row != null
+        && row.row().version().compareTo(chunk.row().version()) > 0
+        && sealer
+            .document(row.key(), RecordCodec.decode(row.key(), row.row().record()))
+            .filter(document -> Chunks.keys(rowKey, document).contains(key))
+            .isEmpty();
   }
 
   /** While an upgrade can be taken back, rows expire by their stored fields, as in 0.3.0. */

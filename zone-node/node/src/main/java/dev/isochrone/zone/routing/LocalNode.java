@@ -1,7 +1,9 @@
 package dev.isochrone.zone.routing;
 
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.placement.RegionEntry;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -10,7 +12,16 @@ import java.util.function.Supplier;
  * @param currentRegion the region as the node knows it now
  */
 public record LocalNode(
-    NodeId node, Supplier<RegionEntry> currentRegion, HomeFence fence, RowSealer sealer) {
+    NodeId node,
+    Supplier<RegionEntry> currentRegion,
+    HomeFence fence,
+    RowSealer sealer,
+    IntSupplier formatLevel) {
+  /** A node that writes only what every release can read. */
+  public LocalNode(
+      NodeId node, Supplier<RegionEntry> currentRegion, HomeFence fence, RowSealer sealer) {
+    this(node, currentRegion, fence, sealer, () -> FormatLevel.FIRST);
+  }
 
   /** The region as the node knows it now. Its origin never changes. */
   public RegionEntry region() {

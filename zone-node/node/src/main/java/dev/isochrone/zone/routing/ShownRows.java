@@ -1,13 +1,16 @@
 package dev.isochrone.zone.routing;
 
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -68,6 +71,15 @@ public record ShownRows(
                 row.siblings(),
                 row.context(),
                 row.moment()));
+  }
+
+  /** Leaves out the chunks of large values. */
+  public <T> List<T> withoutChunks(List<T> rows, Function<T, Key> key) {
+    return table
+        .apply(before)
+        .or(() -> table.apply(views.directory()))
+        .map(spec -> rows.stream().filter(row -> !Chunks.isChunk(spec, key.apply(row))).toList())
+        .orElse(rows);
   }
 
   private Optional<ColumnView> viewIn(Directory directory) {

@@ -7,6 +7,7 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
@@ -94,7 +95,8 @@ public final class Scan implements AutoCloseable {
    * @param moment the time as of which to read; empty for the present
    * @param rowsMax maximum number of rows; {@link Long#MAX_VALUE} for all
    * @param pageLimits limits the size of pages
-   * @param isForeign whether a row is in the store only because of a relocation
+   * @param isSkipped whether a row is an unwanted chunk, or in the store only because of a
+   *     relocation
    */
   record Params(
       int tableId,
@@ -106,7 +108,7 @@ public final class Scan implements AutoCloseable {
       long rowsMax,
       ScanLimits pageLimits,
       RowSealer sealer,
-      Predicate<StoredKey> isForeign) {
+      Predicate<StoredKey> isSkipped) {
     private Optional<ScanRequest.Part> part() {
       return order.flatMap(ScanRequest.Order::part);
     }
@@ -262,7 +264,7 @@ public final class Scan implements AutoCloseable {
         new RowCursor.Source(open.snapshot(), open.history(), open.storedAt()),
         open.segment().keys(),
         params.direction(),
-        key -> params.contains(key) && !params.isForeign().test(key));
+        key -> params.contains(key) && !params.isSkipped().test(key));
   }
 
   /** Empty if the row is missing, deleted or erased. */
@@ -305,7 +307,9 @@ public final class Scan implements AutoCloseable {
     return params
         .sealer()
         .open(key, version)
-        .map(document -> new EncodedRow(key.tuple(), document, version.version()));
+        .map(
+            document ->
+                new EncodedRow(KeyTuple.withoutMark(key.tuple()), document, version.version()));
   }
 
   /** Converts a failed read of the store to a refusal that lets the client try another replica. */

@@ -261,8 +261,9 @@ public final class ScanManager implements AutoCloseable {
             .sharedBy(request.part().isPresent() ? router.layout().entries().size() : 1),
         context.localNode().sealer(),
         key ->
-            RowRouter.isOfOtherDomain(
-                located.directory(), located.table(), key, context.gateway().localRegion()));
+            (!request.hasChunks() && key.isChunk())
+                || RowRouter.isOfOtherDomain(
+                    located.directory(), located.table(), key, context.gateway().localRegion()));
   }
 
   /** Runs a task that may block on a scan thread; false if the node is stopping. */

@@ -2,10 +2,12 @@ package dev.isochrone.zone.write;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteAnswer;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 
 /**
  * Writes rows: on the local replica if it leads their partition, otherwise by forwarding the
@@ -40,6 +43,7 @@ public final class RowWrites {
   private final Answers answers;
   private final TrafficMeter traffic;
   private final RowSealer sealer;
+  private final IntSupplier formatLevel;
   private final FencedAnswers fenced;
   private final ReplicatedWrites replicated;
   private final LockQueue locks;
@@ -56,6 +60,7 @@ public final class RowWrites {
     this.answers = answers;
     this.traffic = traffic;
     this.sealer = localNode.sealer();
+    this.formatLevel = localNode.formatLevel();
     this.fenced = new FencedAnswers(router.localRegion(), localNode.fence());
     this.locks =
         new LockQueue(
@@ -103,13 +108,23 @@ public final class RowWrites {
     List<LocatedRow> located = new ArrayList<>(rows.size());
     for (int i = 0; i < rows.size(); i++) {
       Outcome<LocatedRow> row =
-          router.locate(request.table(), rows.get(i).key(), request.header().routedBy());
+          router
+              .locate(request.table(), rows.get(i).key(), request.header().routedBy())
+              .flatMap(this::admitKey);
       if (row instanceof Outcome.Refused<LocatedRow> refused) {
         return refused(WriteCommandBuilder.withRowIndex(i, request, refused.refusal()));
       }
       located.add(((Outcome.Done<LocatedRow>) row).value());
     }
     return writeOrForward(located.get(0), LocatedRow.places(located), request, deadline);
+  }
+
+  /** A restore writes chunks, whose keys earlier releases can't decode. */
+  private Outcome<LocatedRow> admitKey(LocatedRow row) {
+    return (row.place().key().isChunk() && !FormatFeature.LARGE_VALUES.isOn(formatLevel.getAsInt()))
+        ? Outcome.refused(
+            Refusal.of(RefusalCode.NOT_SUPPORTED, "large values need 'isochrone upgrade finalize'"))
+        : Outcome.done(row);
   }
 
   private CompletableFuture<Outcome<WriteAnswer>> writeOrForward(

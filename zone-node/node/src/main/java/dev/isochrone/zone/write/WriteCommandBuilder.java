@@ -131,7 +131,8 @@ public final class WriteCommandBuilder {
   /** Validates, encodes and seals the document of a row. */
   public static Outcome<Bytes> payload(
       TableSpec table, StoredKey key, Document document, RowSealer sealer) {
-    Optional<Refusal> refusal = DeclaredColumns.validate(table, document);
+    Optional<Refusal> refusal =
+        DeclaredColumns.validate(table, document).filter(any -> !key.isChunk());
     return refusal.isPresent() ? Outcome.refused(refusal.get()) : payload(key, document, sealer);
   }
 

@@ -20,6 +20,7 @@ import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Home;
@@ -335,6 +336,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
   private Key completeKey(TableSpec table, KeyForm form, Optional<Region> callerRegion)
       throws RefusedException {
     Key key = form.in(table).orThrow();
+    Chunks.requireRow(table, key);
     return Placement.fillRegion(table, key, callerRegion.orElse(context.gateway().localRegion()))
         .orElse(key);
   }

@@ -50,6 +50,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,7 @@ final class NodeTransaction implements StoreTransaction {
 
   private final OwnerLocks namedLocks;
   private final TableWaits closed;
+  private final Set<Key> largeRows = new HashSet<>();
 
   /** Fixed at the begin, so that no statement sees it change. */
   private final boolean hasLockModes;
@@ -691,6 +693,11 @@ final class NodeTransaction implements StoreTransaction {
       throw SqlException.notSupported("writing transactional and other tables in one statement");
     }
     return !isTransactional;
+  }
+
+  @Override
+  public Set<Key> largeRows() {
+    return largeRows;
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.access.Caller;
@@ -90,15 +91,20 @@ record TableGrants(
   }
 
   void put(TableSpec table, List<Key> keys) {
-    if (!isImplied(table, /* isForWrite= */ true)) {
+    if (!isImplied(table, /* isForWrite= */ true) && !areChunks(table, keys)) {
       admit("Data/Put", onRows(Action.WRITE, AuditLevel.WRITES, table, keys));
     }
   }
 
   void delete(TableSpec table, List<Key> keys) {
-    if (!isImplied(table, /* isForWrite= */ true)) {
+    if (!isImplied(table, /* isForWrite= */ true) && !areChunks(table, keys)) {
       admit("Data/Delete", onRows(Action.DELETE, AuditLevel.WRITES, table, keys));
     }
+  }
+
+  /** The write of their row is checked and recorded. An update needs no right to delete chunks. */
+  private static boolean areChunks(TableSpec table, List<Key> keys) {
+    return !keys.isEmpty() && keys.stream().allMatch(key -> Chunks.isChunk(table, key));
   }
 
   /** Any caller may take advisory locks. Only ACCESS SHARE is open to the readers of a table. */

@@ -141,6 +141,7 @@ public final class FeedsFeature implements NodeFeature {
     return feeds
         .read(request)
         .whenComplete((outcome, failure) -> requests.release())
+        .thenApply(outcome -> outcome.map(page -> withoutChunks(page, rows)))
         .thenApply(outcome -> rows.show(outcome, FeedsFeature::show))
         .thenApply(
             outcome ->
@@ -156,6 +157,13 @@ public final class FeedsFeature implements NodeFeature {
     return message.getToken().isEmpty()
         ? views.open(RequestWire.table(message.getTable()), isByColumn)
         : views.open(Feeds.tableIdOf(ProtoBytes.fromProto(message.getToken())), isByColumn);
+  }
+
+  /** Only a reader of stored documents, such as a backup, gets chunks. */
+  private static FeedPage withoutChunks(FeedPage page, ShownRows rows) {
+    List<RowChange> changes =
+        rows.isByColumn() ? rows.withoutChunks(page.changes(), RowChange::key) : page.changes();
+    return new FeedPage(changes, page.token(), page.upTo(), page.isResolved(), page.served());
   }
 
   private static FeedPage show(FeedPage page, ColumnView view) {

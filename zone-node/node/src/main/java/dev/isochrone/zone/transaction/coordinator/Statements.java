@@ -20,6 +20,7 @@ import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -123,6 +124,7 @@ record Statements(
     TableSpec table = table(directory, name.table());
     Key given = name.key().in(table).orThrow();
     Key key = Placement.fillRegion(table, given, caller).orElse(given);
+    Chunks.requireRow(table, key);
     RowPlace place = Placement.place(directory, table, key).orThrow();
     requireResident(table, place.home().region());
     return new PlacedKey(directory, table, key, place);

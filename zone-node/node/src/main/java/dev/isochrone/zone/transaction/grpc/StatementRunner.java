@@ -309,7 +309,11 @@ final class StatementRunner {
       return read.thenApply(
               outcome ->
                   shown.show(
-                      outcome,
+                      outcome.map(
+                          page ->
+                              new Transaction.Page(
+                                  shown.withoutChunks(page.rows(), Transaction.Row::key),
+                                  page.resume())),
                       (page, view) -> new Transaction.Page(show(page.rows(), view), page.resume())))
           .thenApply(outcome -> outcome.map(this::toResult));
     }

@@ -1,0 +1,126 @@
+package dev.isochrone.sql.fragment;
+
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.spill.ValueCodec;
+import dev.isochrone.sql.store.ChunkReader;
+import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A scanned row for which a fragment needs a large value. Its results might not fit a message, so
+ * the gateway reads the chunks, and runs the same fragment over this row.
+ *
+ * @param skip how many of its results the partition has returned
+ */
+record DeferredRow(Partition.Row row, long skip) {
+  ByteWriter write(ByteWriter out) {
+    return out.bytes(row.key()).bytes(row.document()).varint(skip);
+  }
+
+  static DeferredRow read(ByteReader in) throws FormatException {
+    return new DeferredRow(new Partition.Row(in.bytes(), in.bytes()), in.varint());
+  }
+
+  /** The output of a page, and then those for its deferred row. */
+  static Iterator<Bytes> complete(Bytes output, Computation computation, Context context) {
+    return Iterators.concat(
+        Iterators.singletonIterator(output),
+        Outputs.deferredIn(output)
+            .map(row -> row.pages(computation, context))
+            .orElse(Collections.emptyIterator()));
+  }
+
+  private Iterator<Bytes> pages(Computation computation, Context context) {
+    return new AbstractIterator<>() {
+      private long done = skip;
+      private boolean hasEnded;
+
+      @Override
+      protected @Nullable Bytes computeNext() {
+        if (hasEnded) {
+          return endOfData();
+        }
+        Fragment.Page page = run(computation, context, done);
+        done = page.unfinished();
+        hasEnded = done == 0;
+        return page.output();
+      }
+    };
+  }
+
+  private Fragment.Page run(Computation computation, Context context, long done) {
+    try {
+      var stored =
+          new StoreTransaction.Row(
+              KeyTuple.decode(row.key()), DocumentCodec.fromVerifiedRecord(row.document()));
+      var rows = new AtGateway(computation, context, Iterators.singletonIterator(stored));
+      return Fragment.decode(computation.fragment())
+          .run(rows, done, computation.rowsMax(), Integer.MAX_VALUE);
+    } catch (FormatException e) {
+      throw ValueCodec.damaged();
+    }
+  }
+
+  /** Whole rows from the statement's snapshot, in the order in which their partition has them. */
+  private record AtGateway(
+      Computation computation, Context context, Iterator<StoreTransaction.Row> scanned)
+      implements Partition {
+    @Override
+    public @Nullable Row next() {
+      return Iterators.getNext(whole(computation.table(), scanned), null);
+    }
+
+    @Override
+    public Iterator<Row> find(int tableId, Key prefix) {
+      TableSpec table =
+          computation.colocated().stream()
+              .filter(each -> each.id() == tableId)
+              .findAny()
+              .orElseThrow();
+      var order =
+          new StoreTransaction.Order(0, ScanDirection.ASCENDING, TableReader.FIRST_BATCH_ROWS);
+      return whole(
+          table,
+          context
+              .transaction()
+              .scanInOrder(table, List.of(ScanRange.of(prefix)), order, Guard.NONE));
+    }
+
+    private Iterator<Row> whole(TableSpec table, Iterator<StoreTransaction.Row> stored) {
+      return Iterators.transform(
+          new ChunkReader(context.transaction(), table, Guard.NONE).read(stored),
+          AtGateway::encode);
+    }
+
+    private static Row encode(StoreTransaction.Row row) {
+      try {
+        return new Row(KeyTuple.encode(row.key()), DocumentCodec.encode(row.document()));
+      } catch (FormatException e) {
+        throw ValueCodec.damaged();
+      }
+    }
+
+    @Override
+    public void checkCancelled() {
+      context.checkCancelled();
+    }
+  }
+}

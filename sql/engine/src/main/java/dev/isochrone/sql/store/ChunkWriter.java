@@ -1,0 +1,135 @@
+package dev.isochrone.sql.store;
+
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.table.Chunks;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * A {@link WriteBatcher} for rows that may have large values; see {@link Chunks}. It writes the
+ * chunks of the values that change, and deletes those that a row no longer needs.
+ */
+public final class ChunkWriter {
+  private static final int VALUE_BYTES_MAX = 16 << 20;
+
+  /** The tag and the length of such a value. */
+  private static final int HEADER_BYTES = 5;
+
+  /** Shorter values stay in their row, and with them all that a key could have. */
+  private static final int VALUE_BYTES_MIN = 16 << 10;
+
+  private final Store store;
+  private final StoreTransaction transaction;
+  private final TableSpec table;
+  private final WriteBatcher batcher;
+
+  public ChunkWriter(Store store, StoreTransaction transaction, TableSpec table) {
+    this.store = store;
+    this.transaction = transaction;
+    this.table = table;
+    this.batcher = new WriteBatcher(transaction, table);
+  }
+
+  public void put(Row row) {
+    Optional<Document> before = findLarge(row.key());
+    try {
+      Row stored =
+          (DocumentCodec.encode(row.document()).length() > DocumentCodec.BYTES_MAX
+                  && canHaveChunks())
+              ? putChunks(row, Chunks.references(before.orElse(Document.EMPTY)))
+              : row;
+      batcher.put(stored);
+      before.ifPresent(old -> deleteChunks(row.key(), old, stored.document()));
+    } catch (FormatException e) {
+      batcher.put(row); // The store refuses this write, and says why.
+    }
+  }
+
+  public void delete(Key key) {
+    findLarge(key).ifPresent(old -> deleteChunks(key, old, Document.EMPTY));
+    batcher.delete(key);
+  }
+
+  public void flush() {
+    batcher.flush();
+  }
+
+  /** Without a definition, writes of gRPC would bypass this class. */
+  private boolean canHaveChunks() {
+    return table.attributes().hasDefinition()
+        && table.key().size() < TableSpec.KEY_COLUMNS_MAX
+        && store.isOn(FormatFeature.LARGE_VALUES);
+  }
+
+  /** The present version of a row, if it may have references. */
+  private Optional<Document> findLarge(Key key) {
+    Set<Key> large = transaction.largeRows();
+    if (large.isEmpty() || !large.contains(key)) {
+      return Optional.empty();
+    }
+    flush();
+    return transaction.get(table, List.of(key), Guard.LOCK).get(0);
+  }
+
+  /** Returns the row with references. */
+  private Row putChunks(Row row, List<Chunks.Reference> present) throws FormatException {
+    SortedMap<String, Value> references = new TreeMap<>();
+    for (var large : encodeLarge(row.document()).entrySet()) {
+      Chunks.Reference reference = large.getKey();
+      references.put(reference.field(), reference.toValue());
+      List<Key> keys = present.contains(reference) ? List.of() : reference.keys(row.key());
+      for (int i = 0; i < keys.size(); i++) {
+        batcher.put(new Row(keys.get(i), reference.chunk(large.getValue(), i)));
+      }
+    }
+    return new Row(row.key(), row.document().with(new Document(references)));
+  }
+
+  private Map<Chunks.Reference, Bytes> encodeLarge(Document row) throws FormatException {
+    Map<Chunks.Reference, Bytes> large = new LinkedHashMap<>();
+    for (var field : row.fields().entrySet()) {
+      ByteWriter value = new ByteWriter();
+      DocumentCodec.encode(value, field.getValue());
+      checkSize("value", value.size() - HEADER_BYTES, VALUE_BYTES_MAX);
+      if (value.size() >= VALUE_BYTES_MIN) {
+        Bytes bytes = value.toBytes();
+        large.put(Chunks.Reference.to(field.getKey(), bytes), bytes);
+      }
+    }
+    checkSize("row", DocumentCodec.encode(row).length(), Chunks.ROW_BYTES_MAX);
+    return large;
+  }
+
+  private void checkSize(String what, int bytes, int bytesMax) {
+    if (bytes > bytesMax) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED
+          .error(
+              "a %s for %s has %s bytes; the maximum is %s MiB",
+              what, table.visibleName(), bytes, bytesMax >> 20)
+          .withHint("Divide it among several rows.");
+    }
+  }
+
+  private void deleteChunks(Key key, Document before, Document after) {
+    Set<Key> kept = Set.copyOf(Chunks.keys(key, after));
+    Chunks.keys(key, before).stream()
+        .filter(chunk -> !kept.contains(chunk))
+        .forEach(batcher::delete);
+  }
+}
