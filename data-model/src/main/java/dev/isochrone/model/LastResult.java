@@ -1,27 +1,49 @@
 package dev.isochrone.model;
 
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A slow function that remembers its last result. It compares arguments by identity, because
- * comparing their content would be as slow. Thread-safe; two threads may both compute a result.
+ * A slow function that remembers its last result. Thread-safe; two threads may both compute a
+ * result.
  */
 public final class LastResult<A, R> implements Function<A, R> {
   private record Call<A, R>(A argument, R result) {}
 
+  private final BiPredicate<A, A> isEquivalent;
   private final Function<A, R> function;
   private volatile @Nullable Call<A, R> last;
 
+  /** Compares arguments by identity, because comparing their content would be as slow. */
   public LastResult(Function<A, R> function) {
+    this((one, other) -> false, function);
+  }
+
+  private LastResult(BiPredicate<A, A> isEquivalent, Function<A, R> function) {
+    this.isEquivalent = isEquivalent;
     this.function = function;
+  }
+
+  /**
+   * Compares all that the result depends on. That is quick if its large parts stay the same
+   * objects.
+   */
+  public static <A, R> LastResult<A, R> dependingOn(
+      Function<A, ?> inputs, Function<A, R> function) {
+    return new LastResult<>(
+        (one, other) -> inputs.apply(one).equals(inputs.apply(other)), function);
   }
 
   @Override
   public R apply(A argument) {
     Call<A, R> call = last;
     if (call == null || call.argument() != argument) {
-      call = new Call<>(argument, function.apply(argument));
+      R result =
+          (call != null && isEquivalent.test(call.argument(), argument))
+              ? call.result()
+              : function.apply(argument);
+      call = new Call<>(argument, result);
       last = call;
     }
     return call.result();

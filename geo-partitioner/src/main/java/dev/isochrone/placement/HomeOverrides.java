@@ -79,7 +79,7 @@ public record HomeOverrides(
     byTable.forEach(
         (table, moved) -> {
           if (!moved.isEmpty()) {
-            copy.put(table, new IndexedMap<>(moved, HomeOverrides::formerHomes));
+            copy.put(table, moved instanceof IndexedMap ? moved : index(moved));
           }
         });
     byTable = Collections.unmodifiableSortedMap(copy);
@@ -87,14 +87,13 @@ public record HomeOverrides(
       throw new IllegalArgumentException(
           "the secret has " + secret.length() + " bytes, fewer than " + SECRET_BYTES_MIN);
     }
-    for (SortedMap<Bytes, MovedHome> moved : byTable.values()) {
-      for (Bytes token : moved.keySet()) {
-        if (token.length() != TOKEN_BYTES) {
-          throw new IllegalArgumentException(
-              "a token has " + token.length() + " bytes, not " + TOKEN_BYTES);
-        }
-      }
+  }
+
+  private static SortedMap<Bytes, MovedHome> index(SortedMap<Bytes, MovedHome> moved) {
+    if (moved.keySet().stream().anyMatch(token -> token.length() != TOKEN_BYTES)) {
+      throw new IllegalArgumentException("a token must have " + TOKEN_BYTES + " bytes");
     }
+    return new IndexedMap<>(moved, HomeOverrides::formerHomes);
   }
 
   /**

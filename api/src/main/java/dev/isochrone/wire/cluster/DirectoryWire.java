@@ -49,12 +49,14 @@ public final class DirectoryWire {
   private DirectoryWire() {}
 
   public static dev.isochrone.api.v1.Directory toProto(Directory directory) {
-    var proto = toProtoWithoutTables(directory).toBuilder();
+    var proto = coreToProto(directory).toBuilder();
+    addMovedHomes(directory.overrides().byTable(), proto);
     directory.tables().values().forEach(table -> proto.addTable(TableWire.toProto(table)));
     return proto.build();
   }
 
-  public static dev.isochrone.api.v1.Directory toProtoWithoutTables(Directory directory) {
+  /** Omits the tables and the moved homes. */
+  public static dev.isochrone.api.v1.Directory coreToProto(Directory directory) {
     dev.isochrone.api.v1.Directory.Builder proto =
         dev.isochrone.api.v1.Directory.newBuilder()
             .setVersion(directory.version())
@@ -63,7 +65,7 @@ public final class DirectoryWire {
             .setLastTableId(directory.lastTableId());
     directory.regions().values().forEach(region -> proto.addRegion(region(region)));
     directory.domains().values().forEach(domain -> proto.addDomain(toProto(domain)));
-    overrides(directory.overrides(), proto);
+    homeVersions(directory.overrides(), proto);
     directory.joinedLater().forEach(region -> proto.addJoinedLater(region.name()));
     directory
         .departures()
@@ -103,7 +105,7 @@ public final class DirectoryWire {
     return names.stream().map(Region::new).collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private static void overrides(
+  private static void homeVersions(
       HomeOverrides overrides, dev.isochrone.api.v1.Directory.Builder proto) {
     proto.setTokenSecret(ProtoBytes.toProto(overrides.secret()));
     proto.setHomeVersion(overrides.versions().current());
@@ -112,19 +114,22 @@ public final class DirectoryWire {
     if (overrides.versions().leases().version() > 0) {
       proto.setLeases(LeaseWire.toProto(overrides.versions().leases()));
     }
-    overrides
-        .byTable()
-        .forEach(
-            (table, moved) ->
-                moved.forEach(
-                    (token, home) ->
-                        proto
-                            .addMovedHomeBuilder()
-                            .setTableId(table)
-                            .setToken(ProtoBytes.toProto(token))
-                            .setRegion(home.home().name())
-                            .setEpoch(home.epoch())
-                            .addAllFormer(formerHomes(home.former()))));
+  }
+
+  public static void addMovedHomes(
+      SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> byTable,
+      dev.isochrone.api.v1.Directory.Builder proto) {
+    byTable.forEach(
+        (table, moved) ->
+            moved.forEach(
+                (token, home) ->
+                    proto
+                        .addMovedHomeBuilder()
+                        .setTableId(table)
+                        .setToken(ProtoBytes.toProto(token))
+                        .setRegion(home.home().name())
+                        .setEpoch(home.epoch())
+                        .addAllFormer(formerHomes(home.former()))));
   }
 
   private static List<FormerHome> formerHomes(SortedMap<Region, Integer> versions) {
@@ -170,13 +175,14 @@ public final class DirectoryWire {
 
   static Directory read(dev.isochrone.api.v1.Directory directory, FieldPath path)
       throws RefusedException {
-    return read(directory, readTables(directory, path), path);
+    return read(directory, readTables(directory, path), readMovedHomes(directory, path), path);
   }
 
-  /** Reads everything but the tables. */
+  /** Reads everything but the tables and the moved homes. */
   public static Directory read(
       dev.isochrone.api.v1.Directory directory,
       SortedMap<TableName, TableSpec> tables,
+      SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> movedHomes,
       FieldPath path)
       throws RefusedException {
     ClusterId id =
@@ -195,7 +201,7 @@ public final class DirectoryWire {
       entryPath.field("name").require(domains.put(domain.name(), domain) == null, "named twice");
     }
     Directory.Cluster cluster = new Directory.Cluster(id, directory.getClusterName());
-    HomeOverrides overrides = overrides(directory, path);
+    HomeOverrides overrides = overrides(directory, movedHomes, path);
     List<Departure> departures =
         DepartureWire.read(directory.getDepartureList(), path.field("departure"));
     return path.construct(
@@ -216,8 +222,8 @@ public final class DirectoryWire {
                     : Optional.empty()));
   }
 
-  private static HomeOverrides overrides(dev.isochrone.api.v1.Directory directory, FieldPath path)
-      throws RefusedException {
+  public static SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> readMovedHomes(
+      dev.isochrone.api.v1.Directory directory, FieldPath path) throws RefusedException {
     SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> byTable = new TreeMap<>();
     int read = 0;
     for (dev.isochrone.api.v1.MovedHome entry : directory.getMovedHomeList()) {
@@ -237,6 +243,14 @@ public final class DirectoryWire {
                   == null,
               "moved twice");
     }
+    return byTable;
+  }
+
+  private static HomeOverrides overrides(
+      dev.isochrone.api.v1.Directory directory,
+      SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> byTable,
+      FieldPath path)
+      throws RefusedException {
     Bytes secret = ProtoBytes.fromProto(directory.getTokenSecret());
     LeasePolicy leases = LeaseWire.read(directory.getLeases(), path.field("leases"));
     HomeVersions versions =

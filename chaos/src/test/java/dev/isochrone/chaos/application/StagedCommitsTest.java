@@ -3,6 +3,7 @@ package dev.isochrone.chaos.application;
 import static dev.isochrone.chaos.application.Cluster.EU;
 import static dev.isochrone.chaos.application.Cluster.US;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.api.internal.v1.StepCommitRequest;
 import dev.isochrone.chaos.access.Sql;
@@ -419,6 +420,20 @@ class StagedCommitsTest {
     try (IsochroneClient client = cluster.connect(US)) {
       return client.directory().table(TableName.parse(table)).orElseThrow();
     }
+  }
+
+  @Test
+  @Tag("full")
+  void rename_whileAHolderIsDown_isRefusedWithoutEffect() throws Exception {
+    cluster.kill(US);
+    try {
+      assertThatThrownBy(() -> eu.run("ALTER TABLE t RENAME v TO w"))
+          .hasMessageContaining("us-east");
+    } finally {
+      cluster.restart(US);
+    }
+
+    assertThat(eu.state("ALTER TABLE t RENAME v TO w")).isEqualTo(DONE);
   }
 
   private void failBack() throws Exception {

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 public final class Subjects {
   public static final Subjects NONE = new Subjects(List.of());
 
-  /** Every node gets all subjects with each change of the directory. */
+  /** Every node gets all subjects whenever one changes. */
   public static final int COUNT_MAX = 1_000;
 
   private static final int BYTES_MAX = 400 << 10;
@@ -36,20 +36,20 @@ public final class Subjects {
   private static final Summary<TableSpec, SharedMap<Integer, Integer>> FIRST_IDS =
       Summary.byId(TableSpec::id, table -> Optional.of(table.firstId()));
 
-  private final SortedMap<String, Subject> byName = new TreeMap<>();
-  private final Map<Long, Subject> byId = new HashMap<>();
-  private final Map<SubjectScope, Subject> byScope = new HashMap<>();
-  private final Set<Integer> tables = new HashSet<>();
+  private final SortedMap<String, Subject> byName;
+  private final Map<Long, Subject> byId;
+  private final Map<SubjectScope, Subject> byScope;
+  private final Set<Integer> tables;
 
   /** The first ids of a directory's tables by their present ids; empty without a directory. */
   private final Map<Integer, Integer> firstIds;
 
   Subjects(Collection<Subject> subjects) {
-    this(subjects, Map.of());
-  }
-
-  private Subjects(Collection<Subject> subjects, Map<Integer, Integer> firstIds) {
-    this.firstIds = firstIds;
+    byName = new TreeMap<>();
+    byId = new HashMap<>();
+    byScope = new HashMap<>();
+    tables = new HashSet<>();
+    firstIds = Map.of();
     for (Subject subject : subjects) {
       byName.put(subject.name(), subject);
       byId.put(subject.id(), subject);
@@ -60,9 +60,17 @@ public final class Subjects {
     }
   }
 
+  private Subjects(Subjects same, Map<Integer, Integer> firstIds) {
+    byName = same.byName;
+    byId = same.byId;
+    byScope = same.byScope;
+    tables = same.tables;
+    this.firstIds = firstIds;
+  }
+
   /** The same subjects for the rows of these tables, whose ids loads may have changed. */
   public Subjects in(Collection<TableSpec> present) {
-    return isEmpty() ? this : new Subjects(all(), FIRST_IDS.of(present));
+    return isEmpty() ? this : new Subjects(this, FIRST_IDS.of(present));
   }
 
   /** Whether the directory of these subjects lacks the table, so that its subjects are unknown. */

@@ -2,8 +2,8 @@ package dev.isochrone.region.core;
 
 import static dev.isochrone.server.FutureOutcomes.refused;
 
+import dev.isochrone.model.LastResult;
 import dev.isochrone.model.Summary;
-import dev.isochrone.model.backup.TableSet;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -14,6 +14,7 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.store.Codec;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -23,6 +24,7 @@ import java.util.function.Supplier;
 final class SizeLimit {
   private final Codec<GlobalDirectoryState> codec;
   private final Summary<TableSpec, Long> tableBytes;
+  private final Function<GlobalDirectoryState, Integer> annexBytes;
 
   /** The growth by commands that are proposed and not applied yet. */
   private final AtomicLong pendingBytes = new AtomicLong();
@@ -31,6 +33,9 @@ final class SizeLimit {
     this.codec = codec;
     GlobalDirectoryState empty = GlobalDirectoryState.EMPTY;
     int emptyBytes = codec.encode(empty).length();
+    this.annexBytes =
+        LastResult.dependingOn(
+            GlobalDirectoryState::annex, state -> codec.encode(state.annex()).length());
     this.tableBytes =
         Summary.sum(
             table ->
@@ -56,7 +61,8 @@ final class SizeLimit {
 
   /** The history has its own bound, and must not keep a drop from making room. */
   private int sizeOf(GlobalDirectoryState state) {
-    return codec.encode(state.with(TableSet.NONE)).length()
+    return codec.encode(state.core()).length()
+        + annexBytes.apply(state)
         + tableBytes.of(state.tables().values()).intValue();
   }
 

@@ -208,6 +208,34 @@ public record GlobalDirectoryState(
         });
   }
 
+  /**
+   * A state with only the moved homes, the access policy and the subjects, which are large and
+   * seldom change.
+   */
+  public GlobalDirectoryState annex() {
+    return EMPTY
+        .withAnnexOf(this)
+        .copy(
+            next -> {
+              next.formatLevel = formatLevel;
+              next.homes = next.homes.skipping(Integer.MAX_VALUE); // No epoch may be later.
+            });
+  }
+
+  public GlobalDirectoryState withAnnexOf(GlobalDirectoryState other) {
+    return copy(
+        next -> {
+          next.homes = new MovedHomes(homes.versions(), other.homes.byTable(), homes.history());
+          next.access = other.access;
+          next.subjects = other.subjects;
+        });
+  }
+
+  /** The same version without its tables and its annex. */
+  public GlobalDirectoryState core() {
+    return with(TableSet.NONE).withAnnexOf(EMPTY);
+  }
+
   public TableSet tableSet() {
     return new TableSet(version, SharedMap.copyOf(tables), history);
   }

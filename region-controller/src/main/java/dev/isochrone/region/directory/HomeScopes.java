@@ -1,5 +1,6 @@
 package dev.isochrone.region.directory;
 
+import dev.isochrone.model.LastResult;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.MoveReason;
@@ -23,6 +24,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Finds the homes of scopes in a global directory that has a cluster. Pure functions. */
@@ -32,6 +34,9 @@ public record HomeScopes(GlobalDirectoryState state) {
 
   /** The epoch of rows whose region column names a removed region. */
   private static final int INHERITED_EPOCH = 2;
+
+  private static final Function<HomeScopes, HomeOverrides> OVERRIDES =
+      LastResult.dependingOn(HomeScopes::inputsOfOverrides, HomeScopes::listOverrides);
 
   /** The table's moved scopes by their tokens, with those that removed regions left to heirs. */
   public SortedMap<Bytes, MovedScope> moved(TableSpec table) {
@@ -129,6 +134,24 @@ public record HomeScopes(GlobalDirectoryState state) {
 
   /** The moved homes as nodes and clients get them. */
   HomeOverrides overrides() {
+    HomeOverrides moved = OVERRIDES.apply(this);
+    HomeVersions versions = state.homes().versions().with(state.leases());
+    return (moved.byTable().isEmpty() && versions.equals(HomeVersions.NONE))
+        ? HomeOverrides.NONE
+        : new HomeOverrides(moved.secret(), moved.byTable(), versions);
+  }
+
+  private List<?> inputsOfOverrides() {
+    return List.of(
+        state.cluster(),
+        state.homes().byTable(),
+        state.departures(),
+        tablesWithMovedHomes().stream()
+            .map(table -> List.of(table.id(), table.name(), table.placement()))
+            .toList());
+  }
+
+  private HomeOverrides listOverrides() {
     SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> byTable = new TreeMap<>();
     for (TableSpec table : tablesWithMovedHomes()) {
       for (MovedScope moved : moved(table).values()) {
@@ -142,10 +165,7 @@ public record HomeScopes(GlobalDirectoryState state) {
             .forEach(value -> homes.putIfAbsent(value(table, value).token(), home));
       }
     }
-    HomeVersions versions = state.homes().versions().with(state.leases());
-    return byTable.isEmpty() && versions.equals(HomeVersions.NONE)
-        ? HomeOverrides.NONE
-        : new HomeOverrides(tokens().secret(), byTable, versions);
+    return new HomeOverrides(tokens().secret(), byTable);
   }
 
   private List<TableSpec> tablesWithMovedHomes() {

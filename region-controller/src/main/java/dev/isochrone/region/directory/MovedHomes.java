@@ -1,6 +1,7 @@
 package dev.isochrone.region.directory;
 
 import dev.isochrone.model.Region;
+import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.HomeChange;
 import dev.isochrone.model.home.MovedScope;
@@ -34,18 +35,10 @@ public record MovedHomes(
 
   public MovedHomes {
     SortedMap<TableName, SortedMap<Bytes, MovedScope>> copy = new TreeMap<>(byTable);
-    copy.replaceAll((table, scopes) -> Collections.unmodifiableSortedMap(new TreeMap<>(scopes)));
+    copy.replaceAll((table, scopes) -> SharedMap.copyOf(scopes));
     byTable = Collections.unmodifiableSortedMap(copy);
     history =
         List.copyOf(history.subList(Math.max(0, history.size() - HISTORY_MAX), history.size()));
-    for (SortedMap<Bytes, MovedScope> scopes : byTable.values()) {
-      for (MovedScope moved : scopes.values()) {
-        if (moved.epoch() < HomeVersions.FIRST || moved.epoch() > versions.current()) {
-          throw new IllegalArgumentException(
-              "home epoch " + moved.epoch() + " at home version " + versions.current());
-        }
-      }
-    }
   }
 
   /** A later scope replaces an earlier one with the same table and token. */
@@ -53,6 +46,10 @@ public record MovedHomes(
       HomeVersions versions, List<MovedScope> scopes, List<HomeChange> history) {
     SortedMap<TableName, SortedMap<Bytes, MovedScope>> byTable = new TreeMap<>();
     for (MovedScope moved : scopes) {
+      if (moved.epoch() < HomeVersions.FIRST || moved.epoch() > versions.current()) {
+        throw new IllegalArgumentException(
+            "home epoch " + moved.epoch() + " at home version " + versions.current());
+      }
       byTable
           .computeIfAbsent(moved.table(), table -> new TreeMap<>())
           .put(moved.scope().token(), moved);

@@ -330,7 +330,9 @@ public final class DirectoriesService {
                   answer.setTables(
                       sent.changes(
                           state.tableSet(), request.getKnownTables(), request.getKnownVersion()));
-                  state = state.with(TableSet.NONE);
+                  answer.setSameAnnex(
+                      request.getKnownAnnex() == DirectoriesWire.checksumOfAnnex(state));
+                  state = answer.getSameAnnex() ? state.core() : state.with(TableSet.NONE);
                 }
                 answer.setState(ProtoBytes.toProto(STATES.encode(state)));
               }

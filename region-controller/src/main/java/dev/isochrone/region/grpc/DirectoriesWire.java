@@ -16,10 +16,12 @@ import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.FormatLevel;
+import dev.isochrone.model.LastResult;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
-import dev.isochrone.model.backup.TableSet;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -57,6 +59,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /** Converts the messages of {@code isochrone.internal.v1.Directories} to and from protobuf. */
 public final class DirectoriesWire {
@@ -70,6 +73,11 @@ public final class DirectoriesWire {
 
   private static final GlobalStateCodec GLOBAL_STATES = new GlobalStateCodec();
   private static final RegionStateCodec REGION_STATES = new RegionStateCodec();
+  private static final Function<GlobalDirectoryState, Bytes> ANNEXES =
+      LastResult.dependingOn(
+          GlobalDirectoryState::annex, state -> GLOBAL_STATES.encode(state.annex()));
+  private static final Function<Bytes, Long> ANNEX_CHECKSUMS =
+      new LastResult<>(annex -> Murmur3.of(annex).high());
 
   private DirectoriesWire() {}
 
@@ -184,7 +192,8 @@ public final class DirectoriesWire {
     boolean isApart = FormatFeature.TABLES_APART.isOn(view.global().formatLevel());
     FetchedDirectory.States states =
         new FetchedDirectory.States(
-            GLOBAL_STATES.encode(isApart ? view.global().with(TableSet.NONE) : view.global()),
+            GLOBAL_STATES.encode(isApart ? view.global().core() : view.global()),
+            isApart ? ANNEXES.apply(view.global()) : Bytes.EMPTY,
             REGION_STATES.encode(view.region()));
     boolean fits =
         FormatFeature.LARGE_DIRECTORY_COPIES.isOn(view.global().formatLevel())
@@ -199,6 +208,10 @@ public final class DirectoriesWire {
         view.global().subjects(),
         view.global().history(),
         view.region().keys());
+  }
+
+  public static long checksumOfAnnex(GlobalDirectoryState state) {
+    return ANNEX_CHECKSUMS.apply(ANNEXES.apply(state));
   }
 
   static FetchAnswer current(DirectoryView view, Region region) {

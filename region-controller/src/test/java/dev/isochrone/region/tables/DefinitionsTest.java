@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.backup.TableHistory;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.home.HomeScope;
 import dev.isochrone.model.refusal.Refusal;
@@ -26,7 +27,9 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.Ttl;
 import dev.isochrone.region.departures.RestoreLosses;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.Places;
+import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.homes.HomeFixture;
 import dev.isochrone.region.relocation.RelocationCommand;
 import dev.isochrone.wire.relocation.RelocationOrder;
@@ -98,6 +101,23 @@ class DefinitionsTest {
         INVALID_REQUEST,
         "only a load");
     directory.assertRefused(drop("users"), INVALID_REQUEST, "needs the table");
+  }
+
+  @Test
+  void change_sharesTheMovedHomes_whichCanBeEncodedApart() throws FormatException {
+    directory.apply(directory.move("users", HomeScope.value("NL"), Places.EU));
+    GlobalDirectoryState before = directory.state;
+    GlobalDirectoryState after = before.apply(change(directory.table("users"))).state();
+    GlobalStateCodec codec = new GlobalStateCodec();
+    GlobalDirectoryState core = codec.decode(codec.encode(after.core()));
+    GlobalDirectoryState annex = codec.decode(codec.encode(before.annex()));
+
+    assertThat(after.homes().of(USERS)).isSameAs(before.homes().of(USERS));
+    assertThat(after.annex()).isEqualTo(annex);
+    assertThat(core.homes().all()).isEmpty();
+    assertThat(core.with(after.tableSet()).withAnnexOf(annex))
+        .isEqualTo(after)
+        .isNotEqualTo(before);
   }
 
   @Test

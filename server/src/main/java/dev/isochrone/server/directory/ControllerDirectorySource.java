@@ -9,6 +9,7 @@ import dev.isochrone.model.backup.TableSet;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.FieldPath;
 import java.time.Duration;
@@ -35,7 +36,14 @@ public final class ControllerDirectorySource implements DirectorySource {
   private final Optional<ClusterId> cluster;
   private final Endpoint node;
   private final AtomicInteger calls = new AtomicInteger();
-  private volatile ReceivedDirectory received = ReceivedDirectory.NONE;
+  private volatile Received received = Received.NONE;
+
+  /** The parts of the last answer, to which the next differences apply. */
+  private record Received(
+      ReceivedDirectory core, ReceivedDirectory encodedAnnex, DirectoryAnnex annex) {
+    static final Received NONE =
+        new Received(ReceivedDirectory.NONE, ReceivedDirectory.NONE, DirectoryAnnex.NONE);
+  }
 
   /**
    * Creates a source.
@@ -53,11 +61,12 @@ public final class ControllerDirectorySource implements DirectorySource {
   @Override
   public CompletableFuture<Outcome<Optional<FetchedDirectory>>> fetch(
       Optional<FetchedDirectory> current) {
-    ReceivedDirectory known = received;
+    Received known = received;
     TableSet tables = current.map(FetchedDirectory::tableSet).orElse(TableSet.NONE);
     FetchRequest.Builder request =
         FetchRequest.newBuilder()
-            .setKnownDigest(known.digest())
+            .setKnownDigest(known.core().digest())
+            .setKnownAnnex(known.encodedAnnex().digest())
             .setKnownTables(TableSetWire.checksum(tables))
             .setWaitMillis(Math.toIntExact(WAIT.toMillis()));
     cluster.ifPresent(id -> request.setClusterId(id.hex()));
@@ -74,28 +83,46 @@ public final class ControllerDirectorySource implements DirectorySource {
                         || calls.getAndIncrement() % CALLS_PER_STATE == 0));
     return controllers
         .callAny(DirectoriesGrpc.getFetchMethod(), request.build())
-        .thenApply(outcome -> outcome.flatMap(answer -> read(known, tables, answer)));
+        .thenApply(
+            outcome ->
+                outcome.flatMap(answer -> FieldPath.toOutcome(() -> read(known, tables, answer))));
   }
 
-  private Outcome<Optional<FetchedDirectory>> read(
-      ReceivedDirectory known, TableSet tables, FetchAnswer answer) {
-    Optional<FetchAnswer> whole = known.complete(answer.toBuilder().clearTables().build());
+  private Optional<FetchedDirectory> read(Received known, TableSet tables, FetchAnswer answer)
+      throws RefusedException {
+    FetchAnswer core =
+        complete(known.core(), answer.toBuilder().clearTables().clearAnnex().build());
+    if (!core.hasDirectory()) {
+      return Optional.empty();
+    }
+    ReceivedDirectory encodedAnnex = known.encodedAnnex();
+    DirectoryAnnex annex = known.annex();
+    if (answer.hasAnnex()) {
+      FetchAnswer whole = complete(encodedAnnex, answer.getAnnex());
+      encodedAnnex = ReceivedDirectory.of(whole);
+      annex = DirectoryAnnex.read(whole);
+    }
+    if (!answer.hasTables()) { // The controller runs an earlier release.
+      received = new Received(ReceivedDirectory.of(core), encodedAnnex, annex);
+      return FetchedDirectoryWire.fromProto(core).orThrow();
+    }
+    FetchedDirectory copy =
+        FetchedDirectoryWire.read(core, TableSetWire.apply(tables, answer.getTables()), annex);
+    received = new Received(ReceivedDirectory.of(core), encodedAnnex, copy.annex());
+    return Optional.of(copy);
+  }
+
+  private FetchAnswer complete(ReceivedDirectory known, FetchAnswer answer)
+      throws RefusedException {
+    Optional<FetchAnswer> whole = known.complete(answer);
     if (whole.isEmpty()) {
-      received = ReceivedDirectory.NONE;
-      return Outcome.refused(
-          Refusal.later(
+      received = Received.NONE;
+      throw Refusal.later(
               RefusalCode.NOT_READY,
               "the controller's difference does not fit; the next call fetches everything",
-              WAIT));
-    } else if (whole.get().hasDirectory()) {
-      received = ReceivedDirectory.of(whole.get());
+              WAIT)
+          .asException();
     }
-    return answer.hasTables()
-        ? FieldPath.toOutcome(
-            () ->
-                Optional.of(
-                    FetchedDirectoryWire.read(
-                        whole.get(), TableSetWire.apply(tables, answer.getTables()))))
-        : FetchedDirectoryWire.fromProto(whole.get());
+    return whole.get();
   }
 }

@@ -33,8 +33,8 @@ public record FetchedDirectory(
     TableHistory history,
     Optional<RegionKeys> keys) {
   /** Encoded directories; empty in copies from the first release, and if they are very large. */
-  public record States(Bytes global, Bytes region) {
-    public static final States NONE = new States(Bytes.EMPTY, Bytes.EMPTY);
+  public record States(Bytes global, Bytes annex, Bytes region) {
+    public static final States NONE = new States(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY);
   }
 
   public FetchedDirectory {
@@ -47,6 +47,10 @@ public record FetchedDirectory(
 
   TableSet tableSet() {
     return new TableSet(globalVersion, SharedMap.copyOf(directory.tables()), history);
+  }
+
+  DirectoryAnnex annex() {
+    return new DirectoryAnnex(directory.overrides().byTable(), access, subjects, states.annex());
   }
 
   /** The same versions with another policy. */

@@ -50,15 +50,19 @@ final class FetchedDirectoryFile {
     }
     try {
       FetchAnswer last = FetchAnswer.getDefaultInstance();
+      FetchAnswer annex = last;
       TableSet tables = TableSet.NONE;
       for (Bytes message : split(Bytes.wrap(Files.readAllBytes(file)))) {
         last = FetchAnswer.parseFrom(message.shared());
-        tables =
-            last.hasTables()
-                ? TableSetWire.apply(tables, last.getTables())
-                : FetchedDirectoryWire.readTables(last);
+        if (last.hasTables()) {
+          tables = TableSetWire.apply(tables, last.getTables());
+          annex = last.hasAnnex() ? last.getAnnex() : annex;
+        } else {
+          tables = FetchedDirectoryWire.readTables(last);
+          annex = last;
+        }
       }
-      return Optional.of(FetchedDirectoryWire.read(last, tables));
+      return Optional.of(FetchedDirectoryWire.read(last, tables, DirectoryAnnex.read(annex)));
     } catch (FormatException | InvalidProtocolBufferException | RefusedException e) {
       throw new IOException(
           file
@@ -107,21 +111,23 @@ final class FetchedDirectoryFile {
     saved = Optional.of(directory);
   }
 
-  /** Like {@link #save}, but usually writes only the tables that have changed, and the rest. */
+  /** Like {@link #save}, but usually omits the annex and the tables that have not changed. */
   void append(FetchedDirectory directory) throws IOException {
     if (saved.isEmpty() || roomBytes <= 0 || !hasSameSecrets(saved.get(), directory)) {
       save(directory);
       return;
     }
     TableSet earlier = saved.get().tableSet();
+    FetchAnswer.Builder answer =
+        FetchedDirectoryWire.coreToProto(directory).toBuilder()
+            .setTables(
+                TableSetWire.since(
+                    earlier.version(), earlier.byName().values(), directory.tableSet()));
+    if (!directory.annex().equals(saved.get().annex())) {
+      answer.setAnnex(directory.annex().toProto());
+    }
     saved = Optional.empty();
-    Bytes change =
-        encode(
-            FetchedDirectoryWire.toProtoWithoutTables(directory).toBuilder()
-                .setTables(
-                    TableSetWire.since(
-                        earlier.version(), earlier.byName().values(), directory.tableSet()))
-                .build());
+    Bytes change = encode(answer.build());
     DurableFile.append(file, new ByteWriter().raw(change).u32(change.length()).toArray());
     roomBytes -= change.length();
     saved = Optional.of(directory);

@@ -7,16 +7,12 @@ import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.SharedMap;
-import dev.isochrone.model.access.AccessCodec;
-import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.backup.TableSet;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.subject.SubjectCodec;
-import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Move;
 import dev.isochrone.placement.NodeEntry;
@@ -40,27 +36,24 @@ public final class FetchedDirectoryWire {
    * receive too, does not include them.
    */
   public static FetchAnswer toProto(FetchedDirectory copy) {
-    return toProtoWithoutTables(copy).toBuilder()
+    return coreToProto(copy).toBuilder()
+        .mergeFrom(copy.annex().toProto())
         .setDirectory(DirectoryWire.toProto(copy.directory()))
         .setTableHistory(ProtoBytes.toProto(CatalogWire.encode(copy.history())))
         .build();
   }
 
-  static FetchAnswer toProtoWithoutTables(FetchedDirectory copy) {
+  /** Omits the tables and the annex. */
+  static FetchAnswer coreToProto(FetchedDirectory copy) {
     FetchAnswer.Builder proto =
         FetchAnswer.newBuilder()
-            .setDirectory(DirectoryWire.toProtoWithoutTables(copy.directory()))
+            .setDirectory(DirectoryWire.coreToProto(copy.directory()))
             .setRegion(copy.region().name())
             .setGlobalVersion(copy.globalVersion())
             .setRegionVersion(copy.regionVersion())
             .setRegionState(ProtoBytes.toProto(copy.states().region()))
             .setGlobalState(ProtoBytes.toProto(copy.states().global()));
-    if (copy.access().version() > 0) {
-      proto.setAccessPolicy(ProtoBytes.toProto(AccessCodec.encode(copy.access())));
-    }
-    if (!copy.subjects().isEmpty()) {
-      proto.setSubjects(ProtoBytes.toProto(SubjectCodec.encode(copy.subjects())));
-    }
+
     copy.directory().region(copy.region()).stream()
         .flatMap(region -> region.nodes().values().stream())
         .flatMap(node -> node.raft().stream())
@@ -90,7 +83,7 @@ public final class FetchedDirectoryWire {
     return FieldPath.toOutcome(
         () ->
             answer.hasDirectory()
-                ? Optional.of(read(answer, readTables(answer)))
+                ? Optional.of(read(answer, readTables(answer), DirectoryAnnex.read(answer)))
                 : Optional.empty());
   }
 
@@ -103,7 +96,8 @@ public final class FetchedDirectoryWire {
         FieldPath.of("table_history").decode(answer.getTableHistory(), CatalogWire::decodeHistory));
   }
 
-  static FetchedDirectory read(FetchAnswer answer, TableSet tables) throws RefusedException {
+  static FetchedDirectory read(FetchAnswer answer, TableSet tables, DirectoryAnnex annex)
+      throws RefusedException {
     Region region = FieldPath.of("region").construct(() -> new Region(answer.getRegion()));
     SortedMap<NodeId, Endpoint> raft = new TreeMap<>();
     for (dev.isochrone.api.v1.Endpoint endpoint : answer.getRaftList()) {
@@ -115,9 +109,8 @@ public final class FetchedDirectoryWire {
       moves.put(move.getLog(), move(move, FieldPath.of("move").element(moves.size())));
     }
     Directory directory =
-        DirectoryWire.read(answer.getDirectory(), tables.byName(), FieldPath.of("directory"));
-    AccessPolicy access = access(answer.getAccessPolicy());
-    Subjects subjects = subjects(answer.getSubjects());
+        DirectoryWire.read(
+            answer.getDirectory(), tables.byName(), annex.movedHomes(), FieldPath.of("directory"));
 
     Optional<RegionKeys> keys =
         answer.getRegionKeys().isEmpty()
@@ -133,31 +126,12 @@ public final class FetchedDirectoryWire {
                     answer.getRegionVersion(),
                     new FetchedDirectory.States(
                         ProtoBytes.fromProto(answer.getGlobalState()),
+                        annex.state(),
                         ProtoBytes.fromProto(answer.getRegionState())),
-                    access,
-                    subjects,
+                    annex.access(),
+                    annex.subjects(),
                     tables.history(),
                     keys));
-  }
-
-  private static AccessPolicy access(ByteString bytes) throws RefusedException {
-    try {
-      return bytes.isEmpty()
-          ? AccessPolicy.NONE
-          : AccessCodec.decodePolicy(ProtoBytes.fromProto(bytes));
-    } catch (FormatException e) {
-      throw FieldPath.of("access_policy")
-          .refused(RefusalCode.NEWER_FORMAT, String.valueOf(e.getMessage()));
-    }
-  }
-
-  private static Subjects subjects(ByteString bytes) throws RefusedException {
-    try {
-      return bytes.isEmpty() ? Subjects.NONE : SubjectCodec.decodeAll(ProtoBytes.fromProto(bytes));
-    } catch (FormatException e) {
-      throw FieldPath.of("subjects")
-          .refused(RefusalCode.NEWER_FORMAT, String.valueOf(e.getMessage()));
-    }
   }
 
   /** Reads keys that a message has in their stored form. */

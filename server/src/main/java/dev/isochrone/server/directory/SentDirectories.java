@@ -45,8 +45,12 @@ public final class SentDirectories {
 
   private final Function<FetchedDirectory, FetchAnswer> withTables =
       new LastResult<>(FetchedDirectoryWire::toProto);
-  private final Function<FetchedDirectory, FetchAnswer> withoutTables =
-      new LastResult<>(FetchedDirectoryWire::toProtoWithoutTables);
+  private final Function<FetchedDirectory, FetchAnswer> cores =
+      new LastResult<>(FetchedDirectoryWire::coreToProto);
+  private final Function<FetchedDirectory, FetchAnswer> annexes =
+      LastResult.dependingOn(FetchedDirectory::annex, copy -> copy.annex().toProto());
+  private final Function<FetchAnswer, ReceivedDirectory> encodedAnnexes =
+      new LastResult<>(ReceivedDirectory::of);
 
   /** By their checksums. Unlike Caffeine, this cache always admits the newest entry. */
   private final Map<Long, Collection<TableSpec>> tableSets =
@@ -62,9 +66,18 @@ public final class SentDirectories {
     if (!request.hasKnownTables()) {
       return shorten(withTables.apply(copy), request.getKnownDigest());
     }
-    return shorten(withoutTables.apply(copy), request.getKnownDigest()).toBuilder()
-        .setTables(changes(copy.tableSet(), request.getKnownTables(), request.getKnownGlobal()))
-        .build();
+    FetchAnswer.Builder answer =
+        shorten(cores.apply(copy), request.getKnownDigest()).toBuilder()
+            .setTables(
+                changes(copy.tableSet(), request.getKnownTables(), request.getKnownGlobal()));
+    FetchAnswer annex = annexes.apply(copy);
+    ReceivedDirectory whole = encodedAnnexes.apply(annex);
+    if (whole.digest().equals(request.getKnownAnnex())) {
+      answers.put(whole.digest(), whole.bytes()); // The next difference starts from it.
+    } else {
+      answer.setAnnex(shorten(annex, whole, request.getKnownAnnex()));
+    }
+    return answer.build();
   }
 
   /** What a caller lacks whose tables have this checksum and version. */
@@ -82,8 +95,11 @@ public final class SentDirectories {
    * @param known the digest of the caller's last answer
    */
   FetchAnswer shorten(FetchAnswer answer, ByteString known) {
+    return shorten(answer, encoded.apply(answer), known);
+  }
+
+  private FetchAnswer shorten(FetchAnswer answer, ReceivedDirectory whole, ByteString known) {
     ByteString earlier = answers.getIfPresent(known);
-    ReceivedDirectory whole = encoded.apply(answer);
     ByteString later = whole.bytes();
     Step step = new Step(known, whole.digest());
     answers.put(step.to(), later);

@@ -46,7 +46,8 @@ class TableChangesTest {
     TableSet next = TableSetWire.apply(received, answer.getTables());
 
     assertThat(answer.getSerializedSize()).isLessThan(1_000);
-    assertThat(FetchedDirectoryWire.read(answer, next)).isEqualTo(later);
+    assertThat(FetchedDirectoryWire.read(answer, next, DirectoryAnnex.read(answer.getAnnex())))
+        .isEqualTo(later);
     assertThat(next.byName().get(name(6))).isSameAs(received.byName().get(name(6)));
     assertThat(sent.answer(later, FetchRequest.getDefaultInstance()))
         .isEqualTo(FetchedDirectoryWire.toProto(later));
@@ -75,13 +76,38 @@ class TableChangesTest {
     assertThat(Files.readAllBytes(path())).startsWith(whole).hasSizeLessThan(whole.length + 1_000);
     assertThat(file.load()).contains(copy);
 
-    var large = new FetchedDirectory.States(Bytes.wrap(new byte[200_000]), Bytes.EMPTY);
+    var large =
+        new FetchedDirectory.States(Bytes.wrap(new byte[200_000]), Bytes.EMPTY, Bytes.EMPTY);
     for (int id = 10; id < 22; id++) {
       copy = change(copy, large, id);
       file.append(copy);
       assertThat(file.load()).contains(copy);
       assertThat(Files.size(path())).isLessThan(1_500_000);
     }
+  }
+
+  @Test
+  void annex_isSentAndStoredOnlyWhenItChanges() throws IOException {
+    SentDirectories sent = new SentDirectories();
+    FetchedDirectoryFile file = new FetchedDirectoryFile(path());
+    var large =
+        new FetchedDirectory.States(Bytes.EMPTY, Bytes.wrap(new byte[200_000]), Bytes.EMPTY);
+    FetchedDirectory second = change(first, large);
+    FetchedDirectory third = change(second, large, 201);
+    ReceivedDirectory annex =
+        ReceivedDirectory.of(sent.answer(second, from(TableSet.NONE)).getAnnex());
+    FetchRequest request =
+        from(second.tableSet()).toBuilder().setKnownAnnex(annex.digest()).build();
+    file.append(first);
+    file.append(second);
+    long size = Files.size(path());
+    file.append(third);
+
+    assertThat(Files.size(path())).isBetween(size, size + 1_000);
+    assertThat(file.load()).contains(third);
+    assertThat(sent.answer(third, request).getSerializedSize()).isLessThan(1_000);
+    assertThat(sent.answer(third, request).hasAnnex()).isFalse();
+    assertThat(sent.answer(change(third), request).hasAnnex()).isTrue();
   }
 
   @Test

@@ -59,6 +59,7 @@ public record ControllerPeerClient(ControllerClient controllers) {
         MirrorRequest.newBuilder()
             .setKnownVersion(known.version())
             .setKnownTables(TableSetWire.checksum(known.tableSet()))
+            .setKnownAnnex(DirectoriesWire.checksumOfAnnex(known))
             .setWaitMillis(Math.toIntExact(wait.toMillis()))
             .build();
     return controllers
@@ -123,7 +124,8 @@ public record ControllerPeerClient(ControllerClient controllers) {
       return Outcome.done(Optional.empty());
     }
     try {
-      GlobalDirectoryState state = STATES.decode(ProtoBytes.fromProto(answer.getState()));
+      GlobalDirectoryState sent = STATES.decode(ProtoBytes.fromProto(answer.getState()));
+      GlobalDirectoryState state = answer.getSameAnnex() ? sent.withAnnexOf(known) : sent;
       return Outcome.done(
           Optional.of(
               answer.hasTables()

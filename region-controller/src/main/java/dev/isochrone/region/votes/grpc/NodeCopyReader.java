@@ -78,7 +78,10 @@ public record NodeCopyReader(Channels channels) {
       return Outcome.done(
           new NodeCopy(
               FormatFeature.TABLES_APART.isOn(global.formatLevel())
-                  ? global.with(FetchedDirectoryWire.readTables(answer))
+                  ? global
+                      .with(FetchedDirectoryWire.readTables(answer))
+                      .withAnnexOf(
+                          GLOBAL_STATES.decode(ProtoBytes.fromProto(answer.getAnnexState())))
                   : global,
               REGION_STATES.decode(Bytes.wrap(answer.getRegionState().toByteArray()))));
     } catch (FormatException | RefusedException e) {

@@ -11,13 +11,13 @@ import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.Departure;
+import dev.isochrone.zone.partition.DroppedTable;
 import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
-import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.ArrayList;
@@ -145,8 +145,7 @@ public final class StoredRows implements RowSource {
       return Outcome.refused(Refusal.of(RefusalCode.INVALID_REQUEST, "range: it names no table"));
     }
     try (StoreSnapshot snapshot = store.snapshot()) {
-      ActiveRule rule = snapshot.metadata().parts().rules().get(range.tableId());
-      boolean isDropped = rule != null && rule.isDropped(); // Its rows are being removed.
+      boolean isDropped = DroppedTable.check(snapshot.metadata(), range.tableId()).isPresent();
       boolean isSplitting = OwnSlots.check(snapshot.metadata(), range).isPresent();
       return scope.isValidFor(snapshot.metadata()) && !isDropped && !isSplitting
           ? Outcome.done(reading.apply(snapshot))

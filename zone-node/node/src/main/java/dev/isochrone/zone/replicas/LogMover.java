@@ -62,6 +62,7 @@ public final class LogMover implements AutoCloseable {
   private final Stalls stalls;
   private final ScheduledExecutorService scheduler;
   private final QuietWait quiet = new QuietWait();
+  private volatile RegionEntry lastRegion;
 
   // Accessed by the scheduler's thread only.
   private final LogDivision division;
@@ -80,6 +81,7 @@ public final class LogMover implements AutoCloseable {
   private LogMover(NodeParts node, ReplicaManager replicas) {
     this.self = node.self().id();
     this.replicas = replicas;
+    this.lastRegion = replicas.region();
     this.calls = new MoveCalls(node.cluster(), node.controllers(), node.channels());
     this.histories = new HistoryCalls(node.cluster(), self, node.channels());
     this.ticker = node.ticker();
@@ -93,9 +95,15 @@ public final class LogMover implements AutoCloseable {
   /** Starts to follow the directory. */
   public static LogMover start(NodeParts node, ReplicaManager replicas) {
     LogMover mover = new LogMover(node, replicas);
-    node.controllers().onChange(mover.quiet::wake);
+    node.controllers().onChange(mover::wakeIfRegionChanged);
     Threads.every(mover.scheduler, INTERVAL, mover::run);
     return mover;
+  }
+
+  private void wakeIfRegionChanged() {
+    if (!replicas.region().equals(lastRegion)) {
+      quiet.wake();
+    }
   }
 
   /** Waits until no replica is being opened or closed. */
@@ -115,6 +123,7 @@ public final class LogMover implements AutoCloseable {
   /** Starts what is due now. */
   private void run() {
     RegionEntry region = replicas.region();
+    lastRegion = region;
     RegionEntry planned = SlotChanges.withPlannedChild(region);
     for (PartitionEntry partition : planned.layout().entries()) {
       if (partition.log() == partition.id()) {

@@ -511,14 +511,23 @@ public final class ReplicaManager implements LocalReplicas {
   public void tick() {
     Directory current = context.directory().get();
     if (current.version() != directory.version()) {
+      if (mayNeedCopies(current)) {
+        quietCopies.wake();
+      }
       directory = current;
-      quietCopies.wake();
       openReplicas.forEach(
           (partition, open) -> open.replica().follow(preambles.of(partition, current)));
     }
     Runnable all = () -> openReplicas.values().forEach(open -> open.replica().tick());
     context.replicaContext().responseBatch().run(all); // One entry for all partitions of a log.
     openReplicas.values().forEach(open -> open.links().tick());
+  }
+
+  /** DDL needs none, and quick polls would slow it down. */
+  private boolean mayNeedCopies(Directory next) {
+    return next.relocation().isPresent()
+        || !next.departures().equals(directory.departures())
+        || !next.regions().equals(directory.regions());
   }
 
   /** Closes the present time in all partitions that this node leads, with one entry per log. */

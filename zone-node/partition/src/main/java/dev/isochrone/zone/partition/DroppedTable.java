@@ -3,6 +3,7 @@ package dev.isochrone.zone.partition;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.ActiveRules;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Optional;
 
@@ -18,7 +19,7 @@ public final class DroppedTable {
 
   /** Refuses to read the table if it was dropped; empty if it may exist. */
   public static Optional<Refusal> check(PartitionMetadata metadata, int tableId) {
-    return Optional.ofNullable(metadata.parts().rules().get(tableId))
+    return Optional.ofNullable(ActiveRules.find(metadata.parts().rules(), tableId))
         .filter(ActiveRule::isDropped)
         .map(unused -> REFUSAL);
   }

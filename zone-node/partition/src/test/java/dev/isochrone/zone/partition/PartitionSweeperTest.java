@@ -50,6 +50,7 @@ import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.ActiveRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -58,6 +59,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -208,6 +210,36 @@ class PartitionSweeperTest {
     wallMillis += HOUR_MILLIS;
     sweep();
     assertThat(replica.metadata().applied().index()).isEqualTo(index + 2);
+  }
+
+  @Test
+  void step_neighbouringTablesAreCleared_keepsOneRuleThatStandsForEach() {
+    formatLevel = FormatFeature.CLEARED_TABLES.level();
+    for (List<Integer> tables : List.of(List.of(100, 102, 103, 105), List.of(101))) {
+      for (int table : tables) {
+        ActiveRule rule = Samples.multiMaster(table, 1, 1, ConflictPolicy.LWW);
+        replica.propose(new PreambleCommand.Rule(rule)).join();
+        write(blind(Entries.key(table, 1), Optional.of(Entries.document(1))));
+        replica.propose(new PreambleCommand.Rule(rule.dropped())).join();
+      }
+      wallMillis += HOUR_MILLIS;
+      sweep();
+      replica.store().flush().join();
+      sweep();
+      assertThat(storedKeys(ColumnFamily.ROWS)).isZero();
+    }
+    // A leader with an old directory must not bring a table back.
+    replica
+        .propose(new PreambleCommand.Rule(Samples.multiMaster(101, 1, 1, ConflictPolicy.LWW)))
+        .join();
+
+    var rules = replica.metadata().parts().rules().tailMap(99);
+    assertThat(rules).containsOnlyKeys(103, 105);
+    assertThat(ActiveRules.reattach(rules)).containsOnlyKeys(100, 101, 102, 103, 105);
+    assertThat(
+            IntStream.range(99, 107)
+                .filter(table -> DroppedTable.check(replica.metadata(), table).isPresent()))
+        .containsExactly(100, 101, 102, 103, 105);
   }
 
   @Test

@@ -259,7 +259,7 @@ final class NodeCommit implements StagedCommit {
     if (steps != null) {
       return steps.commit(change, this::applyPatches);
     }
-    changes.change(change, waiter.uncancellable());
+    changes.change(change, waiter);
     return true;
   }
 

@@ -10,6 +10,7 @@ import dev.isochrone.zone.partition.outbox.OutboxCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitPlan;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.ActiveRules;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.ArrayList;
@@ -85,7 +86,7 @@ public record LogPreamble(
   /** Whether the log has its identity and the rules of all tables. */
   public boolean isComplete(PartitionMetadata metadata) {
     for (ActiveRule rule : rules) {
-      if (!metadata.parts().rules().containsKey(rule.tableId())) {
+      if (ActiveRules.find(metadata.parts().rules(), rule.tableId()) == null) {
         return false;
       }
     }

@@ -5,6 +5,7 @@ import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.Summary;
 import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.ActiveRules;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class MissingRules {
     List<Command> commands = new ArrayList<>();
     for (int id : List.copyOf(unsettled)) {
       ActiveRule planned = ofDirectory.get(id);
-      ActiveRule logged = ofLog.get(id);
+      ActiveRule logged = ActiveRules.find(ofLog, id);
       if (planned != null && (logged == null || planned.canReplace(logged))) {
         commands.add(new PreambleCommand.Rule(planned));
       } else if (planned != null || logged == null || logged.isDropped()) {

@@ -4,6 +4,7 @@ import dev.isochrone.model.SharedMap;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.outbox.OutboxHandler;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.ActiveRules;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Optional;
@@ -51,7 +52,7 @@ public final class PreambleHandler {
       return ApplyResult.notInitialized();
     }
     ActiveRule next = command.rule();
-    ActiveRule current = rules.get(next.tableId());
+    ActiveRule current = ActiveRules.find(rules, next.tableId());
     if (current == null || next.canReplace(current)) {
       setRule(next);
     }
@@ -60,6 +61,6 @@ public final class PreambleHandler {
 
   /** Replaces a table's rule without a check. */
   public void setRule(ActiveRule rule) {
-    rules = rules.with(rule.tableId(), rule);
+    rules = ActiveRules.with(rules, rule);
   }
 }

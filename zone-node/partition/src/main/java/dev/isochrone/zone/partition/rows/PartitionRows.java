@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition.rows;
 
+import com.google.common.primitives.Ints;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
@@ -19,10 +20,9 @@ import dev.isochrone.zone.store.record.StoredConflict;
 import dev.isochrone.zone.store.record.StoredRecord;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +37,7 @@ public final class PartitionRows {
 
   private final PartitionStore store;
   private final RowObserver[] observers;
-  private final Set<Integer> detached = new HashSet<>();
+  private final BitSet detached = new BitSet();
   private Digest digest;
 
   /** Continues from the digest of stored metadata. */
@@ -47,7 +47,8 @@ public final class PartitionRows {
     this.digest = metadata.digest();
     metadata.parts().rules().values().stream()
         .filter(ActiveRule::isDetached)
-        .forEach(rule -> detached.add(rule.tableId()));
+        .flatMapToInt(ActiveRule::tableIds)
+        .forEach(detached::set);
   }
 
   /** The newest version of the row; its checksum is not verified. */
@@ -143,7 +144,8 @@ public final class PartitionRows {
 
   /** Adds or replaces a record of any keyspace, or removes it if there is one. */
   public void put(StoredRecord record) {
-    if (record.keyspace().equals(Keyspaces.CONFLICTS) && record.change().isOfAny(detached)) {
+    if (record.keyspace().equals(Keyspaces.CONFLICTS)
+        && detached.get(Ints.fromByteArray(record.change().key().shared()))) {
       return;
     }
     Optional<StoredRecord> before = store.records(record.keyspace()).find(record.key());
@@ -166,12 +168,12 @@ public final class PartitionRows {
 
   /** Detaches a dropped table, and ends its history. */
   public void detach(int tableId) {
-    detached.add(tableId);
+    detached.set(tableId);
     history().discard(tableId);
   }
 
   private boolean isDetached(StoredKey key) {
-    return detached.contains(key.tableId());
+    return detached.get(key.tableId());
   }
 
   /** Takes a detached table out of the digest. The next flush finds its rule, and removes it. */

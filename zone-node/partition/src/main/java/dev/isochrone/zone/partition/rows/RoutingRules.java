@@ -15,6 +15,7 @@ import dev.isochrone.zone.partition.DroppedTable;
 import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.partition.StateView;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.ActiveRules;
 import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionIdentity;
@@ -79,7 +80,7 @@ public record RoutingRules(
 
   /** The rule of the row's table; empty if the table has none here yet. */
   public Optional<ActiveRule> forRow(StoredKey key) {
-    return Optional.ofNullable(rules.get(key.tableId()));
+    return Optional.ofNullable(ActiveRules.find(rules, key.tableId()));
   }
 
   /** Whether the row's table has had a relocation. */
@@ -103,7 +104,7 @@ public record RoutingRules(
 
   /** Refuses a mutation that was routed by an outdated rule or belongs to another partition. */
   Optional<Refusal> checkRouting(Mutation mutation) {
-    ActiveRule rule = rules.get(mutation.key().tableId());
+    ActiveRule rule = ActiveRules.find(rules, mutation.key().tableId());
     if (rule == null) {
       return Optional.of(NEW_TABLE);
     }

@@ -15,6 +15,7 @@ import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.ActiveRules;
 import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.LockKeyspace;
 import dev.isochrone.zone.store.record.OutboxCodec;
@@ -207,8 +208,7 @@ record SplitApplier(
     SortedMap<Origin, PeerProgress> peers = new TreeMap<>(parent.parts().peers());
     peers.replaceAll((peer, progress) -> inherit(progress));
     // The child may have copied rows that the parent has cleared since, so it clears its own.
-    SortedMap<Integer, ActiveRule> rules = new TreeMap<>(parent.parts().rules());
-    rules.replaceAll((table, rule) -> rule.isDropped() ? rule.dropped() : rule);
+    SortedMap<Integer, ActiveRule> rules = ActiveRules.reattach(parent.parts().rules());
     HlcTimestamp closed = parent.time().closed();
     return new Result(
         Optional.of(transfer.taker()),

@@ -7,6 +7,8 @@ import dev.isochrone.api.internal.v1.CheckFenceRequest;
 import dev.isochrone.api.internal.v1.DefinitionsGrpc;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -14,6 +16,7 @@ import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
 import dev.isochrone.wire.cluster.TableWire;
@@ -22,6 +25,7 @@ import dev.isochrone.zone.sql.SqlErrors;
 import dev.isochrone.zone.sql.Waiter;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -36,14 +40,44 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
   /** How long DDL waits for regions that are down or lag. */
   private static final Duration REGIONS_WAIT = Duration.ofSeconds(30);
 
+  /**
+   * How long regions have to show that they can take part, before any table is closed or changed.
+   */
+  static final Duration PROBE_MAX = Duration.ofSeconds(10);
+
   void change(TableChange change, Waiter waiter) {
+    probe(change, Set.of(), waiter);
     ChangeTablesRequest request = toProto(newId(), change, node.clock().now().next());
     Waiter toEnd = waiter.uncancellable();
     ChangeTablesAnswer answer =
         SqlErrors.valueOf(
             onBasis(
                 change.basis(), toEnd, insist(DefinitionsGrpc.getChangeMethod(), request, toEnd)));
-    awaitObeyed(change, answer, Set.of(), waiter);
+    awaitObeyed(change, answer, Set.of(), toEnd);
+  }
+
+  /**
+   * Refuses a change whose fence would wait for another region. It asks for the last fence again,
+   * which disturbs no transaction.
+   */
+  void probe(TableChange change, Set<Integer> closed, Waiter waiter) {
+    List<Integer> tables = fencedTables(change, closed);
+    if (FormatFeature.STAGED_COMMITS.isOn(node.formatLevel()) && !otherHolders(tables).isEmpty()) {
+      int homeVersion = node.directory().get().overrides().versions().current();
+      SqlErrors.throwIfRefused(
+          awaitFence(tables, homeVersion, TimeLimit.in(PROBE_MAX, node.ticker()), waiter)
+              .map(why -> Refusal.of(RefusalCode.REGION_BUSY, why.message())));
+    }
+  }
+
+  /** The regions besides this node's that may hold any of these tables. */
+  List<Region> otherHolders(List<Integer> tableIds) {
+    Directory directory = node.directory().get();
+    List<TableSpec> tables = tableIds.stream().flatMap(id -> directory.table(id).stream()).toList();
+    return directory.regions().keySet().stream()
+        .filter(region -> !region.equals(node.region().region()))
+        .filter(region -> tables.stream().anyMatch(table -> directory.mayHold(table, region)))
+        .toList();
   }
 
   ChangeTablesRequest toProto(String id, TableChange change, HlcTimestamp at) {
@@ -62,7 +96,8 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
   void awaitObeyed(
       TableChange change, ChangeTablesAnswer answer, Set<Integer> closed, Waiter waiter) {
     CompletableFuture<Optional<Refusal>> known = spread.awaitEverywhere(answer.getGlobalVersion());
-    Optional<Refusal> open = awaitFence(change, closed, answer.getHomeVersion(), waiter);
+    Optional<Refusal> open =
+        awaitFence(fencedTables(change, closed), answer.getHomeVersion(), regionsWait(), waiter);
     Optional<Refusal> unfenced = waiter.uncancellable().await(known).or(() -> open);
     if (unfenced.isPresent()) {
       throw SqlErrors.of(
@@ -73,25 +108,27 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
     }
   }
 
+  private static List<Integer> fencedTables(TableChange change, Set<Integer> closed) {
+    return change.changed().stream()
+        .filter(table -> table.attributes().links().kind() != Links.Kind.NO_ROWS)
+        .filter(table -> !closed.contains(table.id()) && change.before(table).isPresent())
+        .map(TableSpec::id)
+        .toList();
+  }
+
   private Optional<Refusal> awaitFence(
-      TableChange change, Set<Integer> closed, int homeVersion, Waiter waiter) {
+      List<Integer> tableIds, int homeVersion, TimeLimit limit, Waiter waiter) {
     CheckFenceRequest request =
         CheckFenceRequest.newBuilder()
             .setClusterId(node.cluster().hex())
             .setHomeVersion(homeVersion)
-            .addAllTableId(
-                change.changed().stream()
-                    .filter(table -> table.attributes().links().kind() != Links.Kind.NO_ROWS)
-                    .filter(
-                        table -> !closed.contains(table.id()) && change.before(table).isPresent())
-                    .map(TableSpec::id)
-                    .toList())
+            .addAllTableId(tableIds)
             .build();
     return request.getTableIdCount() == 0
         ? Optional.empty()
         : waiter
             .repeat(
-                regionsWait(),
+                limit,
                 DefinitionCalls::isWorthRepeating,
                 deadline -> call(DefinitionsGrpc.getCheckFenceMethod(), request))
             .fold(done -> Optional.empty(), Optional::of);

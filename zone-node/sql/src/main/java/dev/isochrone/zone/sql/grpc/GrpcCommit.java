@@ -17,7 +17,6 @@ import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.placement.Directory;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.store.TableChange;
 import dev.isochrone.wire.cluster.TableWire;
@@ -38,8 +37,6 @@ import java.util.stream.Stream;
 
 /** Takes a staged commit through its steps at the controllers. A timer renews it meanwhile. */
 final class GrpcCommit implements DirectoryChanges.Commit {
-  /** How long regions have to show that they can take part, before any table is closed. */
-  private static final Duration PROBE_MAX = Duration.ofSeconds(10);
 
   /** After so many errors, another node gets its turn at the patches. */
   private static final int FAILURES_MAX = 3;
@@ -85,21 +82,14 @@ final class GrpcCommit implements DirectoryChanges.Commit {
 
   /** Tries a fence that closes nothing, if the tables need further regions. */
   private void probe(List<TableSpec> tables) {
-    Directory directory = calls.node().directory().get();
-    List<TableSpec> stored =
-        tables.stream().flatMap(table -> directory.table(table.id()).stream()).toList();
-    List<Region> further =
-        directory.regions().keySet().stream()
-            .filter(
-                region ->
-                    !probed.contains(region) && !region.equals(calls.node().region().region()))
-            .filter(region -> stored.stream().anyMatch(table -> directory.mayHold(table, region)))
-            .toList();
-    if (!further.isEmpty()) {
+    List<Region> regions = calls.otherHolders(ids(tables));
+    if (!probed.containsAll(regions)) {
       stage(request().addAllProbed(ids(tables)), StepCommitRequest.Stage.newBuilder());
       awaitFence(
-          request().addAllProbed(ids(tables)), TimeLimit.in(PROBE_MAX, waiter.ticker()), waiter);
-      probed.addAll(further);
+          request().addAllProbed(ids(tables)),
+          TimeLimit.in(DefinitionCalls.PROBE_MAX, waiter.ticker()),
+          waiter);
+      probed.addAll(regions);
     }
   }
 
@@ -167,6 +157,7 @@ final class GrpcCommit implements DirectoryChanges.Commit {
   @Override
   public boolean commit(TableChange change, Runnable applyPatches) {
     checkOpen();
+    calls.probe(change, closed.keySet(), waiter);
     boolean hasPatches = roles.contains(LoadState.Role.PATCH);
     if (!hasPatches && !roles.isEmpty()) {
       prepare(seal());

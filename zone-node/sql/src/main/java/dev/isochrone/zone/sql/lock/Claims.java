@@ -220,7 +220,9 @@ public final class Claims {
       own.onAccepted(bid.accepting(), bid.lease());
     }
     own.change(own.heldWith(mode), Optional.empty());
-    if (!own.get().isStrong()) {
+    Claim claim = own.get();
+    // A bid excludes as much as its mode, and most table locks end before their first renewal.
+    if (!claim.isStrong() || (claim.name().isTable() && claim.skipped().isEmpty())) {
       return CompletableFuture.completedFuture(true);
     }
     CompletableFuture<Boolean> isStored =

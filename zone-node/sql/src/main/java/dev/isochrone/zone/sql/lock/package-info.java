@@ -17,7 +17,8 @@
  *
  * <p>A request begins as a <b>bid</b>. A keeper stores the bid before it looks for conflicts, and
  * two bids share a keeper, so at most one succeeds. A failed bid waits in the queue, where it holds
- * up only later requests, and bids again when its way is free.
+ * up only later requests, and bids again when its way is free. Other keepers learn only with the
+ * next renewal that a bid for a table has succeeded, unless it has skipped a node.
  *
  * <p>Gateways renew their claims. An owner gives a lock up after 8 s without a majority, and
  * keepers forget it after 12 s. A commit checks its locks after it has prepared its rows. If the

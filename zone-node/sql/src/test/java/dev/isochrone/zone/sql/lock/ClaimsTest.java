@@ -81,6 +81,16 @@ class ClaimsTest {
   }
 
   @Test
+  void tableLock_takesOneRoundOfCalls_andItsBidExcludesOthers() {
+    callCount = 0;
+    assertThat(a.tryLock(TABLE, LockMode.EXCLUSIVE)).isPresent();
+
+    assertThat(callCount).isEqualTo(3);
+    assertThat(b.tryLock(TABLE, LockMode.ROW_EXCLUSIVE)).isEmpty();
+    assertThat(b.tryLock(TABLE, LockMode.ACCESS_SHARE)).isPresent();
+  }
+
+  @Test
   void holder_isCutOff_losesItsLockBeforeAnotherGetsIt() {
     OwnClaim first = a.tryKey().orElseThrow();
     pass(30);

@@ -59,8 +59,11 @@ final class FlushPlan {
   /** The tables that the memtable's entries have cleared. */
   static Set<Integer> clearedTables(PartitionMetadata current, Memtable frozen) {
     return frozen.metadata().parts().rules().values().stream()
-        .filter(rule -> rule.isCleared() && !current.isCleared(rule.tableId()))
-        .map(ActiveRule::tableId)
+        .filter(
+            rule -> rule.isCleared() && !rule.equals(current.parts().rules().get(rule.tableId())))
+        .flatMapToInt(ActiveRule::tableIds)
+        .filter(table -> !current.isCleared(table))
+        .boxed()
         .collect(Collectors.toSet());
   }
 

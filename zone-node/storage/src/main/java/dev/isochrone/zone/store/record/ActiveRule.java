@@ -5,12 +5,15 @@ import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * The current routing rule of a table in the partition's log: docs/formats.md, section 9.1.
  *
  * @param homeEpoch the home epoch of rows whose home was never moved; 0 in multi-master tables
  * @param policy the conflict policy; present exactly for multi-master tables
+ * @param tableCount a cleared rule stands for so many consecutive ids, which end with its own;
+ *     otherwise 1
  */
 public record ActiveRule(
     int tableId,
@@ -19,11 +22,28 @@ public record ActiveRule(
     TableLocality locality,
     Partitioning partitioning,
     int policyVersion,
-    Optional<ConflictPolicy> policy) {
+    Optional<ConflictPolicy> policy,
+    int tableCount) {
   public ActiveRule {
     if (locality.isHomed() == policy.isPresent()) {
       throw new IllegalArgumentException(locality + " with policy " + policy);
+    } else if (tableCount != 1
+        && (ruleVersion != CLEARED || tableCount < 1 || tableCount > tableId)) {
+      throw new IllegalArgumentException(
+          "the rule of table " + tableId + " can't stand for " + tableCount + " tables");
     }
+  }
+
+  /** The rule of one table. */
+  public ActiveRule(
+      int tableId,
+      int ruleVersion,
+      int homeEpoch,
+      TableLocality locality,
+      Partitioning partitioning,
+      int policyVersion,
+      Optional<ConflictPolicy> policy) {
+    this(tableId, ruleVersion, homeEpoch, locality, partitioning, policyVersion, policy, 1);
   }
 
   /**
@@ -52,6 +72,16 @@ public record ActiveRule(
   private ActiveRule withVersion(int version) {
     return new ActiveRule(
         tableId, version, homeEpoch, locality, partitioning, policyVersion, policy);
+  }
+
+  /** The same rule for other tables. */
+  ActiveRule forTables(int lastId, int count) {
+    return new ActiveRule(
+        lastId, ruleVersion, homeEpoch, locality, partitioning, policyVersion, policy, count);
+  }
+
+  public IntStream tableIds() {
+    return IntStream.rangeClosed(tableId - tableCount + 1, tableId);
   }
 
   /** The home version at which a relocation last changed the rule; 0 if none has. */

@@ -42,7 +42,7 @@ public record PartitionMetadata(
 
   /** See {@link ActiveRule#isCleared}. */
   public boolean isCleared(int tableId) {
-    ActiveRule rule = parts.rules().get(tableId);
+    ActiveRule rule = ActiveRules.find(parts.rules(), tableId);
     return rule != null && rule.isCleared();
   }
 
@@ -52,7 +52,9 @@ public record PartitionMetadata(
         && other.parts.departures().byOrigin().values().stream()
             .allMatch(parts.departures()::hasReached)
         && other.parts.rules().values().stream()
-            .allMatch(rule -> rule.isDropped() || parts.rules().containsKey(rule.tableId()));
+            .allMatch(
+                rule ->
+                    rule.isDropped() || ActiveRules.find(parts.rules(), rule.tableId()) != null);
   }
 
   /** Returns a copy with another digest and other counts of rows. */
@@ -108,7 +110,7 @@ public record PartitionMetadata(
    *
    * @param cursors progress of each remote partition that sends changes
    * @param peers progress of each region that receives the outbox
-   * @param rules routing rules by table id
+   * @param rules routing rules by table id: see {@link ActiveRules}
    * @param rowCounts number of live rows
    * @param departures regions that leave or have left
    * @param forgotten deletions that were removed from {@code vector} tables

@@ -22,6 +22,9 @@ public final class RuleCodec {
     out.u8(rule.locality().number()).u8(rule.partitioning().number());
     out.u32(rule.policyVersion());
     out.u8(rule.policy().map(ConflictPolicy::number).orElse(NO_POLICY)).bytes(Bytes.EMPTY);
+    if (rule.isCleared()) {
+      out.u32(rule.tableCount());
+    }
   }
 
   public static ActiveRule read(ByteReader in) throws FormatException {
@@ -36,8 +39,10 @@ public final class RuleCodec {
       throw FormatException.malformed("unexpected policy parameters");
     }
     try {
-      return new ActiveRule(
-          tableId, ruleVersion, homeEpoch, locality, partitioning, policyVersion, policy);
+      ActiveRule rule =
+          new ActiveRule(
+              tableId, ruleVersion, homeEpoch, locality, partitioning, policyVersion, policy);
+      return rule.isCleared() ? rule.forTables(tableId, in.nonNegativeInt("tables")) : rule;
     } catch (IllegalArgumentException e) {
       throw FormatException.malformed("rule: " + e.getMessage());
     }
