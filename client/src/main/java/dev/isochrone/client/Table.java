@@ -346,8 +346,8 @@ public final class Table {
 
   /**
    * Groups puts and deletions of different rows by partition. A block costs the servers much less
-   * than its single rows, but need not be atomic. In a table that SQL defines, and with a write
-   * concern, each row is a block of its own.
+   * than its single rows, but need not be atomic. In a table that SQL defines, a block is a
+   * transaction in one home. With a write concern, each row is a block of its own.
    */
   public List<WriteBlock> toBlocks(List<RowWrite> rows) {
     RoutingTable routes = client.routingTable();
@@ -357,11 +357,7 @@ public final class Table {
         row ->
             Route.find(routes, name, row.key())
                 .toOptional()
-                .filter(
-                    route ->
-                        concern.equals(WriteConcern.HOME)
-                            && !route.table().attributes().hasDefinition()
-                            && !route.isRegionFilled()));
+                .filter(route -> concern.equals(WriteConcern.HOME) && !route.isRegionFilled()));
   }
 
   CompletableFuture<WriteAnswer> writeBlock(List<RowWrite> rows) {

@@ -43,7 +43,15 @@ public final class WriteBlock {
   private static final int ROWS_MAX = 1_024;
   private static final int BYTES_MAX = 256 << 10;
 
-  private record Destination(Home home, PartitionReplicas partition) {}
+  /** A transaction of SQL can write all partitions. */
+  private record Destination(Home home, Optional<PartitionReplicas> partition) {
+    static Destination of(Route route) {
+      return new Destination(
+          route.rowPlace().home(),
+          Optional.of(route.homeReplicas())
+              .filter(any -> !route.table().attributes().hasDefinition()));
+    }
+  }
 
   private final Table table;
   private final List<RowWrite> rows = new ArrayList<>();
@@ -60,8 +68,7 @@ public final class WriteBlock {
     Map<Destination, WriteBlock> last = new HashMap<>();
     for (RowWrite row : rows) {
       Optional<Route> route = routes.apply(row);
-      Optional<Destination> to =
-          route.map(it -> new Destination(it.rowPlace().home(), it.homeReplicas()));
+      Optional<Destination> to = route.map(Destination::of);
       long size = route.map(it -> sizeOf(row, it)).orElse(0L);
       WriteBlock block =
           to.map(last::get)

@@ -164,10 +164,14 @@ public final class ImportCommand extends ClientCommand {
           Load load = replaces ? client.load(table) : null) {
         return load == null
             ? importRows(
-                target, declared.attributes().isTransactional(), rows, reporting, Optional.empty())
+                target,
+                declared.attributes().isTransactional() && !declared.attributes().hasDefinition(),
+                rows,
+                reporting,
+                Optional.empty())
             : importRows(
                 concern.applyTo(client.table(load.hiddenTable(table))),
-                /* mayBeLocked= */ false,
+                /* blocksWait= */ false,
                 rows,
                 reporting,
                 Optional.of(load));
@@ -200,7 +204,7 @@ public final class ImportCommand extends ClientCommand {
   }
 
   private ExitCode importRows(
-      Table target, boolean mayBeLocked, RowReader rows, Reporting reporting, Optional<Load> load)
+      Table target, boolean blocksWait, RowReader rows, Reporting reporting, Optional<Load> load)
       throws InterruptedException, IOException, RefusedException {
     Ticker ticker = Ticker.system();
     ImportPlanner planner =
@@ -211,7 +215,8 @@ public final class ImportCommand extends ClientCommand {
                 .putAsync(new KeyForm.Typed(key), document, Condition.None.NONE)
                 .thenApply(answer -> answer.header().home().region());
     // A block that waits for the lock of one row would keep transactions from its other rows.
-    ImportRunner.RowSender sender = mayBeLocked ? singles : new BlockSender(target);
+    // In a table of SQL, the node refuses such a block instead.
+    ImportRunner.RowSender sender = blocksWait ? singles : new BlockSender(target);
     ImportRunner runner = new ImportRunner(planner, rows, sender, reporting);
     long began = ticker.nanos();
     InterruptHandler interruptHandler =

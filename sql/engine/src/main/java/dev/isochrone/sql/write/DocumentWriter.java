@@ -29,6 +29,7 @@ import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.ChunkReader;
+import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.type.Casts;
@@ -37,6 +38,7 @@ import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -72,14 +74,36 @@ public final class DocumentWriter {
    * defaults.
    */
   public void put(TableSpec spec, Key key, Document document) {
+    putAll(spec, Map.of(key, document));
+  }
+
+  /** The same for many rows, with as few round trips as for one. */
+  public void putAll(TableSpec spec, Map<Key, Document> documents) {
     Table table = table(spec);
+    List<@Nullable Object[]> rows = new ArrayList<>();
+    documents.forEach((key, document) -> rows.add(toCheckedRow(table, key, document)));
+    List<RowEdit> edits = new ArrayList<>();
+    for (Optional<@Nullable Object[]> old :
+        reader().get(table, List.copyOf(documents.keySet()), Guard.LOCK)) {
+      edits.add(new RowEdit(old.orElse(null), rows.get(edits.size())));
+    }
+    writer.apply(table, edits);
+  }
+
+  private @Nullable Object[] toCheckedRow(Table table, Key key, Document document) {
     @Nullable Object[] row = toRow(table, key, document);
     RowChecks.of(library, context, table).check(null, row, context);
     if (!RowCodec.keyOf(table.codec().withKey(row, () -> KeyValues.last(key))).equals(key)) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "the key has trailing spaces or more precision than the columns of \"%s\"", table.name());
     }
-    writer.apply(table, List.of(new RowEdit(lock(table, key).orElse(null), row)));
+    return row;
+  }
+
+  /** Locks rows without a wait. Returns false if another transaction holds one of them. */
+  public boolean tryLock(TableSpec spec, List<Key> keys) {
+    return context.transaction().lock(spec, keys, RowLockMode.WRITE, LockWait.NOWAIT).stream()
+        .noneMatch(LockedRow::isSkipped);
   }
 
   /** Deletes a row, even if it has lost chunks. */
@@ -219,10 +243,6 @@ public final class DocumentWriter {
       throw SqlState.DATATYPE_MISMATCH.error(
           "the value of column \"%s\" is not of type %s", column.name(), column.type());
     }
-  }
-
-  private Optional<@Nullable Object[]> lock(Table table, Key key) {
-    return reader().get(table, List.of(key), Guard.LOCK).get(0);
   }
 
   private TableReader reader() {

@@ -41,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -171,6 +172,51 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
     for (RowWrite row : request.rows()) {
       keys.add(completeKey(table, row.key(), header.callerRegion()));
     }
+    if (Set.copyOf(keys).size() < keys.size()) {
+      throw Refusal.of(RefusalCode.INVALID_REQUEST, "two rows of the write have the same key")
+          .asException();
+    } else if (request.isBlock()
+        && naming.isByColumn()
+        && request.rows().stream().allMatch(DefinedTables::isPlainPut)) {
+      statement.putBlock(table, resolve(statement.columns(table), keys, request.rows()));
+    } else {
+      statement.write(table, lockAndResolve(statement, table, keys, request, isMerge, naming));
+    }
+    RowPlace place = context.place(table, keys.get(0)).orThrow().place();
+    Origin origin = context.directory().region(place.home().region()).orElseThrow().origin();
+    Version version =
+        new Version(
+            place.home().epoch(), new Stamp(statement.commit(request.concern()).time(), origin));
+    WriteAnswer answer = new WriteAnswer(header(request, place.home(), version));
+    return request.rows().get(0).key().in(table).orThrow().equals(keys.get(0))
+        ? answer
+        : answer.withKey(keys.get(0));
+  }
+
+  private static boolean isPlainPut(RowWrite row) {
+    return row.document().isPresent()
+        && row.patch().isEmpty()
+        && row.condition() == Condition.None.NONE;
+  }
+
+  private static Map<Key, Document> resolve(ColumnView view, List<Key> keys, List<RowWrite> puts)
+      throws RefusedException {
+    Map<Key, Document> rows = new LinkedHashMap<>();
+    for (RowWrite put : puts) {
+      rows.put(keys.get(rows.size()), view.resolve(put.document().orElseThrow()));
+    }
+    return rows;
+  }
+
+  /** The documents that a write leaves, if its conditions hold. */
+  private static Map<Key, Optional<Document>> lockAndResolve(
+      DocumentStatement statement,
+      TableSpec table,
+      List<Key> keys,
+      WriteRequest request,
+      boolean isMerge,
+      Naming naming)
+      throws RefusedException {
     ColumnView view = statement.columns(table);
     Map<Key, Optional<Document>> rows = new LinkedHashMap<>();
     for (Transaction.Row present : statement.lock(table, keys)) {
@@ -184,21 +230,9 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
               .orElse(Document.EMPTY);
       Optional<Document> next =
           naming.resolve(view, present.key(), given, () -> present).map(kept::with);
-      if (rows.put(present.key(), next) != null) {
-        throw Refusal.of(RefusalCode.INVALID_REQUEST, "two rows of the write have the same key")
-            .asException();
-      }
+      rows.put(present.key(), next);
     }
-    statement.write(table, rows);
-    RowPlace place = context.place(table, keys.get(0)).orThrow().place();
-    Origin origin = context.directory().region(place.home().region()).orElseThrow().origin();
-    Version version =
-        new Version(
-            place.home().epoch(), new Stamp(statement.commit(request.concern()).time(), origin));
-    WriteAnswer answer = new WriteAnswer(header(request, place.home(), version));
-    return request.rows().get(0).key().in(table).orThrow().equals(keys.get(0))
-        ? answer
-        : answer.withKey(keys.get(0));
+    return rows;
   }
 
   /**

@@ -86,12 +86,32 @@ final class DocumentStatement {
 
   /** Puts rows, and deletes those without a document. If that fails, it has no effect. */
   void write(TableSpec table, Map<Key, Optional<Document>> rows) {
+    atomically(table, () -> rows.forEach((key, document) -> writeRow(table, key, document)));
+  }
+
+  /**
+   * Puts rows together. It fails if one of them is locked, because its wait would keep other
+   * transactions from all the others.
+   */
+  void putBlock(TableSpec table, Map<Key, Document> rows) {
+    atomically(
+        table,
+        () -> {
+          if (!writer.tryLock(table, List.copyOf(rows.keySet()))) {
+            throw SqlState.LOCK_NOT_AVAILABLE.error(
+                "a row of the block is locked; write its rows one by one");
+          }
+          writer.putAll(table, rows);
+        });
+  }
+
+  private void atomically(TableSpec table, Runnable writes) {
     locks.lockTable(table, LockMode.ROW_EXCLUSIVE);
     SqlErrors.throwIfRefused(transaction.savepoint(SAVEPOINT));
     transaction.dependOn(table);
     boolean isDone = false;
     try {
-      rows.forEach((key, document) -> write(table, key, document));
+      writes.run();
       writer.finish();
       isDone = true;
     } finally {
@@ -102,7 +122,7 @@ final class DocumentStatement {
   }
 
   /** A delete gives even a row that is absent a new version, as in any other table. */
-  private void write(TableSpec table, Key key, Optional<Document> document) {
+  private void writeRow(TableSpec table, Key key, Optional<Document> document) {
     if (document.isPresent()) {
       writer.put(table, key, document.get());
     } else {
