@@ -22,7 +22,13 @@ record FollowedTable(TableName name, int id, TableIdentity identity) {
     Directory directory =
         client.directory().table(id).isPresent() ? client.directory() : client.refreshDirectory();
     return new FollowedTable(
-        name, id, directory.table(id).map(TableIdentity::of).orElse(TableIdentity.UNKNOWN));
+        name,
+        id,
+        directory
+            .table(id)
+            .or(() -> directory.table(name))
+            .map(TableIdentity::of)
+            .orElse(TableIdentity.UNKNOWN));
   }
 
   /** The name of the table, or of its successor; the last name if it was dropped. */

@@ -89,6 +89,7 @@ public final class TableWire {
     var proto =
         dev.isochrone.api.v1.LoadState.newBuilder()
             .setFirstId(load.firstId())
+            .setLostMoves(load.hasLostMoves())
             .setLoadedAtHlc(load.loadedAt().packed());
     load.open()
         .ifPresent(
@@ -150,7 +151,8 @@ public final class TableWire {
                     new LoadState.Span(
                         at.hlc(patch.getFromHlc()),
                         at.hlc(patch.getSealedAtHlc()),
-                        at.hlc(patch.getToHlc()))));
+                        at.hlc(patch.getToHlc()))),
+        load.getLostMoves());
   }
 
   /** Converts a declared column. */

@@ -44,6 +44,18 @@ public record Sql(Connection connection) implements AutoCloseable {
     return rows;
   }
 
+  /** Runs statements, and returns their notices. */
+  public List<String> warnings(String statements) throws SQLException {
+    List<String> warnings = new ArrayList<>();
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(statements);
+      for (var each = statement.getWarnings(); each != null; each = each.getNextWarning()) {
+        warnings.add(each.getMessage());
+      }
+    }
+    return warnings;
+  }
+
   /** The SQLSTATE with which a statement ends. */
   public String state(String statement) {
     try {

@@ -3,25 +3,36 @@ package dev.isochrone.chaos.application;
 import static dev.isochrone.chaos.application.Cluster.EU;
 import static dev.isochrone.chaos.application.Cluster.US;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.feed.FeedOrder;
+import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.TransactionLimits;
+import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.wire.cluster.PartitionSplit;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -149,6 +160,109 @@ class SqlSnapshotsTest {
     ReadAnswer row = client.table("moved").get("1");
     assertThat(row.header().served().region()).isEqualTo(US);
     assertThat(row.document().orElseThrow().getString("n")).isEqualTo("6");
+  }
+
+  @Test
+  void feed_acrossRewrites_mirrorsTheTable() throws Exception {
+    one.run(
+        "CREATE TABLE fed (a int, b int, was int, PRIMARY KEY (a, b))",
+        "ALTER TABLE fed RENAME was TO n");
+    HlcTimestamp start = cluster.present();
+    var early =
+        new FeedMirror(client.table("fed"), FeedScope.ALL.with(FeedOrder.TRANSACTION), start);
+    one.run(
+        "INSERT INTO fed SELECT i / 10, i, i FROM generate_series(0, 39) i",
+        "BEGIN; ALTER TABLE fed ALTER n TYPE text; DELETE FROM fed WHERE b < 2; INSERT INTO fed VALUES (9, 9, 'new'); COMMIT",
+        "UPDATE fed SET n = 'x' WHERE b = 11",
+        "ALTER TABLE fed ALTER n TYPE text USING upper(n)",
+        "DELETE FROM fed WHERE b = 12");
+    HlcTimestamp end = cluster.present();
+
+    assertThat(early.advanceTo(end)).isEqualTo(40 + 41 + 1 + 2 + 1);
+    String rows = "SELECT a || '/' || b, n FROM fed";
+    assertThat(early.rows("n")).hasSameElementsAs(one.rows(rows));
+    var late = new FeedMirror(client.table("fed"), FeedScope.ALL.withPrefix(Key.of(1L)), start);
+    assertThat(late.advanceTo(end)).isEqualTo(10 + 10 + 1 + 1 + 1);
+    assertThat(late.rows("n")).hasSameElementsAs(one.rows(rows + " WHERE a = 1"));
+  }
+
+  @Test
+  @Tag("full")
+  void rewrite_ofATableWithMovedKeysAndValues_keepsThemAndItsFeedAndView(@TempDir Path dir)
+      throws Exception {
+    Path file =
+        Files.writeString(
+            dir.resolve("spans.yaml"),
+            """
+    spans:
+      key: [{name: a, type: int64}]
+      columns: [{name: n, type: int64}]
+      locality: regional-by-row
+      home: {by-range: {column: a, spans: [{to: 9000, region: eu-west}]}}
+    """);
+    run("table create -f " + file).requireDone();
+    run("table alter spans --transactional").requireDone();
+    var mirror = new FeedMirror(client.table("spans"), FeedScope.ALL, cluster.present());
+    run("home move spans 1 --to us-east").requireDone();
+    run("home move spans --key 2 --to us-east").requireDone();
+    one.run(
+        "INSERT INTO spans VALUES (1, 1), (2, 2), (3, 3)",
+        "CREATE MATERIALIZED VIEW counted WITH (refresh = 'continuous') AS SELECT count(*) FROM spans");
+
+    assertThat(
+            one.warnings(
+                "BEGIN; ALTER TABLE spans ALTER n TYPE text; TRUNCATE spans; INSERT INTO spans VALUES (1, 'a'); COMMIT"))
+        .isEmpty();
+    one.run("INSERT INTO spans VALUES (2, 'b')");
+
+    for (String key : List.of("1", "2", "3")) {
+      assertThat(client.table("spans").get(key).header().home().region())
+          .isEqualTo(key.equals("3") ? EU : US);
+    }
+    assertThat(mirror.advanceTo(cluster.present())).isEqualTo(7);
+    assertThat(mirror.rows("n")).containsExactlyInAnyOrder("1 a", "2 b");
+    Cluster.patiently().until(() -> one.rows("TABLE counted").equals(List.of("2")));
+
+    run("home move spans --key 4 --to us-east").requireDone();
+    assertThat(one.warnings("ALTER TABLE spans ALTER n TYPE text USING n || '!'"))
+        .singleElement()
+        .asString()
+        .contains("loses moved homes");
+    assertThatThrownBy(() -> mirror.advanceTo(cluster.present()))
+        .hasMessageContaining("can't follow");
+  }
+
+  @Test
+  void block_ofATableWithIndexes_isOneTransactionUnlessARowIsRefusedOrLocked() throws Exception {
+    one.run(
+        "CREATE TABLE filled (id int PRIMARY KEY, n int UNIQUE)",
+        "INSERT INTO filled VALUES (1, 0)");
+
+    assertThat(
+            putBlock(1, 2, 3).stream().map(answer -> answer.join().header().version()).distinct())
+        .hasSize(1);
+
+    other.run("BEGIN", "SELECT FROM filled WHERE id = 1 FOR UPDATE");
+    List<CompletableFuture<WriteAnswer>> beside = putBlock(0, 5);
+    assertThat(beside.get(1).join().header().version()).isPresent();
+    other.run("COMMIT");
+    assertThat(beside.get(0).join().header().version()).isPresent();
+
+    List<CompletableFuture<WriteAnswer>> mixed = putBlock(3, 6);
+    assertThatThrownBy(mixed.get(0)::join).hasMessageContaining("23505");
+    assertThat(mixed.get(1).join().header().version()).isPresent();
+    assertThat(one.rows("SELECT id FROM filled WHERE n IN (0, 3, 6) ORDER BY n"))
+        .containsExactly("1", "3", "2");
+  }
+
+  private List<CompletableFuture<WriteAnswer>> putBlock(int... values) throws RefusedException {
+    List<RowWrite> rows =
+        IntStream.range(0, values.length)
+            .mapToObj(i -> RowWrite.put(KeyForm.of(i + 1), Document.of(Map.of("n", values[i]))))
+            .toList();
+    return client.table("filled").toBlocks(rows).stream()
+        .flatMap(block -> block.send().values().stream())
+        .toList();
   }
 
   private Cluster.Result run(String command) {

@@ -13,6 +13,7 @@ import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableIdentity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -144,7 +145,10 @@ final class KafkaSink implements AutoCloseable {
       nextRefresh = TimeLimit.in(REFRESH_PAUSE, Ticker.system());
       client
           .refreshDirectory()
-          .table(envelope.table().id())
+          .sqlTables()
+          .inUse()
+          .filter(TableIdentity.of(envelope.table())::matches)
+          .findAny()
           .ifPresent(table -> envelope = envelope.with(table));
     }
   }

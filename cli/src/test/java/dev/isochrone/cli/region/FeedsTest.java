@@ -264,13 +264,39 @@ class FeedsTest {
   }
 
   @Test
-  void group_itsTableIsTruncated_getsTheLastChangesOfAllShardsFirst() throws Exception {
+  void group_itsTableGetsAnotherKey_getsNoRowsOfTheSuccessor() throws Exception {
+    sql("CREATE TABLE tags (id int PRIMARY KEY)");
+    done(run("feed create tagger tags --shards 1"));
+
+    sql("INSERT INTO tags VALUES (1)", "ALTER TABLE tags ALTER id TYPE text");
+
+    assertRefused("feed consume tagger --limit 1", "HISTORY_GONE");
+  }
+
+  @Test
+  void group_itsTableIsTruncated_getsTheDeletionsAndGoesOn() throws Exception {
+    done(run("table create tasks --key id:int64 --pinned eu-west"));
+    done(run("feed create doer tasks --shards 4"));
+    done(run("put tasks 1 {}"));
+    done(run("put tasks 2 {}"));
+    done(run("table truncate tasks --yes"));
+    done(run("put tasks 1 {}"));
+
+    assertThat(done(run("feed consume doer --limit 5")))
+        .hasLineCount(5)
+        .containsSubsequence("insert  1", "delete  1", "insert  1")
+        .containsSubsequence("insert  2", "delete  2");
+  }
+
+  @Test
+  void group_itsTableLosesAMove_getsTheLastChangesOfAllShardsFirst() throws Exception {
     done(run("table create jobs --key id:int64 --pinned eu-west"));
     done(run("feed create worker jobs --shards 8"));
     Feed late = client.table("jobs").watch();
     for (int id = 0; id < 4; id++) {
       client.table("jobs").put(Integer.toString(id), Document.EMPTY);
     }
+    done(run("home move jobs --key 9 --to us-east"));
     done(run("table truncate jobs --yes"));
 
     Command consumed = run("feed consume worker");

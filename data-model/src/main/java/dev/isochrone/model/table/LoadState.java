@@ -15,9 +15,14 @@ import java.util.Optional;
  * @param loadedAt the time from which on the table has all rows of its load
  * @param open the load that is under way; an old table and its hidden table have the same one
  * @param patches when patches were applied within the window of history, the oldest first
+ * @param hasLostMoves whether the table lacks moved homes of the one that it has replaced
  */
 public record LoadState(
-    int firstId, HlcTimestamp loadedAt, Optional<Open> open, List<Span> patches) {
+    int firstId,
+    HlcTimestamp loadedAt,
+    Optional<Open> open,
+    List<Span> patches,
+    boolean hasLostMoves) {
   public static final LoadState NONE = new LoadState(0, HlcTimestamp.MIN, Optional.empty());
 
   private static final int PATCHES_MAX = 256;
@@ -155,11 +160,11 @@ public record LoadState(
 
   /** The state of a table without patches. */
   public LoadState(int firstId, HlcTimestamp loadedAt, Optional<Open> open) {
-    this(firstId, loadedAt, open, List.of());
+    this(firstId, loadedAt, open, List.of(), /* hasLostMoves= */ false);
   }
 
   public LoadState with(Optional<Open> other) {
-    return new LoadState(firstId, loadedAt, other, patches);
+    return new LoadState(firstId, loadedAt, other, patches, hasLostMoves);
   }
 
   /** Adds a patch, and forgets those before the window, and the oldest of too many. */
@@ -176,6 +181,6 @@ public record LoadState(
       all.subList(0, forgotten).clear();
       all.add(0, new Span(HlcTimestamp.MIN, end, end));
     }
-    return new LoadState(firstId, loadedAt, open, all);
+    return new LoadState(firstId, loadedAt, open, all, hasLostMoves);
   }
 }

@@ -18,6 +18,7 @@ final class CommitCodecs {
   private static final int SEAL = 3;
   private static final int PUBLISH = 4;
   private static final int ROLL_BACK = 5;
+  private static final int INHERIT = 6;
 
   private CommitCodecs() {}
 
@@ -33,6 +34,9 @@ final class CommitCodecs {
             TableCodecs.table(to, hidden.table());
             to.u8(hidden.role().number());
           });
+    } else if (command instanceof CommitCommand.Inherit inherit) {
+      out.u8(INHERIT).string(inherit.id()).u32(inherit.hiddenId()).varint(inherit.tokens().size());
+      inherit.tokens().forEach((old, next) -> out.bytes(old).bytes(next));
     } else if (command instanceof CommitCommand.Decide decide) {
       LoadCodecs.definitions(out.u8(DECIDE).u32(decide.fence()), decide.change());
     } else if (command instanceof CommitCommand.Seal seal) {
@@ -58,6 +62,9 @@ final class CommitCodecs {
                   in,
                   from ->
                       new CommitCommand.Hidden(TableCodecs.table(from), LoadCodecs.role(from))));
+      case INHERIT ->
+          new CommitCommand.Inherit(
+              in.string(), in.u32(), CodecSupport.map(in, ByteReader::bytes, ByteReader::bytes));
       case DECIDE -> new CommitCommand.Decide(in.u32(), LoadCodecs.definitions(in));
       case SEAL -> new CommitCommand.Seal(in.string(), in.u32(), in.hlc());
       case PUBLISH -> new CommitCommand.Publish(in.u32(), LoadCodecs.definitions(in));

@@ -21,6 +21,7 @@ final class LoadCodecs {
 
   private static final int STAGED = 2;
   private static final int PATCHES = 4;
+  private static final int LOST_MOVES = 8;
 
   private LoadCodecs() {}
 
@@ -29,7 +30,10 @@ final class LoadCodecs {
         state.open().map(open -> open.role() == LoadState.Role.LOAD ? OPEN : STAGED).orElse(0);
     out.u32(state.firstId())
         .hlc(state.loadedAt())
-        .u8(flags | (state.patches().isEmpty() ? 0 : PATCHES));
+        .u8(
+            flags
+                | (state.patches().isEmpty() ? 0 : PATCHES)
+                | (state.hasLostMoves() ? LOST_MOVES : 0));
     state.open().ifPresent(open -> open(out, open));
     if (!state.patches().isEmpty()) {
       CodecSupport.<LoadState.Span>list(
@@ -43,7 +47,7 @@ final class LoadCodecs {
     int firstId = in.nonNegativeInt("table id");
     HlcTimestamp loadedAt = in.hlc();
     int flags = in.u8();
-    int kind = flags & ~PATCHES;
+    int kind = flags & ~(PATCHES | LOST_MOVES);
     if (kind > STAGED) {
       throw FormatException.malformed("unknown flags of a load state: " + flags);
     }
@@ -53,8 +57,8 @@ final class LoadCodecs {
         kind == 0 ? Optional.empty() : Optional.of(open(in, kind == STAGED)),
         (flags & PATCHES) == 0
             ? List.of()
-            : CodecSupport.list(
-                in, from -> new LoadState.Span(from.hlc(), from.hlc(), from.hlc())));
+            : CodecSupport.list(in, from -> new LoadState.Span(from.hlc(), from.hlc(), from.hlc())),
+        (flags & LOST_MOVES) != 0);
   }
 
   private static void open(ByteWriter out, LoadState.Open open) {

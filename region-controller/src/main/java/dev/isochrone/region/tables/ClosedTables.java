@@ -200,16 +200,35 @@ record ClosedTables(GlobalDirectoryState state) {
               next.homes =
                   next.homes.renaming(
                       parts.stream().collect(Collectors.toMap(Open::hiddenName, Open::table)));
-              parts.forEach(part -> show(next.tables, part, part.table(), at));
+              parts.forEach(
+                  part ->
+                      show(
+                          next.tables,
+                          part,
+                          part.table(),
+                          at,
+                          drops.keepsAll() && losesMoves(part)));
             });
   }
 
+  private boolean losesMoves(Open part) {
+    return state.homes().of(part.hiddenName()).size() < state.homes().of(part.table()).size();
+  }
+
   /** Makes the hidden table of a part visible. */
-  static void show(Map<TableName, TableSpec> tables, Open part, TableName name, HlcTimestamp at) {
+  static void show(
+      Map<TableName, TableSpec> tables,
+      Open part,
+      TableName name,
+      HlcTimestamp at,
+      boolean hasLostMoves) {
     TableSpec hidden = Objects.requireNonNull(tables.remove(part.hiddenName()));
     tables.put(
         name,
-        hidden.as(hidden.id(), name, new LoadState(hidden.load().firstId(), at, Optional.empty())));
+        hidden.as(
+            hidden.id(),
+            name,
+            new LoadState(hidden.load().firstId(), at, Optional.empty(), List.of(), hasLostMoves)));
   }
 
   /** Gives the tables of a part its new state. */

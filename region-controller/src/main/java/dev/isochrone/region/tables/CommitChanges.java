@@ -4,6 +4,7 @@ import static dev.isochrone.region.tables.DefinitionChanges.invalid;
 import static dev.isochrone.region.tables.DefinitionChanges.require;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -104,6 +105,8 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
       return stage(stage);
     } else if (commit == null) {
       throw ENDED.asException();
+    } else if (command instanceof CommitCommand.Inherit inherit) {
+      return phase() == Phase.OPEN ? inherit(inherit) : state;
     } else if (command instanceof CommitCommand.Decide decide) {
       return commit.isDecided() ? state : decide(commit, decide);
     } else if (command instanceof CommitCommand.Seal seal) {
@@ -190,6 +193,25 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
         new ClosedTables(state)
             .checkSuccessor(old, next, new InheritedMoves(state, old, next)::includes));
     return ClosedTables.successor(old, next);
+  }
+
+  /** It raises the home version, so that no leader takes a row before it knows the row's home. */
+  private GlobalDirectoryState inherit(CommitCommand.Inherit inherit) throws RefusedException {
+    Open part =
+        parts().stream()
+            .filter(
+                each -> each.role() == Role.REPLACEMENT && each.hiddenId() == inherit.hiddenId())
+            .findAny()
+            .orElseThrow(ENDED::asException);
+    List<MovedScope> moves =
+        new InheritedMoves(
+                state,
+                ClosedTables.get(state.tables(), part.table()),
+                ClosedTables.get(state.tables(), part.hiddenName()))
+            .byTokens(inherit.tokens());
+    return moves.isEmpty()
+        ? state
+        : state.change(next -> next.homes = next.homes.with(moves).withNextVersion());
   }
 
   /** It also closes the tables that the commit changes or drops, so that they stay as they are. */

@@ -1,14 +1,17 @@
 package dev.isochrone.region.tables;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /** A step of a staged commit: see {@link CommitChanges}. It may come late or twice. */
 public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
@@ -84,6 +87,24 @@ public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
     @Override
     public List<TableSpec> newTables() {
       return hidden.stream().map(Hidden::table).toList();
+    }
+  }
+
+  /**
+   * Gives a replacement further moved homes of its closed table, before it gets any row.
+   *
+   * @param tokens those in the replacement, by those in the closed table
+   */
+  record Inherit(String id, int hiddenId, SortedMap<Bytes, Bytes> tokens) implements CommitCommand {
+    public Inherit {
+      if (tokens.values().stream().anyMatch(token -> token.length() != HomeOverrides.TOKEN_BYTES)) {
+        throw new IllegalArgumentException("a token of a moved home has a wrong length");
+      }
+    }
+
+    @Override
+    public boolean isSizeLimited() {
+      return true;
     }
   }
 

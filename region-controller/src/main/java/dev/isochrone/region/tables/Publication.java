@@ -107,7 +107,7 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
 
   private void open(Map<TableName, TableSpec> tables, Open part, HlcTimestamp at) {
     if (part.role() == Role.NEW) {
-      ClosedTables.show(tables, part, part.hiddenName(), at);
+      ClosedTables.show(tables, part, part.hiddenName(), at, /* hasLostMoves= */ false);
       return;
     }
     TableSpec old = ClosedTables.get(tables, part.table());

@@ -212,7 +212,11 @@ class DirectoryGoldenTest {
             .withSeal(Optional.of(at.next()));
     var load =
         new LoadState(
-            5, at, Optional.of(part), List.of(new LoadState.Span(HlcTimestamp.MIN, at, at.next())));
+            5,
+            at,
+            Optional.of(part),
+            List.of(new LoadState.Span(HlcTimestamp.MIN, at, at.next())),
+            /* hasLostMoves= */ false);
     var hidden = new CommitCommand.Hidden(orders().with(load), LoadState.Role.REPLACEMENT);
     var change = new DefinitionCommand("c", 258, List.of(), List.of(), List.of(5), at);
     requireGlobal(

@@ -54,8 +54,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -147,6 +149,29 @@ class CommitsTest {
     assertThat(homes.find(directory.table("a"), Key.of("NL")).orElseThrow().home()).isEqualTo(ASIA);
     assertThat(homes.findRuleHome(directory.table("a"), EU).orElseThrow().home()).isEqualTo(US);
     assertThat(homes.findRuleHome(directory.table("b"), EU)).isEmpty();
+  }
+
+  @Test
+  void inherit_givesAReplacementAMovedKey_andOthersAreMarked() throws Exception {
+    directory.apply(directory.move("a", HomeScope.key("NL"), ASIA));
+    directory.apply(directory.move("b", HomeScope.key("NL"), ASIA));
+    TableSpec old = directory.table("a");
+    hide(new Hidden(old, Role.REPLACEMENT), new Hidden(directory.table("b"), Role.REPLACEMENT));
+    int id = directory.table("a").load().open().orElseThrow().hiddenId();
+    HomeOverrides before = directory.state.directory().overrides();
+    Key key = Key.of("NL");
+    Bytes token = before.tokenOfPartitionKey(old.as(id, old.name(), old.load()), key);
+
+    directory.apply(
+        new CommitCommand.Inherit(
+            ID, id, new TreeMap<>(Map.of(before.tokenOfPartitionKey(old, key), token))));
+    decide(change(ID, List.of(), List.of()));
+    finish();
+
+    assertThat(directory.state.directory().overrides().find(directory.table("a"), key))
+        .contains(new HomeOverrides.MovedHome(ASIA, before.find(old, key).orElseThrow().epoch()));
+    assertThat(directory.table("a").load().hasLostMoves()).isFalse();
+    assertThat(directory.table("b").load().hasLostMoves()).isTrue();
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.isochrone.api.internal.v1.ReserveTableIdsRequest;
 import dev.isochrone.api.internal.v1.StepCommitAnswer;
 import dev.isochrone.api.internal.v1.StepCommitRequest;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -24,10 +25,13 @@ import dev.isochrone.region.tables.CommitDriver;
 import dev.isochrone.region.tables.ReserveTableIds;
 import dev.isochrone.server.Services;
 import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.cluster.TableWire;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** The calls of {@code isochrone.internal.v1.Definitions} for staged commits. */
@@ -93,6 +97,7 @@ public record CommitsService(
   private Optional<CommitCommand> read(StepCommitRequest request) throws RefusedException {
     return switch (request.getActionCase()) {
       case STAGE -> Optional.of(stage(request));
+      case INHERIT -> Optional.of(inherit(request));
       case DECIDE ->
           Optional.of(
               new CommitCommand.Decide(request.getFence(), definitions.read(request.getDecide())));
@@ -109,6 +114,17 @@ public record CommitsService(
       case ROLL_BACK -> Optional.of(new CommitCommand.RollBack(request.getCommit()));
       case TAKE_OVER, ACTION_NOT_SET -> Optional.empty();
     };
+  }
+
+  private static CommitCommand inherit(StepCommitRequest request) throws RefusedException {
+    SortedMap<Bytes, Bytes> tokens = new TreeMap<>();
+    for (StepCommitRequest.Inherit.Move move : request.getInherit().getMoveList()) {
+      tokens.put(
+          ProtoBytes.fromProto(move.getOldToken()), ProtoBytes.fromProto(move.getNewToken()));
+    }
+    int hiddenId = request.getInherit().getHiddenId();
+    return FieldPath.of("inherit")
+        .construct(() -> new CommitCommand.Inherit(request.getCommit(), hiddenId, tokens));
   }
 
   private static CommitCommand stage(StepCommitRequest request) throws RefusedException {

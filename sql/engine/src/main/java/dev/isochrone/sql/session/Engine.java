@@ -107,7 +107,8 @@ public final class Engine {
         () -> schemaOf(store.tables()),
         this::newScratch,
         new SessionLocks(StoreLocks.IGNORED, () -> Duration.ZERO, checkCancelled),
-        checkCancelled);
+        checkCancelled,
+        notice -> {});
   }
 
   Scratch newScratch() {

@@ -82,7 +82,8 @@ final class SessionContext implements Context {
             () -> scope.apply(engine.schemaOf(store.tables())),
             engine::newScratch,
             this.locks,
-            this::checkCancelled);
+            this::checkCancelled,
+            this::notice);
     this.engine = engine;
     this.settings = settings;
     this.transaction = transaction;

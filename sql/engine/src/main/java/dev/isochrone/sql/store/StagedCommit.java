@@ -37,8 +37,12 @@ public interface StagedCommit {
   /** Takes back a {@link #close}, before the upload. */
   void reopen(List<TableSpec> tables);
 
-  /** Stores rows without showing them. Call it at most once. */
-  void upload(List<Upload> uploads);
+  /**
+   * Stores rows without showing them. Call it at most once.
+   *
+   * @return the replaced tables that lose moved homes
+   */
+  List<TableSpec> upload(List<Upload> uploads);
 
   /**
    * Commits the uploads with a change, which may be empty. When it returns true, {@link

@@ -7,7 +7,9 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.schema.Draft;
@@ -64,6 +66,7 @@ public final class Workspace {
   private final Scratch scratch;
   private final SessionLocks locks;
   private final Runnable checkCancelled;
+  private final Consumer<SqlException> notices;
   private final PrivateSequences sequences = new PrivateSequences();
   private final TemporaryTables temporary = new TemporaryTables();
 
@@ -85,18 +88,20 @@ public final class Workspace {
       Supplier<Schema> committed,
       Supplier<Scratch> scratches,
       SessionLocks locks,
-      Runnable checkCancelled) {
+      Runnable checkCancelled,
+      Consumer<SqlException> notices) {
     this.store = store;
     this.committed = committed;
     this.scratches = scratches;
     this.scratch = scratches.get();
     this.locks = locks;
     this.checkCancelled = checkCancelled;
+    this.notices = notices;
   }
 
   /** An empty workspace for a transaction beside that of the session. */
   public Workspace sibling() {
-    return new Workspace(store, committed, scratches, locks, checkCancelled);
+    return new Workspace(store, committed, scratches, locks, checkCancelled, notices);
   }
 
   public TemporaryTables temporary() {
@@ -314,7 +319,10 @@ public final class Workspace {
                 upload -> upload.role() == Role.REPLACEMENT || !Iterables.isEmpty(upload.writes()))
             .toList();
     if (!uploads.isEmpty()) {
-      staged().upload(uploads);
+      staged().upload(uploads).stream()
+          .map(TableSpec::visibleName)
+          .distinct()
+          .forEach(this::warnOfLostMoves);
       // The uploads may have the rows of the dropped tables.
       closeRest(
           Sets.union(
@@ -329,6 +337,14 @@ public final class Workspace {
         .commit(TemporaryTables.permanentPart(requireRebased().toChange(), temporary.cluster()))) {
       checkCancelled.run();
     }
+  }
+
+  private void warnOfLostMoves(TableName table) {
+    notices.accept(
+        SqlState.WARNING
+            .error("%s loses moved homes, and its feeds end", table)
+            .withHint(
+                "A move lasts only if it has rows, and the table keeps its partition key and placement. Compare 'isochrone home list' with the moves that you need."));
   }
 
   private Upload uploadOf(TableSpec table, Supplier<List<Write>> buffered) {

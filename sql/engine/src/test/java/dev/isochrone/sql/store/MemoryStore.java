@@ -477,7 +477,7 @@ public final class MemoryStore implements Store {
     }
 
     @Override
-    public void upload(List<Upload> all) {
+    public List<TableSpec> upload(List<Upload> all) {
       for (Upload upload : all) {
         if (upload.role() != Role.REPLACEMENT && !isOn(FormatFeature.STAGED_COMMITS)) {
           throw SqlException.notSupported("a patch during an upgrade");
@@ -487,6 +487,7 @@ public final class MemoryStore implements Store {
             .forEach(write -> rowOf(write).ifPresent(row -> validate(upload.table(), row)));
       }
       uploads = all;
+      return List.of();
     }
 
     private static Optional<Row> rowOf(StoreTransaction.Write write) {

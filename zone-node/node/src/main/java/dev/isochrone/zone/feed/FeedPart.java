@@ -7,6 +7,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.ChecksummedFormat;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.feed.FeedPosition;
+import dev.isochrone.model.feed.ReplacedRow;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.zone.store.history.StoredChange;
@@ -16,9 +17,18 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A partition's share of a page: its next changes, and how far they reach for each region. */
-public record FeedPart(List<StoredChange> changes, SortedMap<Origin, Reach> reaches) {
+/**
+ * A partition's share of a page: its next changes, and how far they reach for each region.
+ *
+ * @param next where a {@link Replacement} continues
+ */
+public record FeedPart(
+    List<StoredChange> changes, SortedMap<Origin, Reach> reaches, Optional<ReplacedRow> next) {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("part of a feed", 1);
+
+  FeedPart(List<StoredChange> changes, SortedMap<Origin, Reach> reaches) {
+    this(changes, reaches, Optional.empty());
+  }
 
   /**
    * How far partitions have read the changes of one region.
@@ -63,6 +73,7 @@ public record FeedPart(List<StoredChange> changes, SortedMap<Origin, Reach> reac
                 reach.bound.encode(out.origin(origin));
                 reach.seen.encode(out.hlc(reach.frontier));
               });
+          next.ifPresent(row -> row.encode(out));
         });
   }
 
@@ -74,8 +85,9 @@ public record FeedPart(List<StoredChange> changes, SortedMap<Origin, Reach> reac
       reaches.put(
           in.origin(), new Reach(FeedPosition.decode(in), in.hlc(), FeedPosition.decode(in)));
     }
+    Optional<ReplacedRow> next = ReplacedRow.decodeRest(in);
     in.checkEnd(FORMAT.name());
-    return new FeedPart(changes, reaches);
+    return new FeedPart(changes, reaches, next);
   }
 
   private static StoredChange decodeChange(ByteReader in) throws FormatException {

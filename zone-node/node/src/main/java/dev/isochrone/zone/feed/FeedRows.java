@@ -2,6 +2,7 @@ package dev.isochrone.zone.feed;
 
 import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.FeedScope;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -39,7 +40,7 @@ record FeedRows(
     RangeLocation place,
     List<Home> homes) {
 
-  private static final Refusal SEALED =
+  static final Refusal SEALED =
       Refusal.later(
           RefusalCode.NOT_READY,
           "a migration or large transaction is committing; retry in a moment",
@@ -119,6 +120,13 @@ record FeedRows(
                 layout.partitions().stream()
                     .filter(partition -> partition.slots().stream().anyMatch(this::isInShard))
                     .toList());
+  }
+
+  /** The slots that may have rows. */
+  SlotRange slots() {
+    Optional<Slot> only = place.partitionKey().map(RangeLocation.PartitionKey::slot);
+    return new SlotRange(
+        only.orElse(scope.shard().first()).number(), only.orElse(scope.shard().last()).number());
   }
 
   private boolean isInShard(SlotRange slots) {

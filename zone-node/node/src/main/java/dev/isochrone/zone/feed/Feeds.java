@@ -6,7 +6,6 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.feed.FeedOrder;
@@ -76,19 +75,31 @@ public record Feeds(
     CompletableFuture<Outcome<FeedPart>> readPart(NodeEntry node, PartQuery query);
   }
 
-  /** Reads the next page, and waits for a change as long as the request allows. */
+  /** Reads the next page of a feed that ends when its table is replaced. */
   public CompletableFuture<Outcome<FeedPage>> read(FeedRequest request) {
+    return read(request, /* followsReplacements= */ false);
+  }
+
+  /** Reads the next page, and waits for a change as long as the request allows. */
+  public CompletableFuture<Outcome<FeedPage>> read(
+      FeedRequest request, boolean followsReplacements) {
     TimeLimit end = TimeLimit.in(request.waitMax(), gateway.ticker());
-    return read(request, request.start(), HlcTimestamp.MIN, end, 1);
+    return read(request, followsReplacements, request.start(), HlcTimestamp.MIN, end, 1);
   }
 
   private CompletableFuture<Outcome<FeedPage>> read(
-      FeedRequest request, FeedStart start, HlcTimestamp closeUpTo, TimeLimit end, int round) {
-    return readOnce(request, start, closeUpTo)
+      FeedRequest request,
+      boolean follows,
+      FeedStart start,
+      HlcTimestamp closeUpTo,
+      TimeLimit end,
+      int round) {
+    return readOnce(request, follows, start, closeUpTo)
         .thenCompose(
             outcome -> {
               if (!(outcome instanceof Outcome.Done<Round> done)
                   || !done.value().page.changes().isEmpty()
+                  || done.value().isLast
                   || end.isExpired()) {
                 return completedFuture(outcome.map(Round::page));
               }
@@ -96,42 +107,89 @@ public record Feeds(
               HlcTimestamp held = done.value().heldUpTo;
               boolean isQuick = round <= QUICK_ROUNDS || held.isAfter(closeUpTo);
               return CompletableFuture.runAsync(() -> {}, isQuick ? QUICK : SLOW)
-                  .thenCompose(waited -> read(request, next, held, end, round + 1));
+                  .thenCompose(waited -> read(request, follows, next, held, end, round + 1));
             });
   }
 
-  private record Round(FeedPage page, HlcTimestamp heldUpTo) {}
+  /** A request ends at a replacement, because its caller has chosen the columns by its token. */
+  private record Round(FeedPage page, HlcTimestamp heldUpTo, boolean isLast) {
+    Round(FeedPage page, HlcTimestamp heldUpTo) {
+      this(page, heldUpTo, /* isLast= */ false);
+    }
+  }
 
   private CompletableFuture<Outcome<Round>> readOnce(
-      FeedRequest request, FeedStart start, HlcTimestamp closeUpTo) {
+      FeedRequest request, boolean follows, FeedStart start, HlcTimestamp closeUpTo) {
     try {
       Directory directory = gateway.directory();
       TableSpec named =
           TableLookup.find(
                   directory, gateway.localRegion(), request.table(), request.header().routedBy())
               .orThrow();
-      Optional<ReplacedTable> replaced = ReplacedTable.find(directory, named, start);
+      if (follows && named.isSealed()) {
+        throw FeedRows.SEALED.asException(); // No page may pass the time that a load will get.
+      }
+      Optional<ReplacedTable> replaced =
+          ReplacedTable.find(directory, named, start)
+              .filter(any -> follows || start instanceof FeedStart.Token);
       FeedRows rows = locate(request, directory, replaced.map(ReplacedTable::table).orElse(named));
-      var round =
-          readParts(
-              request,
-              rows,
-              rows.patches().open(FeedTokens.open(rows, start, clock.now())),
-              closeUpTo);
-      return replaced.isEmpty() ? round : round.thenApply(read -> limit(read, replaced.get()));
+      FeedToken token = rows.patches().open(FeedTokens.open(rows, start, clock.now()));
+      Optional<Replacement> replacement = Replacement.of(rows, token);
+      Optional<TableSpec> next =
+          ReplacedTable.findNext(
+                  directory, named, replacement.map(Replacement::old).orElse(rows).table())
+              .filter(any -> follows);
+      if (replacement.isPresent()) {
+        return next.equals(Optional.of(rows.table()))
+            ? readReplacement(request, replacement.get(), token)
+            : completedFuture(Outcome.refused(ReplacedTable.ENDED));
+      }
+      var round = readParts(request, rows, token, closeUpTo);
+      return replaced.isEmpty()
+          ? round
+          : round.thenApply(
+              read ->
+                  read.fold(
+                      last ->
+                          next.isPresent()
+                              ? leadTo(next.get(), rows, start, last)
+                              : limit(last, replaced.get()),
+                      why ->
+                          Outcome.refused(
+                              why.code() == RefusalCode.HISTORY_GONE ? ReplacedTable.ENDED : why)));
     } catch (RefusedException e) {
       return completedFuture(Outcome.refused(e.refusal()));
     }
   }
 
-  public static int tableIdOf(Bytes token) throws RefusedException {
-    return FeedTokens.decode(token).tableId();
+  static Optional<HlcTimestamp> momentOf(FeedStart start) {
+    return start instanceof FeedStart.Moment at ? Optional.of(at.moment()) : Optional.empty();
   }
 
-  private static Outcome<Round> limit(Outcome<Round> read, ReplacedTable table) {
-    return read.fold(
-        round -> table.limit(round.page).map(page -> new Round(page, round.heldUpTo)),
-        why -> Outcome.refused(why.code() == RefusalCode.HISTORY_GONE ? ReplacedTable.ENDED : why));
+  private static Outcome<Round> leadTo(TableSpec next, FeedRows rows, FeedStart start, Round read) {
+    try {
+      FeedPage page = ReplacedTable.leadTo(next, rows, start, read.page);
+      return Outcome.done(new Round(page, read.heldUpTo, !page.token().equals(read.page.token())));
+    } catch (RefusedException e) {
+      return Outcome.refused(e.refusal());
+    }
+  }
+
+  private CompletableFuture<Outcome<Round>> readReplacement(
+      FeedRequest request, Replacement replacement, FeedToken token) throws RefusedException {
+    Optional<Refusal> elsewhere = replacement.old().checkHeld();
+    if (elsewhere.isPresent()) {
+      throw elsewhere.get().asException();
+    }
+    var limit = new ChangeRun.Limit(request.changesMax(), PAGE_BYTES_MAX);
+    return askPartition(
+            replacement.successor(), replacement.partition(), token, limit, replacement.time())
+        .thenCompose(part -> threads.run(() -> replacement.toPage(part.orThrow(), token, node)))
+        .thenApply(read -> read.map(page -> new Round(page, HlcTimestamp.MIN, /* isLast= */ true)));
+  }
+
+  private static Outcome<Round> limit(Round read, ReplacedTable table) {
+    return table.limit(read.page).map(page -> new Round(page, read.heldUpTo));
   }
 
   private CompletableFuture<Outcome<Round>> readParts(
@@ -140,28 +198,34 @@ public record Feeds(
     var limit = new ChangeRun.Limit(request.changesMax(), PAGE_BYTES_MAX / partitions.size());
     List<CompletableFuture<Outcome<FeedPart>>> parts = new ArrayList<>();
     for (PartitionEntry partition : partitions) {
-      var query =
-          new PartQuery(
-              partition.id(),
-              rows.layout().version(),
-              rows.homeVersions().current(),
-              request.scope(),
-              token,
-              limit,
-              closeUpTo);
-      parts.add(ask(candidates(rows, partition).iterator(), query));
+      parts.add(askPartition(rows, partition, token, limit, closeUpTo));
     }
     return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
         .thenCompose(all -> threads.run(() -> merge(request, rows, token, parts)));
   }
 
+  private CompletableFuture<Outcome<FeedPart>> askPartition(
+      FeedRows rows,
+      PartitionEntry partition,
+      FeedToken token,
+      ChangeRun.Limit limit,
+      HlcTimestamp closeUpTo) {
+    var query =
+        new PartQuery(
+            partition.id(),
+            rows.layout().version(),
+            rows.homeVersions().current(),
+            rows.scope(),
+            token,
+            limit,
+            closeUpTo);
+    return ask(candidates(rows, partition).iterator(), query);
+  }
+
   private FeedRows locate(FeedRequest request, Directory directory, TableSpec table)
       throws RefusedException {
     FeedRows rows = FeedRows.locate(directory, gateway.localRegion(), table, request.scope());
-    Optional<HlcTimestamp> moment =
-        request.start() instanceof FeedStart.Moment at
-            ? Optional.of(at.moment())
-            : Optional.empty();
+    Optional<HlcTimestamp> moment = momentOf(request.start());
     Optional<Refusal> refusal = rows.checkHeld().or(() -> gateway.moments().check(table, moment));
     if (refusal.isPresent()) {
       throw refusal.get().asException();

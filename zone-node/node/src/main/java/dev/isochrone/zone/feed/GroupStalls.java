@@ -3,6 +3,7 @@ package dev.isochrone.zone.feed;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.feed.FeedToken;
 import dev.isochrone.model.feed.GroupRows.Position;
+import dev.isochrone.model.feed.ReplacedRow;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -24,7 +25,7 @@ public final class GroupStalls {
   private static final Duration UNMOVED_MAX = Duration.ofMinutes(5);
 
   /** The position of a group's slowest shard, and when this node first saw it. */
-  private record Seen(HlcTimestamp upTo, HlcTimestamp at) {}
+  private record Seen(HlcTimestamp upTo, Optional<ReplacedRow> row, HlcTimestamp at) {}
 
   /** By the ids of the groups' tables. */
   private Map<Integer, Seen> seen = Map.of();
@@ -41,10 +42,11 @@ public final class GroupStalls {
     List<Stall> found = new ArrayList<>();
     groups.forEach(
         (group, slowest) -> {
+          Optional<ReplacedRow> row = slowest.findToken().flatMap(FeedToken::replaced);
           Seen first =
               Optional.ofNullable(seen.get(group.id()))
-                  .filter(last -> last.upTo().equals(slowest.upTo()))
-                  .orElse(new Seen(slowest.upTo(), now));
+                  .filter(last -> last.upTo().equals(slowest.upTo()) && last.row().equals(row))
+                  .orElse(new Seen(slowest.upTo(), row, now));
           next.put(group.id(), first);
           Duration unmoved = Duration.ofMillis(now.millis() - first.at().millis());
           Optional<String> gap = findGap(directory, slowest, now);
@@ -66,14 +68,24 @@ public final class GroupStalls {
       return Optional.empty();
     }
     Optional<TableSpec> table =
-        directory.table(token.tableId()).filter(found -> found.dropped().isEmpty());
+        directory
+            .table(token.tableId())
+            .filter(found -> found.dropped().isEmpty() || isContinued(directory, found));
     if (table.isEmpty()) {
-      return Optional.of("its table was dropped, truncated, loaded or rewritten");
+      return Optional.of("its table was dropped, or replaced in a way that feeds can't follow");
     } else if (now.millis() - position.upTo().millis()
         > table.get().attributes().history().toMillis()) {
-      return Optional.of("its position is older than the history of " + table.get().name());
+      return Optional.of(
+          "its position is older than the history of " + table.get().undropped().name());
     }
     return FeedTokens.findRemoval(token, directory);
+  }
+
+  private static boolean isContinued(Directory directory, TableSpec kept) {
+    return directory
+        .table(kept.undropped().name())
+        .flatMap(named -> ReplacedTable.findNext(directory, named, kept))
+        .isPresent();
   }
 
   private static Stall dead(TableName group, String cause, Duration lasted) {

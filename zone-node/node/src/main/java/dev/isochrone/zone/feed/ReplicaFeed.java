@@ -25,6 +25,7 @@ import dev.isochrone.zone.routing.DepartingHomes;
 import dev.isochrone.zone.store.history.ChangeSearch;
 import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.history.StoredChange;
+import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.time.Duration;
@@ -97,12 +98,41 @@ final class ReplicaFeed {
     }
     requireSettled(metadata);
     requireNothingLost();
+    Optional<Replacement> replacement = Replacement.of(rows, query.token());
+    FeedPart part = replacement.isPresent() ? compare(replacement.get()) : searchAll();
+    requireSettled(replica.metadata());
+    return part;
+  }
+
+  private FeedPart compare(Replacement replacement) throws RefusedException {
+    requireBothTables(replacement);
+    try (StoreSnapshot snapshot = replica.store().snapshot()) {
+      FeedPart part = replacement.read(snapshot, replica.store().history(), query.limit());
+      requireBothTables(replacement); // Either may have been purged meanwhile.
+      return part;
+    }
+  }
+
+  private void requireBothTables(Replacement replacement) throws RefusedException {
+    FeedRows old = replacement.old();
+    Optional<Refusal> refusal =
+        gateway.moments().span(rows.moments(), replica).check(replacement.time());
+    if (refusal.isPresent()) {
+      throw refusal.get().code() == RefusalCode.HISTORY_GONE
+          ? ReplacedTable.ENDED.asException()
+          : refusal.get().asException();
+    } else if (replacement.time().isAfter(gateway.moments().span(old.moments(), replica).safe())
+        || DroppedTable.check(replica.metadata(), old.table().id()).isPresent()) {
+      throw UNSETTLED.asException();
+    }
+  }
+
+  private FeedPart searchAll() throws RefusedException {
     findWriters();
     SortedMap<Origin, Reach> reaches = new TreeMap<>();
     for (RegionEntry region : rows.directory().regions().values()) {
       reaches.put(region.origin(), search(region));
     }
-    requireSettled(replica.metadata());
     return new FeedPart(changes, reaches);
   }
 

@@ -72,6 +72,10 @@ public final class RowCursor {
     return stored.hasNext();
   }
 
+  public StoredKey key() {
+    return newest().key();
+  }
+
   /** The current key's row; null if it is filtered out, was deleted or had no version. */
   public @Nullable KeyedRow row() throws RefusedException {
     KeyedRow row = version();

@@ -23,7 +23,13 @@ class HistoryUpkeepTest {
             .withDecision(second(70));
     var published = new LoadState.Span(second(20), second(49), second(50));
     TableSpec patched =
-        table.with(new LoadState(0, HlcTimestamp.MIN, Optional.of(open), List.of(published)));
+        table.with(
+            new LoadState(
+                0,
+                HlcTimestamp.MIN,
+                Optional.of(open),
+                List.of(published),
+                /* hasLostMoves= */ false));
 
     assertThat(
             Stream.of(25, 59, 60, 999)

@@ -1,10 +1,12 @@
 package dev.isochrone.zone.sql;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.store.TableChange;
 import java.util.List;
+import java.util.Map;
 
 /** The changes of the directory that DDL needs. Calls block, and throw {@code SqlException}. */
 public interface DirectoryChanges {
@@ -39,9 +41,16 @@ public interface DirectoryChanges {
 
     /**
      * Creates hidden tables, and closes the tables that they belong to. Fill them before the next
-     * call.
+     * fence.
      */
     List<TableSpec> create(List<Hidden> tables);
+
+    /**
+     * Gives a replacement moved homes of its table, before it is filled.
+     *
+     * @param tokens those in the replacement, by those in its table
+     */
+    void inherit(TableSpec hidden, Map<Bytes, Bytes> tokens);
 
     /** Fails if the commit is known to be rolled back. */
     void checkOpen();

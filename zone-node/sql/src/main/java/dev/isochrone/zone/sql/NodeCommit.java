@@ -104,7 +104,7 @@ final class NodeCommit implements StagedCommit {
   }
 
   @Override
-  public void upload(List<Upload> uploads) {
+  public List<TableSpec> upload(List<Upload> uploads) {
     List<DirectoryChanges.Hidden> wanted = uploads.stream().map(this::admit).toList();
     PatchRecovery.checkPossible(
         context,
@@ -117,6 +117,7 @@ final class NodeCommit implements StagedCommit {
             () -> obstaclesAmong(Lists.transform(uploads, Upload::table)),
             waiter,
             () -> steps().create(wanted));
+    List<TableSpec> unmoved = carryMoves(uploads, hidden);
     Map<TableSpec, Long> patchBytes = new HashMap<>();
     try (CommitWriter writer = new CommitWriter(context, steps().id(), waiter)) {
       Streams.forEachPair(
@@ -139,6 +140,21 @@ final class NodeCommit implements StagedCommit {
       finish(writer);
     }
     requireRoom(patchBytes);
+    return unmoved;
+  }
+
+  /** Returns the tables that lose moves. */
+  private List<TableSpec> carryMoves(List<Upload> uploads, List<TableSpec> hidden) {
+    List<TableSpec> unmoved = new ArrayList<>();
+    for (int i = 0; i < uploads.size(); i++) {
+      Upload upload = uploads.get(i);
+      if (upload.role() == Role.REPLACEMENT
+          && !new MovedKeys(context, waiter, stored(upload.table()), hidden.get(i))
+              .carry(upload.writes(), steps())) {
+        unmoved.add(upload.table());
+      }
+    }
+    return unmoved;
   }
 
   private DirectoryChanges.Hidden admit(Upload upload) {

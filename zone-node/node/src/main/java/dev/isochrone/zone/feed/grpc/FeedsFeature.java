@@ -6,20 +6,16 @@ import dev.isochrone.api.internal.v1.FeedPartsGrpc;
 import dev.isochrone.api.v1.FeedsGrpc;
 import dev.isochrone.api.v1.ReadFeedAnswer;
 import dev.isochrone.api.v1.ReadFeedRequest;
-import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedRequest;
-import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.server.Services;
 import dev.isochrone.wire.FeedWire;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
-import dev.isochrone.wire.RequestWire;
 import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.wire.cluster.ForwardingGatewayWire;
 import dev.isochrone.wire.grpc.GrpcRefusals;
@@ -32,6 +28,7 @@ import dev.isochrone.zone.feed.GroupStalls;
 import dev.isochrone.zone.feed.LagMeters;
 import dev.isochrone.zone.feed.LeaderRows;
 import dev.isochrone.zone.feed.PartQuery;
+import dev.isochrone.zone.feed.ShownChanges;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.grpc.RowDemands;
@@ -39,13 +36,11 @@ import dev.isochrone.zone.read.HistoryThreads;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.RowViews;
-import dev.isochrone.zone.routing.ShownRows;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -131,55 +126,23 @@ public final class FeedsFeature implements NodeFeature {
 
   private CompletableFuture<Outcome<ReadFeedAnswer>> read(ReadFeedRequest message)
       throws RefusedException {
-    ShownRows rows = shownRows(message);
-    ReadFeedRequest limited =
-        message.toBuilder().setLimit(rows.pageRows(message.getLimit())).build();
-    FeedRequest request = FeedWire.fromProto(limited, requestIds).orThrow();
+    FeedRequest request = FeedWire.fromProto(message, requestIds).orThrow();
+    boolean isByColumn = views.isByColumn(message.getHeader().getSqlColumns(), message.getPacked());
+    ShownChanges changes = ShownChanges.open(views, request, isByColumn);
     if (!requests.tryAcquire()) {
       throw HistoryThreads.BUSY.asException();
     }
+    // Backups and clients of 0.3.0 read stored fields, whose meaning a rewrite can change.
     return feeds
-        .read(request)
+        .read(changes.limit(request), /* followsReplacements= */ isByColumn)
         .whenComplete((outcome, failure) -> requests.release())
-        .thenApply(outcome -> outcome.map(page -> withoutChunks(page, rows)))
-        .thenApply(outcome -> rows.show(outcome, FeedsFeature::show))
+        .thenApply(outcome -> outcome.flatMap(changes::show))
         .thenApply(
             outcome ->
                 outcome.fold(
                     page -> Outcome.done(FeedWire.toProto(page, message.getPacked())),
                     refusal ->
                         Outcome.refused(gateway.redirects().complete(refusal, request.header()))));
-  }
-
-  /** A token may be that of a table that the named one has replaced. */
-  private ShownRows shownRows(ReadFeedRequest message) throws RefusedException {
-    boolean isByColumn = views.isByColumn(message.getHeader().getSqlColumns(), message.getPacked());
-    return message.getToken().isEmpty()
-        ? views.open(RequestWire.table(message.getTable()), isByColumn)
-        : views.open(Feeds.tableIdOf(ProtoBytes.fromProto(message.getToken())), isByColumn);
-  }
-
-  /** Only a reader of stored documents, such as a backup, gets chunks. */
-  private static FeedPage withoutChunks(FeedPage page, ShownRows rows) {
-    List<RowChange> changes =
-        rows.isByColumn() ? rows.withoutChunks(page.changes(), RowChange::key) : page.changes();
-    return new FeedPage(changes, page.token(), page.upTo(), page.isResolved(), page.served());
-  }
-
-  private static FeedPage show(FeedPage page, ColumnView view) {
-    List<RowChange> changes =
-        page.changes().stream()
-            .map(
-                row ->
-                    new RowChange(
-                        row.key(),
-                        row.before().map(view::show),
-                        row.after().map(view::show),
-                        row.version(),
-                        row.time(),
-                        row.region()))
-            .toList();
-    return new FeedPage(changes, page.token(), page.upTo(), page.isResolved(), page.served());
   }
 
   private CompletableFuture<Outcome<FeedPart>> readPart(FeedPartRequest request)

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql.grpc;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import dev.isochrone.api.internal.v1.ChangeTablesRequest;
 import dev.isochrone.api.internal.v1.DefinitionsGrpc;
@@ -9,6 +10,7 @@ import dev.isochrone.api.internal.v1.StepCommitRequest;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -19,6 +21,7 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.store.TableChange;
+import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.cluster.TableWire;
 import dev.isochrone.zone.sql.DirectoryChanges;
 import dev.isochrone.zone.sql.DirectoryChanges.Hidden;
@@ -40,6 +43,9 @@ final class GrpcCommit implements DirectoryChanges.Commit {
 
   /** After so many errors, another node gets its turn at the patches. */
   private static final int FAILURES_MAX = 3;
+
+  /** A step with so many moves has less than 1 MiB. */
+  private static final int MOVES_MAX = 20_000;
 
   private static final Refusal ROLLED_BACK =
       Refusal.of(
@@ -130,6 +136,21 @@ final class GrpcCommit implements DirectoryChanges.Commit {
       throw SqlErrors.of(ROLLED_BACK);
     }
     return hidden.subList(hidden.size() - tables.size(), hidden.size());
+  }
+
+  @Override
+  public void inherit(TableSpec hidden, Map<Bytes, Bytes> tokens) {
+    for (List<Map.Entry<Bytes, Bytes>> some : Iterables.partition(tokens.entrySet(), MOVES_MAX)) {
+      var inherit = StepCommitRequest.Inherit.newBuilder().setHiddenId(hidden.id());
+      for (Map.Entry<Bytes, Bytes> move : some) {
+        inherit
+            .addMoveBuilder()
+            .setOldToken(ProtoBytes.toProto(move.getKey()))
+            .setNewToken(ProtoBytes.toProto(move.getValue()));
+      }
+      prepare(request().setInherit(inherit));
+      awaitHere();
+    }
   }
 
   private void stage(StepCommitRequest.Builder request, StepCommitRequest.Stage.Builder stage) {

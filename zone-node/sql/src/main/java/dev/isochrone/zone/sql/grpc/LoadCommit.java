@@ -9,6 +9,7 @@ import dev.isochrone.api.v1.LoadAnswer;
 import dev.isochrone.api.v1.LoadRequest;
 import dev.isochrone.api.v1.LoadsGrpc;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -160,6 +161,10 @@ final class LoadCommit implements DirectoryChanges.Commit {
   Stream<TableName> closedNames() {
     return successors.values().stream().map(TableSpec::visibleName).distinct();
   }
+
+  /** A load keeps no moves. */
+  @Override
+  public void inherit(TableSpec hidden, Map<Bytes, Bytes> tokens) {}
 
   @Override
   public void checkOpen() {

@@ -29,7 +29,7 @@ public record StoredChange(
   }
 
   /** The approximate size in a message. */
-  int bytes() {
+  public int bytes() {
     return 64
         + key.bytes().length()
         + before.map(row -> row.record().length()).orElse(0)

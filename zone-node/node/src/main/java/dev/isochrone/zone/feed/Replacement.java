@@ -1,0 +1,172 @@
+package dev.isochrone.zone.feed;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.feed.FeedOrder;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedPosition;
+import dev.isochrone.model.feed.FeedToken;
+import dev.isochrone.model.feed.ReplacedRow;
+import dev.isochrone.model.feed.RowChange;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.AnswerHeader;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.zone.routing.LocalNode;
+import dev.isochrone.zone.scan.RowCursor;
+import dev.isochrone.zone.store.history.ChangeRun;
+import dev.isochrone.zone.store.history.RowHistory;
+import dev.isochrone.zone.store.history.StoredChange;
+import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.store.record.KeyedRow;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The changes that lead from the rows of a replaced table to the first rows of its successor:
+ * docs/adr/0152. A key has the same slot in both tables, so a page walks both in one partition.
+ *
+ * @param from the first row of the page
+ */
+record Replacement(FeedRows old, FeedRows successor, ReplacedRow from) {
+  /** Bounds the work for a page that finds few rows of its feed. */
+  private static final int KEYS_MAX = 32_768;
+
+  /** Empty if a token of these rows is not within their replacement. */
+  static Optional<Replacement> of(FeedRows rows, FeedToken token) throws RefusedException {
+    ReplacedRow from = token.replaced().orElse(null);
+    if (from == null) {
+      return Optional.empty();
+    }
+    TableSpec old =
+        rows.directory().table(from.tableId()).orElseThrow(ReplacedTable.ENDED::asException);
+    return Optional.of(
+        new Replacement(
+            FeedRows.locate(rows.directory(), rows.region(), old, rows.scope()), rows, from));
+  }
+
+  HlcTimestamp time() {
+    return successor.table().load().loadedAt();
+  }
+
+  PartitionEntry partition() {
+    return successor.layout().owner(from.slot());
+  }
+
+  /** The next rows of both tables, by key and the old one first. Blocks on the disk. */
+  FeedPart read(StoreSnapshot snapshot, RowHistory history, ChangeRun.Limit limit)
+      throws RefusedException {
+    Slot last = lastSlot();
+    RowCursor before = cursor(old, new RowCursor.Source(snapshot, history, HlcTimestamp.MAX), last);
+    RowCursor after = cursor(successor, new RowCursor.Source(snapshot, history, time()), last);
+    List<StoredChange> rows = new ArrayList<>();
+    int changes = 0;
+    long bytes = 0;
+    for (int keys = 0; before.hasKey() || after.hasKey(); keys++) {
+      List<RowCursor> least = atLeastKey(before, after);
+      List<StoredChange> found = rowsOf(least);
+      changes += found.isEmpty() ? 0 : 1;
+      bytes += found.stream().mapToLong(StoredChange::bytes).sum();
+      if (keys == KEYS_MAX
+          || changes > limit.changesMax()
+          || (changes > 1 && bytes > limit.bytesMax())) {
+        StoredKey key = least.get(0).key();
+        return endingBefore(key.slot().orElseThrow(), key.tuple(), rows);
+      }
+      rows.addAll(found);
+      least.forEach(RowCursor::advance);
+    }
+    return last.number() == successor.slots().last()
+        ? new FeedPart(rows, new TreeMap<>())
+        : endingBefore(new Slot(last.number() + 1), Bytes.EMPTY, rows);
+  }
+
+  private Slot lastSlot() {
+    return new Slot(
+        partition().slots().stream()
+            .mapToInt(SlotRange::last)
+            .filter(last -> last >= from.slot().number())
+            .reduce(successor.slots().last(), Math::min));
+  }
+
+  private RowCursor cursor(FeedRows rows, RowCursor.Source source, Slot last) {
+    int id = rows.table().id();
+    StoredKeyRange rest =
+        StoredKeyRange.ofSlots(id, from.slot(), last)
+            .atOrAbove(StoredKey.row(id, from.slot(), from.tuple()).bytes());
+    return new RowCursor(source, rest.intersect(rows.place().keys()), rows::contains);
+  }
+
+  private static List<RowCursor> atLeastKey(RowCursor before, RowCursor after) {
+    if (!before.hasKey() || !after.hasKey()) {
+      return List.of(before.hasKey() ? before : after);
+    }
+    int order =
+        Comparator.comparing((StoredKey key) -> key.slot().orElseThrow())
+            .thenComparing(StoredKey::tuple)
+            .compare(before.key(), after.key());
+    return order == 0 ? List.of(before, after) : List.of(order < 0 ? before : after);
+  }
+
+  private static List<StoredChange> rowsOf(List<RowCursor> cursors) throws RefusedException {
+    List<StoredChange> rows = new ArrayList<>();
+    for (RowCursor cursor : cursors) {
+      KeyedRow row = cursor.row();
+      if (row != null) {
+        rows.add(new StoredChange(FeedPosition.END, row.key(), Optional.empty(), row.row()));
+      }
+    }
+    return rows;
+  }
+
+  private FeedPart endingBefore(Slot slot, Bytes tuple, List<StoredChange> rows) {
+    return new FeedPart(
+        rows, new TreeMap<>(), Optional.of(new ReplacedRow(from.tableId(), slot, tuple)));
+  }
+
+  /** Joins the rows that {@link #read} has found. An old row without a new one is deleted. */
+  FeedPage toPage(FeedPart part, FeedToken token, LocalNode node)
+      throws FormatException, RefusedException {
+    Map<Key, RowChange> changes = new LinkedHashMap<>();
+    for (StoredChange row : part.changes()) {
+      Key key = KeyTuple.decode(row.key().tuple());
+      RowVersion stored = RecordCodec.decode(row.key(), row.after().record());
+      Optional<Document> document = node.sealer().document(row.key(), stored);
+      Region region = successor.directory().regionName(row.origin()).orElseThrow();
+      if (row.key().tableId() == from.tableId()) {
+        Version deletion =
+            new Version(stored.version().homeEpoch(), new Stamp(time(), row.origin()));
+        changes.put(key, new RowChange(key, document, Optional.empty(), deletion, time(), region));
+      } else if (document.isPresent()) {
+        Optional<Document> before =
+            Optional.ofNullable(changes.get(key)).flatMap(RowChange::before);
+        changes.put(key, new RowChange(key, before, document, stored.version(), time(), region));
+      }
+    }
+    boolean isLast = part.next().isEmpty();
+    return new FeedPage(
+        List.copyOf(changes.values()),
+        token.atRow(part.next()).after(successor.homeVersions().current(), time()).encode(),
+        isLast ? time() : new HlcTimestamp(time().packed() - 1),
+        isLast && successor.scope().order() == FeedOrder.TRANSACTION,
+        new AnswerHeader.Served(successor.region(), node.node()));
+  }
+}

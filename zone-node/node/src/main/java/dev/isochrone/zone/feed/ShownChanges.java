@@ -1,0 +1,86 @@
+package dev.isochrone.zone.feed;
+
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedRequest;
+import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.feed.FeedToken;
+import dev.isochrone.model.feed.RowChange;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.zone.routing.RowViews;
+import dev.isochrone.zone.routing.ShownRows;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Gives the changes of a page the columns of their tables. Only in a {@link Replacement} are those
+ * two tables, and rows that look the same in both are left out.
+ */
+public record ShownChanges(ShownRows before, ShownRows after, boolean isReplacement) {
+
+  /** Call it before the request reads its page. */
+  public static ShownChanges open(RowViews views, FeedRequest request, boolean isByColumn)
+      throws RefusedException {
+    if (!(request.start() instanceof FeedStart.Token given)) {
+      ShownRows rows = views.open(request.table(), Feeds.momentOf(request.start()), isByColumn);
+      return new ShownChanges(rows, rows, /* isReplacement= */ false);
+    }
+    FeedToken token = FeedTokens.decode(given.token());
+    ShownRows after = views.open(token.tableId(), isByColumn);
+    return new ShownChanges(
+        token.replaced().map(old -> views.open(old.tableId(), isByColumn)).orElse(after),
+        after,
+        token.replaced().isPresent());
+  }
+
+  /** See {@link ShownRows#pageRows}. */
+  public FeedRequest limit(FeedRequest request) {
+    int changesMax = before.pageRows(after.pageRows(request.changesMax()));
+    return new FeedRequest(
+        request.header(),
+        request.table(),
+        request.scope(),
+        request.start(),
+        changesMax,
+        request.waitMax());
+  }
+
+  /** Only a reader of stored documents, such as a backup, gets the chunks of large values. */
+  public Outcome<FeedPage> show(FeedPage page) {
+    List<RowChange> changes =
+        after.isByColumn() ? after.withoutChunks(page.changes(), RowChange::key) : page.changes();
+    Outcome<Stream<RowChange>> stored = Outcome.done(changes.stream());
+    Outcome<Stream<RowChange>> shown =
+        isReplacement
+            ? showReplacement(stored)
+            : after.show(stored, (rows, view) -> translate(rows, view::show, view::show));
+    return shown.map(
+        rows ->
+            new FeedPage(
+                rows.toList(), page.token(), page.upTo(), page.isResolved(), page.served()));
+  }
+
+  private Outcome<Stream<RowChange>> showReplacement(Outcome<Stream<RowChange>> stored) {
+    Outcome<Stream<RowChange>> half =
+        before.show(stored, (rows, view) -> translate(rows, view::show, same -> same));
+    return after
+        .show(half, (rows, view) -> translate(rows, same -> same, view::show))
+        .map(
+            rows -> rows.filter(row -> row.after().isEmpty() || !row.after().equals(row.before())));
+  }
+
+  private static Stream<RowChange> translate(
+      Stream<RowChange> rows, UnaryOperator<Document> ofOld, UnaryOperator<Document> ofNew) {
+    return rows.map(
+        row ->
+            new RowChange(
+                row.key(),
+                row.before().map(ofOld),
+                row.after().map(ofNew),
+                row.version(),
+                row.time(),
+                row.region()));
+  }
+}
