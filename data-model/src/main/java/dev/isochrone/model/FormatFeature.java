@@ -108,6 +108,8 @@ public enum FormatFeature {
   TABLES_APART(4),
   /** Leaders read rows in the order of their primary keys, in both directions. */
   ORDERED_READS(4),
+  /** Definitions of SQL have global tables, and homes outside the primary key. */
+  LOCALITIES(4),
   /** SQL creates databases, and a grant can name the namespaces with a prefix. */
   DATABASES(4),
 

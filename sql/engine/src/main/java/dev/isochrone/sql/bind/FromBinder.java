@@ -167,13 +167,15 @@ public record FromBinder(Binding binding, Scope outer) {
     for (SqlColumn column : table.columns()) {
       ValueSlot slot = binding.slot(column.type(), alias.name(), column.name());
       slots.add(slot);
-      columns.add(new NamedValue(column.name(), slot, table.oid(), column.number()));
+      if (slots.size() <= width && !table.isHidden(column)) {
+        columns.add(new NamedValue(column.name(), slot, table.oid(), column.number()));
+      }
     }
     ValueSlot key = binding.slot(Types.BOOL, alias.name(), "");
     slots.add(key);
     TableScan scan = new TableScan(table, slots);
     List<NamedValue> visible =
-        new Rows(scan, columns.subList(0, width)).rename(alias.name(), alias.columns()).columns();
+        new Rows(scan, columns).rename(alias.name(), alias.columns()).columns();
     return new Source(
         scan,
         List.of(new Range(alias.name(), visible, key, Optional.of(scan), /* isOpen= */ true)));

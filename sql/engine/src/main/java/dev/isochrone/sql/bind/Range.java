@@ -4,10 +4,12 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The names that an item of {@code FROM} provides.
@@ -28,7 +30,26 @@ public record Range(
   }
 
   Optional<NamedValue> column(String wanted) {
-    return only(wanted, columns.stream().filter(column -> column.name().equals(wanted)).toList());
+    return only(wanted, columns.stream().filter(column -> column.name().equals(wanted)).toList())
+        .or(() -> hidden().filter(column -> column.name().equals(wanted)).findAny());
+  }
+
+  /** The columns that only their names reach. */
+  Stream<NamedValue> hidden() {
+    return scan.stream().flatMap(Range::hiddenOf);
+  }
+
+  private static Stream<NamedValue> hiddenOf(TableScan scan) {
+    Table table = scan.table();
+    return table.columns().stream()
+        .filter(table::isHidden)
+        .map(
+            column ->
+                new NamedValue(
+                    column.name(),
+                    scan.outputs().get(table.homePosition()),
+                    table.oid(),
+                    column.number()));
   }
 
   static Optional<NamedValue> only(String name, List<NamedValue> found) {

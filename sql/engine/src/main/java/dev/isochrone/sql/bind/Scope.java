@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +48,11 @@ public record Scope(
 
   /** The slots behind the names of the innermost query. */
   Set<ValueSlot> ownSlots() {
-    return Scalars.slots(ranges.stream().map(Range::wholeRow).toList());
+    return Scalars.slots(
+        Stream.concat(
+                ranges.stream().map(Range::wholeRow),
+                ranges.stream().flatMap(Range::hidden).map(NamedValue::value))
+            .toList());
   }
 
   /** A column, or else the whole row of a range. */

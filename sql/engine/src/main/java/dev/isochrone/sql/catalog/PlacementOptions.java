@@ -7,6 +7,7 @@ import com.google.common.base.Joiner;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.schema.Locality;
 import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
@@ -20,11 +21,16 @@ final class PlacementOptions {
   static List<String> of(Table table) {
     TableSpec spec = table.spec();
     TableSpec.Placement placement = spec.placement();
-    List<String> options = new ArrayList<>(List.of(home(table, placement.rule())));
+    List<String> options =
+        new ArrayList<>(
+            table
+                .locality()
+                .map(locality -> ofLocality(table, locality))
+                .orElseGet(() -> List.of(home(table, placement.rule()))));
     if (table.materialization().filter(Materialization::isContinuous).isPresent()) {
       options.add("refresh=continuous");
     }
-    if (spec.partitionKeyColumns() > 1) {
+    if (spec.partitionKeyColumns() > 1 && table.locality().isEmpty()) {
       options.add("partition_key=" + names(table, spec.partitionKey()));
     }
     if (!placement.domains().isEmpty()) {
@@ -45,6 +51,21 @@ final class PlacementOptions {
         .reads()
         .stalenessMax()
         .ifPresent(age -> options.add("max_staleness=" + age.toMillis() + "ms"));
+    return options;
+  }
+
+  private static List<String> ofLocality(Table table, Locality locality) {
+    List<String> options =
+        new ArrayList<>(List.of(locality.isGlobal() ? "locality=global" : "locality=by-row"));
+    table
+        .parentPosition()
+        .ifPresent(at -> options.add("home_of=" + table.columns().get(at).name()));
+    if (!locality.isHidden()) {
+      options.add(home(table, table.spec().placement().rule()));
+    }
+    if (locality.trustsUuids()) {
+      options.add("random_ids=true");
+    }
     return options;
   }
 

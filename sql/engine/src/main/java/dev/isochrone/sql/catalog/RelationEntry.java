@@ -43,7 +43,7 @@ record RelationEntry(
 
   static RelationEntry of(Relation relation) {
     if (relation instanceof Table table) {
-      return of(table, table.materialization().isPresent() ? 'm' : 'r', table.columns());
+      return of(table, table.materialization().isPresent() ? 'm' : 'r', table.visibleColumns());
     } else if (relation instanceof View view) {
       return of(view, 'v', view.columns());
     } else if (relation instanceof Index index) {

@@ -29,7 +29,7 @@ final class StandardConstraintRows {
         add(rows, table, check.name(), table).set("constraint_type", "CHECK");
       }
       int namespace = visible.namespace(table.schema());
-      for (SqlColumn column : table.columns()) {
+      for (SqlColumn column : table.visibleColumns()) {
         if (column.isNotNull()) {
           String name = namespace + "_" + table.oid() + "_" + column.number() + "_not_null";
           add(rows, table, name, table).set("constraint_type", "CHECK");

@@ -177,10 +177,7 @@ final class Alterations {
     } else if (action instanceof Alteration.RenameConstraint rename) {
       return List.of(step((edit, current) -> Renames.constraint(edit, current, rename)));
     } else if (action instanceof Alteration.SetOptions set) {
-      TableOptions options = TableOptions.ofTable(set.options(), editor.context());
-      return List.of(
-          step((edit, current) -> relocate(edit, current, options)),
-          step((edit, current) -> setAttributes(edit, current, options)));
+      return setOptions(view, now, TableOptions.ofTable(set.options(), editor.context()));
     }
     return List.of();
   }
@@ -287,12 +284,24 @@ final class Alterations {
         edit, edit.current(table), table.definition().without(key), table.spec().placement(), 0);
   }
 
-  private static void relocate(Edit edit, Table table, TableOptions options) {
+  private List<Consumer<Edit>> setOptions(Edit view, Table now, TableOptions options) {
     if (options.has("residency")
-        || (options.hasPlacement() && table.spec().placement().isResidentByHome())) {
+        || (options.hasPlacement() && now.spec().placement().isResidentByHome())) {
       throw SqlException.notSupported("changing the residency of a table")
           .withHint("Use \"isochrone table relocate\".");
-    } else if (options.hasPlacement()) {
+    }
+    Localities localities = new Localities(options);
+    List<Consumer<Edit>> steps =
+        new ArrayList<>(
+            localities.concerns(now)
+                ? localities.steps(view, now)
+                : List.of(step((edit, current) -> relocate(edit, current, options))));
+    steps.add(step((edit, current) -> setAttributes(edit, current, options)));
+    return steps;
+  }
+
+  private static void relocate(Edit edit, Table table, TableOptions options) {
+    if (options.hasPlacement()) {
       Edit.checkTransactional(table.spec());
       int named = options.partitionKeyColumns(table, table.primary().definition().columns());
       int partitionKeyColumns =

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.bind.Expressions;
 import dev.isochrone.sql.error.SqlException;
@@ -119,21 +120,7 @@ final class Columns {
    * Adds a column. The existing rows show its default, unless that is volatile: see {@link #fill}.
    */
   static void add(Edit edit, Table table, Definition.Column written) {
-    if (table.column(written.name()).isPresent()) {
-      throw exists(table, written.name());
-    } else if (table.columns().stream().anyMatch(column -> column.field().isEmpty())) {
-      throw SqlException.notSupported("adding a column to a table that stores whole documents");
-    }
-    Type type = edit.resolver().type(written.type());
-    SqlColumn plain =
-        next(table.definition(), written.name(), type, field -> Layouts.isFieldUsed(table, field));
-    TableSpec spec = Layouts.withField(table.spec(), plain);
-    edit.put(
-        spec,
-        table
-            .object()
-            .definition()
-            .with(table.definition().with(plain).withKnownFields(spec.columns().size())));
+    addPlain(edit, table, written.name(), edit.resolver().type(written.type()));
     describe(edit, table, written);
     SqlColumn column = get(edit.current(table), written.name());
     Object missing =
@@ -147,6 +134,25 @@ final class Columns {
                 column
                     .withMissing(StoredValues.encode(missing))
                     .withNotNull(written.isNotNull() && missing != null)));
+  }
+
+  @CanIgnoreReturnValue
+  static SqlColumn addPlain(Edit edit, Table table, String name, Type type) {
+    if (table.column(name).isPresent()) {
+      throw exists(table, name);
+    } else if (table.columns().stream().anyMatch(column -> column.field().isEmpty())) {
+      throw SqlException.notSupported("adding a column to a table that stores whole documents");
+    }
+    SqlColumn plain =
+        next(table.definition(), name, type, field -> Layouts.isFieldUsed(table, field));
+    TableSpec spec = Layouts.withField(table.spec(), plain);
+    edit.put(
+        spec,
+        table
+            .object()
+            .definition()
+            .with(table.definition().with(plain).withKnownFields(spec.columns().size())));
+    return plain;
   }
 
   private static Optional<RowExpression> constantDefault(Edit edit, Table table, SqlColumn column) {
@@ -207,7 +213,11 @@ final class Columns {
   static void dropNotNull(Edit edit, Table table, String name) {
     SqlColumn column = get(table, name);
     checkNoIdentity(table, column);
-    if (Indexes.primaryKey(table).filter(key -> key.columns().contains(column.number())).isPresent()
+    if (table
+            .definition()
+            .primaryKey()
+            .filter(key -> key.columns().contains(column.number()))
+            .isPresent()
         || table.codec().keyColumns().contains(table.position(column.number()))) {
       throw SqlState.INVALID_TABLE_DEFINITION.error("column \"%s\" is in a primary key", name);
     }
@@ -321,6 +331,8 @@ final class Columns {
     if (isInForeignKey && !(isKept && Reference.canCompare(column.type(), type))) {
       throw SqlException.notSupported("converting the values of a column in a foreign key")
           .withHint("Drop the foreign key, change the types, and add it again.");
+    } else if (!isKept && table.locality().filter(own -> own.column() == number).isPresent()) {
+      throw SqlException.notSupported("converting the values of a home column");
     } else if (column.field().isEmpty()) {
       throw SqlException.notSupported("changing the type of a whole document");
     } else if (column.identity() != SqlColumn.Identity.NONE) {

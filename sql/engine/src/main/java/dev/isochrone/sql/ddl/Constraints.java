@@ -141,7 +141,9 @@ final class Constraints {
   private static List<Integer> parentColumns(Table parent, Constraint.ForeignKey written) {
     List<Integer> numbers =
         written.parentColumns().isEmpty()
-            ? Indexes.primaryKey(parent)
+            ? parent
+                .definition()
+                .primaryKey()
                 .orElseThrow(
                     () ->
                         SqlState.UNDEFINED_OBJECT.error(

@@ -70,7 +70,7 @@ public final class Definitions {
       Library library, Context context, Definition statement, Runnable onFilled) {
     Editor editor = new Editor(library, context, modeOf(library, context, statement));
     if (statement instanceof Definition.CreateTable create) {
-      editor.run(edit -> NewTables.create(edit, create));
+      NewTables.create(editor, create);
       return "CREATE TABLE";
     } else if (statement instanceof Definition.CreateTableAs create) {
       return NewTables.createAs(editor, create, onFilled);

@@ -73,12 +73,6 @@ final class Indexes {
     return edit.resolver().relation(name) instanceof Table found ? found : edit.table(name);
   }
 
-  static Optional<Part.Indexed> primaryKey(Table table) {
-    return table.parts(Part.Indexed.class).stream()
-        .filter(part -> part.kind() == Index.Kind.PRIMARY)
-        .findFirst();
-  }
-
   static SqlException secondPrimaryKey(String table) {
     return SqlState.INVALID_TABLE_DEFINITION.error(
         "multiple primary keys for table \"%s\" are not allowed", table);
@@ -116,7 +110,7 @@ final class Indexes {
       boolean allowsPlainKeys) {
     List<Integer> columns = columnsOf(table, key);
     checkWidth(columns.size());
-    if (key.isPrimary() && primaryKey(table).isPresent()) {
+    if (key.isPrimary() && table.definition().primaryKey().isPresent()) {
       throw secondPrimaryKey(table.name());
     } else if (key.isPrimary() && key.deferral().isDeferrable()) {
       throw SqlException.notSupported("a deferrable primary key")
@@ -199,6 +193,15 @@ final class Indexes {
       checkPlainKeys(edit, allowsPlainKeys, "index \"" + part.name() + "\" would store its values");
     }
     Table table = edit.adopt(before);
+    edit.add(
+        table,
+        withEntries(
+            edit, table, part, placement(edit, table, part), edit.draft().isNew(table.spec())));
+  }
+
+  /** Creates the hidden table of an index. */
+  static Part.Indexed withEntries(
+      Edit edit, Table table, Part.Indexed part, Placement placement, boolean isFilled) {
     TableName stored =
         edit.storedName(
             table.schema(),
@@ -207,27 +210,21 @@ final class Indexes {
     TableAttributes attributes =
         TableAttributes.DEFAULT.transactional().withHistory(table.spec().attributes().history());
     TableSpec spec =
-        EntryCodec.newSpec(
-            edit.draft().newTableId(stored), stored, placement(edit, table, part), attributes);
+        EntryCodec.newSpec(edit.draft().newTableId(stored), stored, placement, attributes);
     SqlObject entries =
-        edit.create(
-            spec,
-            stored.table(),
-            new ObjectDefinition.Entries(table.id(), edit.draft().isNew(table.spec())));
-    edit.add(
-        table,
-        part.withEntries(
-            entries.definition().id(),
-            Optional.of(part.shape())
-                .filter(any -> edit.store().isOn(FormatFeature.INDEX_SHAPES))));
+        edit.create(spec, stored.table(), new ObjectDefinition.Entries(table.id(), isFilled));
+    return part.withEntries(
+        entries.definition().id(),
+        Optional.of(part.shape()).filter(any -> edit.store().isOn(FormatFeature.INDEX_SHAPES)));
   }
 
   /**
-   * Entries share the home of their row if their values decide it. Otherwise all are in one region.
+   * Entries share the home of their row with a locality, or if their values decide it. Otherwise
+   * all are in one region.
    */
   static Placement placement(Edit edit, Table table, Part.Indexed index) {
     Placement rows = table.spec().placement();
-    if (Layouts.decidesHome(table, index.shape().plainKeys())) {
+    if (table.locality().isPresent() || Layouts.decidesHome(table, index.shape().plainKeys())) {
       return rows.with(FollowUsers.OFF);
     } else if (rows.isResidentByHome()) {
       throw SqlState.INSUFFICIENT_PRIVILEGE

@@ -16,7 +16,6 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.TableSpec.Placement;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
@@ -68,10 +67,24 @@ final class Layouts {
 
   /** Whether a primary key can be the stored key. Otherwise an index enforces it. */
   static boolean canBeKey(Table table, List<Integer> numbers) {
-    return numbers.size() <= TableSpec.KEY_COLUMNS_MAX
-        && table.positions(numbers).stream()
-            .allMatch(at -> StoredValues.keyType(table.columns().get(at).type()).isPresent())
-        && (decidesHome(table, numbers) || table.spec().placement().rule().columns().isEmpty());
+    return canBeKey(table.definition(), table.spec().placement(), numbers);
+  }
+
+  static boolean canBeKey(TableDefinition table, Placement placement, List<Integer> numbers) {
+    List<SqlColumn> columns =
+        numbers.stream().map(number -> table.column(number).orElseThrow()).toList();
+    boolean hasHome =
+        placement.rule().columns().stream()
+            .allMatch(home -> columns.stream().anyMatch(each -> each.field().equals(home.name())));
+    return columns.stream().allMatch(column -> StoredValues.keyType(column.type()).isPresent())
+        && (table.locality().isPresent()
+            ? (!hasHome && numbers.size() < TableSpec.KEY_COLUMNS_MAX)
+            : (hasHome && numbers.size() <= TableSpec.KEY_COLUMNS_MAX));
+  }
+
+  /** A table as it would be if this placement's only column were its key. */
+  static TableSpec placed(TableSpec spec, Placement placement) {
+    return copy(spec, placement.rule().columns(), 1, List.of(), placement);
   }
 
   static boolean isFieldUsed(Table table, String field) {
@@ -103,16 +116,25 @@ final class Layouts {
         .columns()
         .forEach(column -> columns.put(column.number(), column.withMissing(Value.Null.NULL)));
     List<KeyColumn> key = new ArrayList<>();
-    for (Part part : definition.parts()) {
-      if (part instanceof Part.Indexed index && index.isKey()) {
-        index.columns().forEach(number -> key.add(keyColumn(requireNonNull(columns.get(number)))));
-      }
-    }
+    definition
+        .primaryKey()
+        .filter(
+            part ->
+                part.isKey()
+                    || (definition.locality().isPresent()
+                        && canBeKey(definition, placement, part.columns())))
+        .ifPresent(
+            part ->
+                part.columns()
+                    .forEach(number -> key.add(keyColumn(requireNonNull(columns.get(number))))));
     int partition = Math.max(1, partitionKeyColumns);
     if (key.isEmpty()) {
       key.addAll(placement.rule().columns());
       key.add(new KeyColumn(HIDDEN_KEY, KeyType.UUID));
       partition = key.size();
+    } else if (definition.locality().isPresent()) {
+      key.addAll(0, placement.rule().columns());
+      partition = 2;
     } else if (partitionKeyColumns == 0) {
       partition =
           placement.rule().columns().stream()
@@ -131,7 +153,8 @@ final class Layouts {
             definition.lastNumber(),
             declared.size(),
             definition.parts(),
-            definition.revision());
+            definition.revision(),
+            definition.locality());
     edit.put(
         copy(table.spec(), key, partition, declared, placement),
         table.object().definition().with(laidOut));

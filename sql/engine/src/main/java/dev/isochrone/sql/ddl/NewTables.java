@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.collect.Iterators;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -13,24 +14,48 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Option;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.RowWriter;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** {@code CREATE TABLE}. */
 final class NewTables {
 
   private NewTables() {}
 
-  static void create(Edit edit, Definition.CreateTable create) {
+  static void create(Editor editor, Definition.CreateTable create) {
+    Edit done = editor.run(edit -> create(edit, create));
+    if (!done.draft().isEmpty()) {
+      setLocality(editor, create.name(), create.options());
+    }
+  }
+
+  /** A new table gets its locality like an old one, once it has its keys. */
+  private static void setLocality(Editor editor, QualifiedName name, List<Option> written) {
+    TableOptions options = TableOptions.ofTable(written, editor.context());
+    if (options.hasLocality()) {
+      Edit view = editor.view();
+      Table table =
+          view.table(
+              new QualifiedName(
+                  name.at(), Optional.of(view.namespaceFor(name).name()), name.name()));
+      new Localities(options).steps(view, table).forEach(editor::run);
+    }
+  }
+
+  private static void create(Edit edit, Definition.CreateTable create) {
     String schema = edit.namespaceFor(create.name()).name();
     if (!edit.isFree(schema, create.name().name(), create.ifNotExists())) {
       return;
@@ -98,6 +123,9 @@ final class NewTables {
   /** Creates a table with plain columns and a hidden key. */
   static Table begin(
       Edit edit, String schema, String name, List<Type.Field> fields, TableOptions options) {
+    if (options.hasLocality()) {
+      Localities.checkIsOn(edit);
+    }
     TableDefinition definition = TableDefinition.EMPTY;
     Set<String> used = new HashSet<>(Set.of(Layouts.HIDDEN_KEY));
     for (Type.Field field : fields) {
@@ -148,6 +176,7 @@ final class NewTables {
           Residency.requireKept(query.reads(), empty);
           session.workspace().temporary().setAction(empty, create.onCommit());
         });
+    setLocality(editor, create.name(), create.options());
     if (!create.hasData()) {
       return "CREATE TABLE AS";
     }
@@ -170,9 +199,12 @@ final class NewTables {
   }
 
   private static long fill(RowWriter writer, Table table, Result result) {
+    // The table may have a hidden column.
+    Iterator<@Nullable Object[]> rows =
+        Iterators.transform(result.rows(), row -> Arrays.copyOf(row, table.columns().size()));
     long count = 0;
-    while (result.rows().hasNext()) {
-      count += writer.insert(table, Batches.take(result.rows())).size();
+    while (rows.hasNext()) {
+      count += writer.insert(table, Batches.take(rows)).size();
     }
     writer.finish();
     return count;

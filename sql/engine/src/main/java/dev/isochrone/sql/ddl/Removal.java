@@ -239,6 +239,7 @@ final class Removal {
     String cause = "column " + name + " of " + describe(table);
     subject = subject.isEmpty() ? cause : subject;
     if (column.field().isEmpty()
+        || table.locality().filter(own -> own.parentColumn() == column.number()).isPresent()
         || table.spec().placement().rule().columns().stream()
             .anyMatch(home -> home.name().equals(column.field()))
         || table.spec().attributes().ttl().column().equals(Optional.of(column.field()))) {

@@ -16,6 +16,7 @@ import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
@@ -26,6 +27,7 @@ import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.IndexWriter;
 import dev.isochrone.sql.write.RowChecks;
+import dev.isochrone.sql.write.RowHomes;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.SessionTransaction;
 import dev.isochrone.sql.write.Violations;
@@ -116,10 +118,18 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
     if (edit.store().hasSubjects(table.spec())) {
       throw SqlException.notSupported("rewriting a table that has subjects");
     }
-    Layouts.apply(edit, table, definition, placement, partitionKeyColumns);
+    boolean hasLocality = table.locality().isPresent() || definition.locality().isPresent();
+    Layouts.apply(
+        edit,
+        table,
+        hasLocality ? Localities.fitKey(edit, table, definition, placement) : definition,
+        placement,
+        partitionKeyColumns);
     Table after = edit.current(table);
     for (Index index : after.allIndexes()) {
-      if (!index.isKey() && !index.isLost() && !placement.equals(table.spec().placement())) {
+      if (!index.isKey()
+          && !index.isLost()
+          && (hasLocality || !placement.equals(table.spec().placement()))) {
         SqlObject entries = edit.schema().object(index.definition().entries()).orElseThrow();
         TableSpec old = entries.spec();
         TableSpec moved =
@@ -148,6 +158,12 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
     RowChecks checks = RowChecks.of(edit.library(), context, after);
     transaction.checkNothingPending(before, "rewrite");
     transaction.close(after);
+    boolean isPlaced = !after.locality().equals(before.locality());
+    Reference.ofHomes(edit.schema(), after)
+        .filter(any -> isPlaced)
+        .map(Reference::parent)
+        .ifPresent(transaction::close);
+    RowHomes homes = new RowHomes(context, Guard.NONE);
     transaction.nextStatement();
     Iterator<@Nullable Object[]> old =
         new TableReader(transaction, context).scan(before, Guard.NONE);
@@ -157,12 +173,18 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
         before,
         old,
         batch -> {
+          if (isPlaced) {
+            homes.place(after, batch);
+          }
           List<@Nullable Object[]> rows = new ArrayList<>(batch.size());
           for (@Nullable Object[] row : batch) {
             @Nullable Object[] next = row.clone();
             values.forEach((position, value) -> next[position] = value.apply(row));
             checks.checkExisting(next, context);
             rows.add(after.codec().withKey(next, () -> hiddenKey(row, context)));
+          }
+          if (isPlaced) {
+            rows.forEach(row -> homes.check(after, row));
           }
           insert(after, rows, transaction, context);
         });
@@ -182,7 +204,7 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
       Table table, List<@Nullable Object[]> rows, StoreTransaction transaction, Context context) {
 
     ChunkWriter batcher = new ChunkWriter(context.store(), transaction, table.spec());
-    rows.forEach(row -> batcher.put(table.codec().encode(row)));
+    rows.forEach(row -> RowWriter.put(batcher, table, row));
     batcher.flush();
     table.allIndexes().stream()
         .filter(index -> !index.isKey())

@@ -11,9 +11,12 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeptSchema;
 import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
@@ -34,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,7 +159,7 @@ public final class RowUndrop {
   /** The first pass. Returns {@link #lastValues}. */
   private Map<Integer, Long> check() {
     RowWriter.checkWritable(schema, table);
-    past.forEachBatch(
+    forEachBatch(
         batch -> {
           StoreTransaction transaction =
               SessionTransaction.beginOwn(backfill.store(), WriteConcern.HOME, () -> {});
@@ -169,6 +173,13 @@ public final class RowUndrop {
           }
         });
     return lastValues;
+  }
+
+  private void forEachBatch(Consumer<List<Row>> action) {
+    past.forEachBatch(
+        batch ->
+            action.accept(
+                batch.stream().filter(row -> HomeKeys.isFirstReplica(former, row.key())).toList()));
   }
 
   private void noteSequenceValues(List<@Nullable Object[]> rows) {
@@ -187,7 +198,7 @@ public final class RowUndrop {
 
   /** The second pass. Returns a note. */
   private String insert() {
-    past.forEachBatch(
+    forEachBatch(
         batch -> {
           seen += batch.size();
           inserted += backfill.write(schema, Lists.transform(batch, Row::key), this::insert);
@@ -231,7 +242,7 @@ public final class RowUndrop {
     }
     for (Index index : table.allIndexes()) {
       if (index.isUnique() && !index.isKey()) {
-        removeDuplicates(context, index, rows, guard);
+        removeDuplicates(context, index.claims().orElse(index), rows, guard);
       }
     }
     RowChecks checks = RowChecks.of(backfill.library(), context, table);
@@ -243,11 +254,16 @@ public final class RowUndrop {
       Context context, Index index, List<@Nullable Object[]> rows, Guard guard) {
     List<Key> entries =
         rows.stream().flatMap(row -> index.entry(row).stream()).map(Row::key).distinct().toList();
+    // A deleted row may have left its own claim behind.
+    Set<Key> absent = Set.copyOf(Lists.transform(rows, RowCodec::keyOf));
     Set<Key> taken = new HashSet<>();
     Streams.forEachPair(
         entries.stream(),
         context.transaction().get(index.entries().spec(), entries, guard).stream(),
-        (key, found) -> found.ifPresent(any -> taken.add(key)));
+        (key, found) ->
+            found
+                .filter(entry -> !absent.contains(EntryCodec.rowOf(new Row(key, entry))))
+                .ifPresent(any -> taken.add(key)));
     if (rows.removeIf(
         row -> index.entry(row).filter(entry -> !taken.add(entry.key())).isPresent())) {
       onConflict(index.name());

@@ -43,6 +43,9 @@ final class TableOptions {
       Set.of("home", "residency", "copies", "history", "refresh", PLAIN_KEYS);
   private static final Set<String> OF_PLACEMENT =
       Set.of(
+          "locality",
+          "home_of",
+          "random_ids",
           "home",
           "home_column",
           "partition_key",
@@ -72,6 +75,10 @@ final class TableOptions {
         throw SqlState.INVALID_PARAMETER_VALUE.error(
             "parameter \"%s\" specified more than once", option.name());
       }
+    }
+    if (has("random_ids") && !hasLocality()) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "parameter \"random_ids\" needs locality or home_of");
     }
   }
 
@@ -108,7 +115,28 @@ final class TableOptions {
   }
 
   boolean allowsPlainKeys() {
-    return read(PLAIN_KEYS, text -> (Boolean) Types.BOOL.parse(text, environment)).orElse(false);
+    return flag(PLAIN_KEYS).orElse(false);
+  }
+
+  Optional<Boolean> flag(String name) {
+    return read(name, text -> (Boolean) Types.BOOL.parse(text, environment));
+  }
+
+  boolean hasLocality() {
+    return has("locality") || has("home_of");
+  }
+
+  boolean isGlobal() {
+    String locality = values.getOrDefault("locality", "by-row");
+    if (!locality.equals("by-row") && !locality.equals("global")) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "parameter \"locality\" must be by-row or global");
+    }
+    return locality.equals("global");
+  }
+
+  Optional<SqlColumn> parentColumn(Table table) {
+    return read("home_of", name -> Columns.get(table, name));
   }
 
   TableAttributes applyTo(TableAttributes attributes) {
@@ -124,9 +152,16 @@ final class TableOptions {
     if (has("home") && has("home_column")) {
       throw SqlState.INVALID_PARAMETER_VALUE.error("a table has either a home or a home_column");
     }
-    Placement old = table.spec().placement();
+
     Optional<HomeRule> rule = read("home", name -> new HomeRule.Pinned(new Region(name)));
-    rule = rule.or(() -> homeColumn(table).map(TableOptions::byColumn));
+    return placementOf(
+        table,
+        rule.or(() -> homeColumn(table).filter(any -> !hasLocality()).map(TableOptions::byColumn)));
+  }
+
+  /** The same with this rule instead of the one that the options name. */
+  Placement placementOf(Table table, Optional<HomeRule> rule) {
+    Placement old = table.spec().placement();
     TableLocality locality =
         rule.map(
                 each ->

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.dml;
 
+import com.google.common.collect.Iterators;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Values;
@@ -51,7 +52,7 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
 
   @Override
   public void apply(Execution run, RowWriter writer, ChangedRows changed) {
-    Iterator<@Nullable Object[]> rows = Cursors.rows(source, run);
+    Iterator<@Nullable Object[]> rows = withHomes(Cursors.rows(source, run), writer);
     if (onConflict.isPresent()) {
       onConflict.get().write(spool(rows, run), run, writer, changed);
     } else if (isReadingTarget) {
@@ -61,6 +62,27 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
     } else {
       insert(rows, writer, changed::add);
     }
+  }
+
+  /** {@code RETURNING} and {@code ON CONFLICT} need the homes before the rows are written. */
+  private Iterator<@Nullable Object[]> withHomes(
+      Iterator<@Nullable Object[]> rows, RowWriter writer) {
+    return table.locality().isEmpty()
+        ? rows
+        : Iterators.concat(
+            new Iterator<Iterator<@Nullable Object[]>>() {
+              @Override
+              public boolean hasNext() {
+                return rows.hasNext();
+              }
+
+              @Override
+              public Iterator<@Nullable Object[]> next() {
+                List<@Nullable Object[]> batch = Batches.take(rows);
+                writer.homes().place(table, batch);
+                return batch.iterator();
+              }
+            });
   }
 
   private RowSpool spool(Iterator<@Nullable Object[]> rows, Execution run) {

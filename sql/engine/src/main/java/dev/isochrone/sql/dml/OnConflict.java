@@ -81,6 +81,7 @@ record OnConflict(
       ChangedRows.load(excluded, row, run);
       if (run.holds(conditions)) {
         Object[] updated = run.evaluate(values.get());
+        writer.homes().follow(table, existing.get(), updated);
         changed.add(updated);
         writer
             .update(

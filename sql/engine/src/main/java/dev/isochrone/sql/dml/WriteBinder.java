@@ -26,6 +26,7 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.From;
 import dev.isochrone.sql.syntax.LockMode;
@@ -198,14 +199,19 @@ final class WriteBinder {
       }
       named.add(target.position(column));
     }
-    if (valueCount > (named.isEmpty() ? target.table().columns().size() : named.size())) {
+    List<SqlColumn> visible = target.table().visibleColumns();
+    if (valueCount > (named.isEmpty() ? visible.size() : named.size())) {
       throw SqlState.SYNTAX_ERROR.error("INSERT has more expressions than target columns");
     } else if (valueCount < named.size()) {
       throw SqlState.SYNTAX_ERROR
           .error("INSERT has more target columns than expressions")
           .at(insert.columns().get(valueCount).at());
     }
-    return named.isEmpty() ? IntStream.range(0, valueCount).boxed().toList() : named;
+    return named.isEmpty()
+        ? target
+            .table()
+            .positions(Lists.transform(visible.subList(0, valueCount), SqlColumn::number))
+        : named;
   }
 
   /** A whole row: these values, defaults for the other columns, and no key yet. */

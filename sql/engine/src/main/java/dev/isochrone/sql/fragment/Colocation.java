@@ -49,6 +49,8 @@ public record Colocation(Table table, Map<ValueSlot, Integer> positions) {
     int length = table.spec().partitionKeyColumns();
     List<Scalar> prefix = prefix(lookup);
     return lookup.path().index().isKey()
+        && table.locality().isEmpty()
+        && lookup.scan().table().locality().isEmpty()
         && lookup.scan().table().spec().partitionKeyColumns() == length
         && prefix.size() >= length
         && IntStream.range(0, length)

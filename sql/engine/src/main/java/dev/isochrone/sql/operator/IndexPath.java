@@ -8,6 +8,7 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.read.HomeSearch;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.schema.EntryCodec.Bound;
 import dev.isochrone.sql.schema.Index;
@@ -73,6 +74,17 @@ public record IndexPath(
   public boolean isWhole() {
     return equalities.size() == keys.size()
         && (index.isKey() || equalities.stream().noneMatch(Equality::isNullTest));
+  }
+
+  /**
+   * Whether it names unique values or parents, for which a {@link HomeSearch} asks only some homes.
+   */
+  public boolean findsHomes() {
+    return (isWhole() && index.isUnique() && !index.isDeferrable())
+        || index.table().parentPosition().stream()
+            .map(index.columns()::indexOf)
+            .anyMatch(
+                key -> key >= 0 && key < equalities.size() && !equalities.get(key).isNullTest());
   }
 
   /** Whether it lacks a part of the partition key, so that only a read in order can follow it. */

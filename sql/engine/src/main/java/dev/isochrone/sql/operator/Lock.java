@@ -1,5 +1,6 @@
 package dev.isochrone.sql.operator;
 
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.plan.Execution;
@@ -12,14 +13,13 @@ import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.RowLocker;
-import dev.isochrone.sql.read.TableReader;
-import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -62,24 +62,24 @@ public record Lock(
 
   @Override
   public Cursor open(Execution run) {
-    List<Optional<@Nullable Object[]>> one =
+    Iterator<Key> keys =
         lockingGet()
-            .map(get -> get.path().orElseThrow().evaluate(run))
-            .flatMap(
-                lookup ->
-                    lookup.prefixes().stream()
-                        .findAny()
-                        .map(values -> TableReader.key(lookup.index(), values)))
-            .filter(KeyValues::fits)
             .map(
-                key ->
-                    locker(run)
-                        .lockUnread(
-                            key, mode, onLocked, row -> meetsConditions(row, run), hasOnlyKey()))
-            .orElse(List.of());
-    return one.isEmpty()
-        ? readAndLock(run)
-        : Cursors.over(one.get(0).stream().iterator(), scan.outputs(), run);
+                get ->
+                    TableScan.reader(run)
+                        .homesOf(get.table())
+                        .guessKeys(get.path().orElseThrow().evaluate(run)))
+            .orElse(Collections.emptyIterator());
+    while (keys.hasNext()) {
+      List<Optional<@Nullable Object[]>> one =
+          locker(run)
+              .lockUnread(
+                  keys.next(), mode, onLocked, row -> meetsConditions(row, run), hasOnlyKey());
+      if (!one.isEmpty() && (one.get(0).isPresent() || !scan.table().isByRow())) {
+        return Cursors.over(one.get(0).stream().iterator(), scan.outputs(), run);
+      }
+    }
+    return readAndLock(run);
   }
 
   /** Whether the locking get has no condition besides its key. */

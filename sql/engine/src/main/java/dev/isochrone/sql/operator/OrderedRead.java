@@ -71,7 +71,7 @@ public record OrderedRead(
   @Override
   public Cursor open(Execution run) {
     ReadBudget budget = budget(run);
-    Lookup all = path().evaluate(run);
+    Lookup all = scan.inHomes(path().evaluate(run), run);
     List<Lookup> lookups =
         all.prefixes().stream()
             .map(prefix -> all.with(List.of(prefix)))

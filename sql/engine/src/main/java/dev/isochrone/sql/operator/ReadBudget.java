@@ -83,7 +83,8 @@ final class ReadBudget {
             union.iterator(),
             each ->
                 TableScan.reader(run)
-                    .keysInOrder(each.evaluate(run), ScanDirection.ASCENDING, headStart)
+                    .keysInOrder(
+                        rival.inHomes(each.evaluate(run), run), ScanDirection.ASCENDING, headStart)
                     .orElse(Collections.emptyIterator())));
   }
 

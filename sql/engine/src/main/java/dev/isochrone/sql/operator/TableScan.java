@@ -32,17 +32,14 @@ import java.util.stream.Stream;
  * @param outputs one for each column, and one for the row's key
  * @param trials other ways to its rows, best first, each a union of paths. It takes one if a {@link
  *     Trial} finds few rows there
- * @param homeValues what the conditions say about the {@link Table#homeColumn}
  */
 public record TableScan(
     Table table,
     List<ValueSlot> outputs,
     Optional<IndexPath> path,
     List<List<IndexPath>> trials,
-    Optional<IndexPath.Equality> homeValues)
+    Optional<ScanHomes> homeValues)
     implements Node {
-  /** Without push-down, each value of the home column costs a scan of its home. */
-  private static final int HOME_VALUES_MAX = 16;
 
   public TableScan(Table table, List<ValueSlot> outputs) {
     this(table, outputs, Optional.empty(), List.of(), Optional.empty());
@@ -61,7 +58,19 @@ public record TableScan(
   Cursor open(Lookup lookup, Execution run) {
     return lookup.prefixes().isEmpty()
         ? () -> false
-        : Cursors.over(reader(run).find(table, lookup, Guard.NONE), outputs, run);
+        : Cursors.over(reader(run).find(table, inHomes(lookup, run), Guard.NONE), outputs, run);
+  }
+
+  /**
+   * Confines a lookup by one of its paths. A unique value finds its home sooner than a parent
+   * would.
+   */
+  Lookup inHomes(Lookup lookup, Execution run) {
+    return homeValues
+        .filter(
+            homes -> table.locality().isPresent() && !(homes.isOfParents() && lookup.isUnique()))
+        .map(homes -> lookup.in(homes.names(table, run)))
+        .orElse(lookup);
   }
 
   /** Whether it reads by its trials in this run. The first call reads some rows. */
@@ -104,6 +113,9 @@ public record TableScan(
 
   /** Whether a path reads only the homes that the conditions allow. */
   public boolean namesHomes(IndexPath other) {
+    if (table.locality().isPresent()) {
+      return homeValues.isPresent() || table.isGlobal() || other.findsHomes();
+    }
     return other.index().prefixMin() > 0 && (homeValues.isPresent() || !other.isSpread());
   }
 
@@ -115,7 +127,7 @@ public record TableScan(
   }
 
   private Optional<Trial> trial(Execution run) {
-    return run.once(this, () -> Trial.findNarrow(table, usableTrials(run), run));
+    return run.once(this, () -> Trial.findNarrow(this, usableTrials(run), run));
   }
 
   static TableReader reader(Execution run) {
@@ -129,16 +141,20 @@ public record TableScan(
 
   /** Ranges that contain its rows. Its path, if it has one, must be that of the table's key. */
   public List<ScanRange> ranges(Execution run) {
-    return path.map(index -> LookupRanges.of(index.evaluate(run))).orElseGet(() -> homeRanges(run));
+    return path.map(
+            index ->
+                LookupRanges.of(
+                    reader(run)
+                        .homesOf(table)
+                        .confine(inHomes(index.evaluate(run), run), Guard.NONE)))
+        .orElseGet(() -> homeRanges(run));
   }
 
   /** Ranges that name the homes of its rows, whatever its path. */
   public List<ScanRange> homeRanges(Execution run) {
     return homeValues
-        .map(equality -> equality.values(run))
-        .filter(values -> values.size() <= HOME_VALUES_MAX)
-        .map(values -> TableReader.homeRanges(table, values))
-        .orElse(List.of(ScanRange.ALL));
+        .map(homes -> homes.ranges(table, run))
+        .orElseGet(() -> TableReader.homeRanges(table, reader(run).homesOf(table).all()));
   }
 
   public SortedSet<Region> homes(Execution run) {

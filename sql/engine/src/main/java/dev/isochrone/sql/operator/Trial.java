@@ -40,12 +40,12 @@ final class Trial {
   /** The read that the decision has begun. */
   private @Nullable Iterator<@Nullable Object[]> begun;
 
-  private Trial(Table table, List<IndexPath> paths, Execution run) {
-    this.table = table;
+  private Trial(TableScan scan, List<IndexPath> paths, Execution run) {
+    this.table = scan.table();
     this.paths = paths;
     this.context = run.context();
     this.reader = TableScan.reader(run);
-    this.lookups = paths.stream().map(path -> path.evaluate(run)).toList();
+    this.lookups = paths.stream().map(path -> scan.inHomes(path.evaluate(run), run)).toList();
     Iterator<@Nullable Object[]> rows = read();
     List<@Nullable Object[]> first = new ArrayList<>();
     for (long bytes = 0;
@@ -61,10 +61,10 @@ final class Trial {
   }
 
   /** The first trial that ends within its first rows, or else the first that seems narrow. */
-  static Optional<Trial> findNarrow(Table table, List<List<IndexPath>> unions, Execution run) {
+  static Optional<Trial> findNarrow(TableScan scan, List<List<IndexPath>> unions, Execution run) {
     List<Trial> longer = new ArrayList<>();
     for (List<IndexPath> union : unions) {
-      Trial trial = new Trial(table, union, run);
+      Trial trial = new Trial(scan, union, run);
       if (trial.hasEnded) {
         return Optional.of(trial);
       }

@@ -2,6 +2,7 @@ package dev.isochrone.sql.optimize;
 
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.IndexPath;
+import dev.isochrone.sql.operator.ScanHomes;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Scalar;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -55,24 +57,24 @@ final class IndexChoice {
 
   /** The scan with the best index, and without the homes that the conditions rule out. */
   TableScan apply(TableScan scan, List<Scalar> conditions) {
-    Optional<IndexPath.Equality> homes =
-        scan.table().homeColumn().stream()
-            .mapToObj(scan.outputs()::get)
-            .flatMap(
-                column ->
-                    conditions.stream()
-                        .flatMap(condition -> Comparison.impliedBy(condition, scan.outputs()))
-                        .filter(found -> found.isOf(column)))
-            .filter(found -> found.symbol().equals("=") && isFreeOfRows(found.other()))
-            .map(found -> new IndexPath.Equality(found.other(), found.isAny()))
-            .findFirst();
+    Table table = scan.table();
+    Optional<ScanHomes> named =
+        values(scan, table.homeColumn(), conditions)
+            .map(values -> new ScanHomes(values, /* isOfParents= */ false));
+    Optional<ScanHomes> homes =
+        named.or(
+            () ->
+                values(scan, table.parentPosition(), conditions)
+                    .map(values -> new ScanHomes(values, /* isOfParents= */ true)));
+    // With a locality, each index can be read in any homes.
+    boolean hasHomeInKey = named.isPresent() && table.locality().isEmpty();
     List<IndexPath> useful = useful(scan, conditions);
     Optional<IndexPath> best = useful.stream().findFirst();
     if (best.filter(path -> reach(path).compareTo(Reach.UNIQUE) >= 0 || !path.isFixed())
         .isPresent()) {
       return new TableScan(scan.table(), scan.outputs(), best, List.of(), homes);
     }
-    Optional<IndexPath> sure = best.flatMap(path -> sure(path, useful, homes.isPresent()));
+    Optional<IndexPath> sure = best.flatMap(path -> sure(path, useful, hasHomeInKey));
     Map<Object, List<IndexPath>> singles = new LinkedHashMap<>();
     useful.stream()
         .takeWhile(path -> !sure.equals(Optional.of(path)))
@@ -81,11 +83,27 @@ final class IndexChoice {
     List<List<IndexPath>> trials =
         Stream.concat(union(scan, conditions, best).stream(), singles.values().stream())
             .filter(
-                union ->
-                    homes.isEmpty() || union.stream().allMatch(path -> suitsHomes(path, useful)))
+                union -> !hasHomeInKey || union.stream().allMatch(path -> suitsHomes(path, useful)))
             .limit(TRIALS_MAX)
             .toList();
     return new TableScan(scan.table(), scan.outputs(), sure, trials, homes);
+  }
+
+  /**
+   * The values that the conditions allow for a column, if they are known before any row is read.
+   */
+  private static Optional<IndexPath.Equality> values(
+      TableScan scan, OptionalInt position, List<Scalar> conditions) {
+    return position.stream()
+        .mapToObj(scan.outputs()::get)
+        .flatMap(
+            column ->
+                conditions.stream()
+                    .flatMap(condition -> Comparison.impliedBy(condition, scan.outputs()))
+                    .filter(found -> found.isOf(column)))
+        .filter(found -> found.symbol().equals("=") && isFreeOfRows(found.other()))
+        .map(found -> new IndexPath.Equality(found.other(), found.isAny()))
+        .findFirst();
   }
 
   /**
@@ -179,7 +197,12 @@ final class IndexChoice {
   /** The equalities that probably exclude most rows, unlike those of nulls, booleans and homes. */
   static long selectiveEqualities(IndexPath path) {
     return path.equalities().stream()
-        .skip((path.isSpread() && path.index().table().homeColumn().isPresent()) ? 1 : 0)
+        .skip(
+            (path.isSpread()
+                    && path.index().table().homeColumn().isPresent()
+                    && path.index().table().locality().isEmpty())
+                ? 1
+                : 0)
         .filter(each -> !each.isNullTest() && !each.value().type().is(Types.BOOL))
         .count();
   }

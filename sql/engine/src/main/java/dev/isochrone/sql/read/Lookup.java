@@ -1,9 +1,15 @@
 package dev.isochrone.sql.read;
 
+import dev.isochrone.model.key.Key;
 import dev.isochrone.sql.schema.EntryCodec.Bound;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.Locality;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,18 +21,29 @@ import org.jspecify.annotations.Nullable;
  *     bare range
  * @param from with {@code to}, the bounds of the next columns
  * @param isCovered whether the entries have all values that the caller reads
+ * @param homes where to look in a table with a locality; empty to leave that to the reader
  */
 public record Lookup(
     Index index,
     List<List<Object>> prefixes,
     Optional<Bound> from,
     Optional<Bound> to,
-    boolean isCovered) {
+    boolean isCovered,
+    List<String> homes) {
   /** Stands for {@code IS NULL} in a prefix. */
   public static final Object NULL = new Object();
 
   /** The bound that excludes only nulls. */
   public static final Bound NOT_NULL = new Bound(List.of(), /* isInclusive= */ true);
+
+  public Lookup(
+      Index index,
+      List<List<Object>> prefixes,
+      Optional<Bound> from,
+      Optional<Bound> to,
+      boolean isCovered) {
+    this(index, prefixes, from, to, isCovered, List.of());
+  }
 
   public static Lookup of(Index index, List<List<Object>> prefixes) {
     return new Lookup(index, prefixes, Optional.empty(), Optional.empty(), /* isCovered= */ false);
@@ -42,13 +59,51 @@ public record Lookup(
   }
 
   public Lookup with(List<List<Object>> others) {
-    return new Lookup(index, others, from, to, isCovered);
+    return new Lookup(index, others, from, to, isCovered, homes);
+  }
+
+  /** The same lookup in these homes. It finds nothing if there are none. */
+  public Lookup in(List<String> others) {
+    return new Lookup(index, others.isEmpty() ? List.of() : prefixes, from, to, isCovered, others);
+  }
+
+  /** Whether each prefix has at most one row, which a get finds. */
+  public boolean isUnique() {
+    return index.isUnique()
+        && !index.isDeferrable()
+        && !index.columns().isEmpty()
+        && !prefixes.isEmpty()
+        && !prefixes.get(0).contains(NULL)
+        && prefixes.get(0).size() == index.columns().size();
+  }
+
+  /** For a unique lookup, the key of a prefix's row or entry, without a home. */
+  Key keyOf(List<Object> prefix) {
+    return index.isKey() ? TableReader.key(index, prefix) : index.entries().uniqueKey(prefix);
+  }
+
+  /** For a unique lookup, the stored keys that its rows or entries can have. */
+  public Set<Key> keys() {
+    Set<Key> keys = new LinkedHashSet<>();
+    for (List<Object> prefix : prefixes) {
+      Key key = keyOf(prefix);
+      Optional<Locality> locality = index.table().locality();
+      if (locality.isEmpty()) {
+        keys.add(key);
+      } else if (index.isClaims()) {
+        keys.add(HomeKeys.under(locality.get().arbiter(prefix.get(0)), key));
+      } else {
+        homes.forEach(home -> keys.add(HomeKeys.under(home, key)));
+      }
+    }
+    keys.removeIf(key -> !KeyValues.fits(key));
+    return keys;
   }
 
   /** Divides a lookup without bounds by whether the next column is null. */
   public List<Lookup> splitAtNulls() {
     return List.of(
-        new Lookup(index, prefixes, Optional.of(NOT_NULL), to, isCovered),
+        new Lookup(index, prefixes, Optional.of(NOT_NULL), to, isCovered, homes),
         with(
             prefixes.stream()
                 .map(prefix -> Stream.concat(prefix.stream(), Stream.of(NULL)).toList())

@@ -10,6 +10,7 @@ import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.sql.schema.EntryCodec.Bound;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.RowCodec;
@@ -40,6 +41,8 @@ public final class LookupRanges {
                             .ranges(
                                 Arrays.asList(Lookup.values(prefix)), lookup.from(), lookup.to())
                             .stream())
+            .flatMap(range -> inHomes(lookup, range))
+            .map(range -> index.isKey() ? storable(range) : range)
             .filter(range -> range.prefix().stream().allMatch(KeyValues::fits))
             .distinct()
             .toList();
@@ -47,6 +50,13 @@ public final class LookupRanges {
     return ranges.stream().allMatch(range -> storable(range).equals(range))
         ? ranges
         : List.of(ScanRange.ALL);
+  }
+
+  private static Stream<ScanRange> inHomes(Lookup lookup, ScanRange range) {
+    List<String> homes = lookup.homes().isEmpty() ? lookup.index().table().homes() : lookup.homes();
+    return homes.isEmpty()
+        ? Stream.of(range)
+        : homes.stream().map(home -> HomeKeys.under(home, range));
   }
 
   /** Tests whether a row of the table is in the ranges of a lookup. */
@@ -85,7 +95,7 @@ public final class LookupRanges {
                 && KeyTuple.encode(from.get()).compareTo(KeyTuple.encode(to.get())) >= 0);
     Optional<Key> first =
         prefix.isEmpty() ? Optional.empty() : Optional.of(TableReader.key(lookup.index(), prefix));
-    return isEmpty ? Optional.empty() : Optional.of(storable(new ScanRange(first, from, to)));
+    return isEmpty ? Optional.empty() : Optional.of(new ScanRange(first, from, to));
   }
 
   /** The key before or after all rows with a bound's values; empty at the end of the prefix. */

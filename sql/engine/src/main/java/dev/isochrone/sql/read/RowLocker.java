@@ -11,6 +11,7 @@ import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.ChunkReader;
@@ -139,7 +140,7 @@ public record RowLocker(StoreTransaction transaction, Table table) {
         return;
       }
       giveBack(keys, tried, any -> true);
-      transaction.unlock(table.spec(), keys);
+      transaction.unlock(table.spec(), HomeKeys.replicas(table, keys));
     }
     List<Optional<@Nullable Object[]>> newest =
         lockFound(lockedRows, RowLockMode.KEY_WRITE, LockWait.WAIT);
@@ -181,13 +182,47 @@ public record RowLocker(StoreTransaction transaction, Table table) {
   }
 
   private List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait wait) {
+    if (keys.isEmpty()) {
+      return List.of();
+    }
     List<LockedRow> rows =
-        keys.isEmpty() ? List.of() : transaction.lock(table.spec(), keys, mode, wait);
+        (table.isGlobal() && mode.waitsFor(mode))
+            ? lockReplicas(keys, mode, wait)
+            : transaction.lock(table.spec(), keys, mode, wait);
     if (wait == LockWait.NOWAIT
         && rows.stream().anyMatch(row -> row.isSkipped() && row.document().isPresent())) {
       throw SqlState.LOCK_NOT_AVAILABLE.error(
           "could not obtain lock on row in relation \"%s\"", table.name());
     }
+    return rows;
+  }
+
+  /** Locks each row of a global table in all homes or in none. Their order prevents deadlocks. */
+  private List<LockedRow> lockReplicas(List<Key> keys, RowLockMode mode, LockWait wait) {
+    List<List<LockedRow>> byHome = new ArrayList<>();
+    for (String home : table.homes()) {
+      byHome.add(
+          transaction.lock(
+              table.spec(),
+              keys.stream().map(key -> HomeKeys.withHome(key, home)).toList(),
+              mode,
+              wait));
+    }
+    List<LockedRow> rows = new ArrayList<>(byHome.get(0));
+    List<Key> useless = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      List<Key> taken = new ArrayList<>();
+      for (int home = 0; home < byHome.size(); home++) {
+        LockedRow replica = byHome.get(home).get(i);
+        if (replica.isSkipped()) {
+          rows.set(i, replica);
+        } else if (replica.isNew()) {
+          taken.add(HomeKeys.withHome(keys.get(i), table.homes().get(home)));
+        }
+      }
+      useless.addAll(rows.get(i).isSkipped() ? taken : List.of());
+    }
+    transaction.unlock(table.spec(), useless);
     return rows;
   }
 
@@ -199,7 +234,7 @@ public record RowLocker(StoreTransaction transaction, Table table) {
       }
     }
     if (!unwanted.isEmpty()) {
-      transaction.unlock(table.spec(), unwanted);
+      transaction.unlock(table.spec(), HomeKeys.replicas(table, unwanted));
     }
   }
 

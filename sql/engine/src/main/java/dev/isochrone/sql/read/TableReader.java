@@ -11,7 +11,9 @@ import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.Table;
@@ -21,18 +23,16 @@ import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Order;
 import dev.isochrone.sql.store.StoreTransaction.Row;
-import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,34 +48,43 @@ public final class TableReader {
   private static final int BATCH_KEYS_MAX = 1_000;
 
   private final StoreTransaction transaction;
-  private final Environment environment;
+  private final Context context;
 
-  public TableReader(StoreTransaction transaction, Environment environment) {
+  public TableReader(StoreTransaction transaction, Context context) {
     this.transaction = transaction;
-    this.environment = environment;
+    this.context = context;
+  }
+
+  public HomeSearch homesOf(Table table) {
+    return new HomeSearch(this, transaction, context, table);
   }
 
   /** Reads all rows. */
   public Iterator<@Nullable Object[]> scan(Table table, Guard guard) {
-    return scan(table, List.of(ScanRange.ALL), guard);
+    return scan(table, homeRanges(table, homesOf(table).all()), guard);
   }
 
   /** Reads at least the rows of the lookup, each once. The caller checks their values again. */
   public Iterator<@Nullable Object[]> find(Table table, Lookup lookup, Guard guard) {
     if (lookup.prefixes().isEmpty()) {
       return Collections.emptyIterator();
+    } else if (table.locality().isPresent() && lookup.homes().isEmpty()) {
+      HomeSearch search = homesOf(table);
+      return search.isLocalFirst(lookup)
+          ? inBatches(lookup.prefixes().iterator(), some -> search.find(lookup.with(some), guard))
+          : find(table, search.confine(lookup, guard), guard);
     }
     Index index = lookup.index();
     int length = lookup.prefixes().get(0).size();
     boolean isNarrowed =
         length > 0 || lookup.from().isPresent() || lookup.to().isPresent() || index.isPartial();
     if (!canUse(index, transaction) || length < index.prefixMin() || !isNarrowed) {
-      return scan(table, guard);
+      return scan(table, homeRanges(table, lookup.homes()), guard);
     } else if (!index.isKey()) {
       return findByEntries(table, lookup, guard);
     }
     return length == index.columns().size()
-        ? fetch(table, keys(lookup, each -> key(index, each)).iterator(), guard)
+        ? fetch(table, lookup.keys().iterator(), guard)
         : scan(table, LookupRanges.of(lookup), guard);
   }
 
@@ -106,8 +115,12 @@ public final class TableReader {
   /** The same without fetching the rows that entries name. */
   public Optional<Iterator<Row>> keysInOrder(
       Lookup lookup, ScanDirection direction, int rowsExpected) {
-    List<ScanRange> ranges = LookupRanges.of(lookup);
-    int skipped = lookup.index().isKey() ? 0 : lookup.index().entries().skipped();
+    Table table = lookup.index().table();
+    List<ScanRange> ranges = LookupRanges.of(homesOf(table).confine(lookup, Guard.NONE));
+    int skipped =
+        lookup.index().isKey()
+            ? (table.locality().isPresent() ? 1 : 0)
+            : lookup.index().entries().skipped();
     if (skipped > 0 && ranges.contains(ScanRange.ALL)) {
       return Optional.empty();
     }
@@ -125,7 +138,7 @@ public final class TableReader {
 
   /** Returns the rows in the order of the keys. Each access decodes its row, which may be large. */
   public List<Optional<@Nullable Object[]>> get(Table table, List<Key> keys, Guard guard) {
-    environment.checkCancelled();
+    context.checkCancelled();
     List<Optional<Document>> documents =
         keys.isEmpty() ? List.of() : transaction.get(table.spec(), keys, guard);
     ChunkReader chunks = new ChunkReader(transaction, table.spec(), guard);
@@ -137,11 +150,15 @@ public final class TableReader {
                 .map(row -> table.codec().decode(keys.get(i), chunks.read(keys.get(i), row))));
   }
 
-  /** The homes of the rows that a lookup can find. */
+  /** The homes of the rows that a lookup can find. If it must search, the one where it begins. */
   public static SortedSet<Region> homes(Store store, Lookup lookup) {
     Index index = lookup.index();
     TableSpec rows = index.table().spec();
-    if (index.prefixMin() == 0) {
+    if (index.table().locality().isPresent()) {
+      return HomeSearch.firstHomes(lookup, store.region()).stream()
+          .flatMap(home -> store.homes(rows, Optional.of(Key.of(home))).stream())
+          .collect(Collectors.toCollection(TreeSet::new));
+    } else if (index.prefixMin() == 0) {
       return store.homes(rows, Optional.empty());
     }
     SortedSet<Region> homes = new TreeSet<>();
@@ -156,8 +173,15 @@ public final class TableReader {
     return homes;
   }
 
+  /** The ranges of the rows in some of the {@link Table#homes}. */
+  public static List<ScanRange> homeRanges(Table table, List<String> homes) {
+    return (!table.isGlobal() && homes.containsAll(table.homes()))
+        ? List.of(ScanRange.ALL)
+        : homes.stream().map(home -> HomeKeys.under(home, ScanRange.ALL)).toList();
+  }
+
   /** The ranges of the rows with these values of the {@link Table#homeColumn}. */
-  public static List<ScanRange> homeRanges(Table table, List<Object> values) {
+  public static List<ScanRange> valueRanges(Table table, List<Object> values) {
     Type type = table.columns().get(table.homeColumn().orElseThrow()).type();
     return values.stream()
         .map(value -> Key.of(KeyValues.encode(type, value)))
@@ -221,12 +245,9 @@ public final class TableReader {
   private Iterator<Row> entries(Lookup lookup, Guard guard) {
     Index index = lookup.index();
     EntryCodec codec = index.entries();
-    if (index.isUnique()
-        && !index.isDeferrable()
-        && !lookup.prefixes().get(0).contains(Lookup.NULL)
-        && lookup.prefixes().get(0).size() == index.columns().size()) {
+    if (lookup.isUnique()) {
       return inBatches(
-          keys(lookup, codec::uniqueKey).iterator(),
+          lookup.keys().iterator(),
           keys ->
               Streams.zip(
                       keys.stream(),
@@ -235,7 +256,12 @@ public final class TableReader {
                   .flatMap(Optional::stream)
                   .iterator());
     }
-    return read(codec.spec(), LookupRanges.of(lookup), guard);
+    List<ScanRange> ranges = LookupRanges.of(lookup);
+    if (!lookup.homes().isEmpty()
+        && ranges.contains(ScanRange.ALL)) { // That has claims and replicas.
+      ranges = LookupRanges.of(Lookup.of(index, List.of(List.of())).in(lookup.homes()));
+    }
+    return read(codec.spec(), ranges, guard);
   }
 
   /** Reads at least the rows of these ranges, each once. */
@@ -253,7 +279,7 @@ public final class TableReader {
     return Iterators.transform(
         transaction.scan(table, ranges, guard),
         row -> {
-          environment.checkCancelled();
+          context.checkCancelled();
           return row;
         });
   }
@@ -289,13 +315,6 @@ public final class TableReader {
         });
   }
 
-  private static Set<Key> keys(Lookup lookup, Function<List<Object>, Key> encode) {
-    Set<Key> keys = new LinkedHashSet<>();
-    lookup.prefixes().forEach(prefix -> keys.add(encode.apply(prefix)));
-    keys.removeIf(key -> !KeyValues.fits(key));
-    return keys;
-  }
-
   /** The first components of a table's key. */
   public static Key key(Index index, List<Object> values) {
     List<KeyPart> parts = new ArrayList<>(values.size());
@@ -305,7 +324,7 @@ public final class TableReader {
     return new Key(parts);
   }
 
-  private static TableSpec spec(Index index) {
+  static TableSpec spec(Index index) {
     return index.isKey() ? index.table().spec() : index.entries().spec();
   }
 }

@@ -34,6 +34,7 @@ final class DefinitionCodec {
   private static final int FORMAT = 1;
   private static final int FORMAT_WITH_IDS = 2;
   private static final int FORMAT_WITH_DROPPED_COLUMNS = 3;
+  private static final int FORMAT_WITH_LOCALITY = 4;
 
   private static final int TABLE = 1;
   private static final int ENTRIES = 2;
@@ -103,6 +104,7 @@ final class DefinitionCodec {
     if (format >= FORMAT_WITH_DROPPED_COLUMNS) {
       body.list(definition.droppedColumns(), body::droppedColumn);
     }
+    definition.locality().ifPresent(body::locality);
     ByteWriter out = new ByteWriter().u8(format).u8(kind).u64(ids.applyAsLong(definition.id()));
     out.string(definition.storedName().toString()).string(definition.name());
     out.varint(definition.comments().size());
@@ -112,7 +114,9 @@ final class DefinitionCodec {
 
   /** The oldest format that loses nothing. */
   private static int formatOf(ObjectDefinition definition) {
-    if (!definition.droppedColumns().isEmpty()) {
+    if (definition.locality().isPresent()) {
+      return FORMAT_WITH_LOCALITY;
+    } else if (!definition.droppedColumns().isEmpty()) {
       return FORMAT_WITH_DROPPED_COLUMNS;
     }
     return definition.namedIds().isEmpty() && definition.severed().isEmpty()
@@ -123,9 +127,7 @@ final class DefinitionCodec {
   static ObjectDefinition decode(Bytes bytes, LongFunction<Type> enums) throws FormatException {
     ByteReader in = new ByteReader(bytes);
     int format =
-        bytes.isEmpty()
-            ? FORMAT
-            : Ints.constrainToRange(bytes.at(0), FORMAT, FORMAT_WITH_DROPPED_COLUMNS);
+        bytes.isEmpty() ? FORMAT : Ints.constrainToRange(bytes.at(0), FORMAT, FORMAT_WITH_LOCALITY);
     in.checkFormat(format, "SQL definition");
     int kind = in.u8();
     long id = in.u64();
@@ -146,6 +148,9 @@ final class DefinitionCodec {
     }
     if (format >= FORMAT_WITH_DROPPED_COLUMNS) {
       definition = definition.withDroppedColumns(in.list(1, same -> reader.droppedColumn()));
+    }
+    if (format >= FORMAT_WITH_LOCALITY && definition.body() instanceof TableDefinition table) {
+      definition = definition.with(table.withLocality(Optional.of(reader.locality(table))));
     }
     in.checkEnd("SQL definition");
     return definition;
@@ -200,6 +205,16 @@ final class DefinitionCodec {
       out.u32(dropped.tableId()).hlc(dropped.at());
       list(dropped.lostParts(), out::string);
       out.u16(dropped.successor());
+    }
+
+    void locality(Locality locality) {
+      flag(locality.isGlobal());
+      out.u16(locality.column());
+      flag(locality.isHidden());
+      out.u16(locality.parentColumn());
+      list(locality.homes(), out::string);
+      out.string(locality.anchor());
+      flag(locality.trustsUuids());
     }
 
     private long id(long given) {
@@ -333,6 +348,23 @@ final class DefinitionCodec {
     DroppedColumn droppedColumn() throws FormatException {
       return new DroppedColumn(
           column(), in.u32(), in.hlc(), in.list(1, ByteReader::string), in.u16());
+    }
+
+    Locality locality(TableDefinition table) throws FormatException {
+      Locality locality =
+          new Locality(
+              oneOf(FLAGS),
+              in.u16(),
+              oneOf(FLAGS),
+              in.u16(),
+              in.list(1, ByteReader::string),
+              in.string(),
+              oneOf(FLAGS));
+      if (table.column(locality.column()).isEmpty()
+          || (locality.isInherited() && table.column(locality.parentColumn()).isEmpty())) {
+        throw FormatException.malformed("a locality has an unknown column");
+      }
+      return locality;
     }
 
     private TableDefinition table() throws FormatException {

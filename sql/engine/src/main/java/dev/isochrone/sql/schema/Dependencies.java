@@ -176,8 +176,10 @@ public final class Dependencies {
         object.definition().owner().flatMap(schema::object).map(table -> table.spec().name());
     Optional<Table> table = schema.asTable(object);
     if (table.isPresent()) {
+      // A locality links a table to itself, because its rows in different homes must agree.
       return Links.table(
-          Stream.concat(
+          Streams.concat(
+                  table.filter(own -> own.locality().isPresent()).stream(),
                   schema.referencesFrom(table.get()).stream().map(Reference::parent),
                   queryOf(object).stream().flatMap(query -> sourcesOf(query).stream()))
               .map(parent -> parent.spec().name())

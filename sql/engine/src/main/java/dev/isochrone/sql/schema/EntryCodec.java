@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * a hash of the first value outside the home rule. So equal values are in one partition, and a
  * range needs {@value #BUCKETS} scans. If that value is null, the row's key decides the bucket.
  *
+ * <p>With a {@link Locality}, each key begins with a home instead. The instance methods leave that
+ * to their callers.
+ *
  * <p>In the first format, all keys ascend, and rows whose first value is null have no entry.
  */
 public final class EntryCodec {
@@ -63,7 +66,25 @@ public final class EntryCodec {
    */
   public record Bound(List<Object> values, boolean isInclusive) {}
 
+  /** The kinds of entries. Each has buckets of its own. */
+  enum Space {
+    PLAIN(0),
+    /**
+     * Under the home of their row. They end with the rest of its key, which orders all homes alike.
+     */
+    BY_HOME(BUCKETS),
+    /** Under the arbiter of their values. */
+    CLAIMS(2 * BUCKETS);
+
+    private final int firstBucket;
+
+    Space(int firstBucket) {
+      this.firstBucket = firstBucket;
+    }
+  }
+
   private final TableSpec spec;
+  private final Space space;
   private final Supplier<List<Index.KeyPart>> keys;
   private final boolean isUnique;
   private final boolean hasLeadingNulls;
@@ -76,17 +97,19 @@ public final class EntryCodec {
   /** {@code fields} has the stored field of each key, which is empty for an expression. */
   EntryCodec(
       TableSpec spec,
+      Space space,
       List<String> fields,
       Supplier<List<Index.KeyPart>> keys,
       boolean isUnique,
       boolean hasLeadingNulls) {
     this.spec = spec;
+    this.space = space;
     this.keys = keys;
     this.isUnique = isUnique;
     this.hasLeadingNulls = hasLeadingNulls;
     this.homes =
         spec.key().stream()
-            .limit(Math.max(0, spec.key().size() - OWN_KEY_COLUMNS))
+            .limit(space == Space.PLAIN ? Math.max(0, spec.key().size() - OWN_KEY_COLUMNS) : 0)
             .map(column -> fields.indexOf(column.name()))
             .toList();
     this.hashed =
@@ -122,25 +145,27 @@ public final class EntryCodec {
 
   /** The number of components of an entry's key before those that have the order of the index. */
   public int skipped() {
-    return homes.size() + 1;
+    return spec.partitionKeyColumns();
   }
 
   /** The entry of a row with these values of the keys, and of the covered columns. */
   Optional<StoreTransaction.Row> entry(
       List<? extends @Nullable Object> values, Key row, List<? extends @Nullable Object> covered) {
-    if (!hasLeadingNulls && values.get(0) == null) {
+    boolean hasNull = values.stream().anyMatch(Objects::isNull);
+    if (hasNull && (space == Space.CLAIMS || (!hasLeadingNulls && values.get(0) == null))) {
       return Optional.empty();
     }
-    Bytes rowBytes = KeyTuple.encode(row);
+
     Map<String, Value> fields = new HashMap<>();
     if (!covered.isEmpty()) {
       fields.put(
           COVERED_FIELD, new Value.Listing(covered.stream().map(StoredValues::encode).toList()));
     }
-    if (isUnique && values.stream().allMatch(Objects::nonNull)) {
-      fields.put(ROW_FIELD, new Value.Binary(rowBytes));
+    if (isUnique && !hasNull) {
+      fields.put(ROW_FIELD, new Value.Binary(KeyTuple.encode(row)));
       return Optional.of(new StoreTransaction.Row(uniqueKey(values), Document.of(fields)));
     }
+    Bytes rowBytes = KeyTuple.encode(space == Space.BY_HOME ? HomeKeys.withoutHome(row) : row);
     int bucket = (hasLeadingNulls && values.get(hashed) == null) ? hash(rowBytes) : bucket(values);
     return Optional.of(
         new StoreTransaction.Row(
@@ -163,7 +188,8 @@ public final class EntryCodec {
    */
   public static StoreTransaction.Row provisional(StoreTransaction.Row entry) {
     List<KeyPart> parts = new ArrayList<>(entry.key().parts());
-    parts.set(parts.size() - 1, new KeyPart.Binary(KeyTuple.encode(rowOf(entry))));
+    Key row = isByHome(entry.key()) ? HomeKeys.withoutHome(rowOf(entry)) : rowOf(entry);
+    parts.set(parts.size() - 1, new KeyPart.Binary(KeyTuple.encode(row)));
     return new StoreTransaction.Row(new Key(parts), Document.EMPTY);
   }
 
@@ -180,13 +206,20 @@ public final class EntryCodec {
   /** The key of the row that an entry names. */
   public static Key rowOf(StoreTransaction.Row entry) {
     try {
-      return KeyTuple.decode(
-          isUnique(entry.key())
-              ? entry.document().get(ROW_FIELD, Value.Binary.class).value()
-              : rowBytes(entry.key()));
+      if (isUnique(entry.key())) {
+        return KeyTuple.decode(entry.document().get(ROW_FIELD, Value.Binary.class).value());
+      }
+      Key row = KeyTuple.decode(rowBytes(entry.key()));
+      return isByHome(entry.key()) ? HomeKeys.under(HomeKeys.homeOf(entry.key()), row) : row;
     } catch (FormatException | MappingException e) {
       throw SqlState.DATA_CORRUPTED.error("an index has a damaged entry; run REINDEX");
     }
+  }
+
+  private static boolean isByHome(Key entry) {
+    long bucket =
+        ((KeyPart.Int64) entry.parts().get(entry.parts().size() - OWN_KEY_COLUMNS)).value();
+    return bucket - bucket % BUCKETS == Space.BY_HOME.firstBucket;
   }
 
   private static Bytes rowBytes(Key entry) {
@@ -256,7 +289,7 @@ public final class EntryCodec {
   private Key key(List<? extends @Nullable Object> values, int bucket, Bytes... rest) {
     List<KeyPart> parts = new ArrayList<>();
     homes.forEach(home -> parts.add(part(home, requireNonNull(values.get(home)))));
-    parts.add(new KeyPart.Int64(bucket));
+    parts.add(new KeyPart.Int64(space.firstBucket + bucket));
     Arrays.stream(rest).forEach(bytes -> parts.add(new KeyPart.Binary(bytes)));
     return new Key(parts);
   }

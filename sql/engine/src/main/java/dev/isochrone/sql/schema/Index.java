@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.schema.EntryCodec.Space;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Names;
@@ -43,6 +44,9 @@ public final class Index implements Relation {
   public record KeyPart(int column, Type type, boolean isDescending, boolean areNullsFirst) {}
 
   private final Table table;
+  private final boolean isKey;
+  private final Space space;
+  private final Optional<Index> claims;
   private final Part.Indexed definition;
   private final IndexShape shape;
   private final boolean isPlain;
@@ -57,12 +61,38 @@ public final class Index implements Relation {
   private final Supplier<List<KeyPart>> keys;
   private final Optional<EntryCodec> entries;
 
-  Index(
+  /**
+   * The index that readers use. If its columns are those of the stored key, it stores only claims.
+   */
+  static Index of(
+      Table table,
+      Part.Indexed part,
+      Optional<TableSpec> entries,
+      BiFunction<Table, String, Formula> binder) {
+    Optional<Index> claims =
+        table
+            .locality()
+            .filter(locality -> !part.isKey() && locality.needsClaims(table.definition(), part))
+            .map(any -> new Index(table, part, entries, binder, Space.CLAIMS, Optional.empty()));
+    return new Index(
+        table,
+        part,
+        entries,
+        binder,
+        table.locality().isPresent() ? Space.BY_HOME : Space.PLAIN,
+        claims);
+  }
+
+  private Index(
       Table table,
       Part.Indexed definition,
       Optional<TableSpec> entries,
-      BiFunction<Table, String, Formula> binder) {
+      BiFunction<Table, String, Formula> binder,
+      Space space,
+      Optional<Index> claims) {
     this.table = table;
+    this.space = space;
+    this.claims = claims;
     this.definition = definition;
     this.shape = definition.shape();
     this.isPlain = shape.texts().isEmpty();
@@ -71,8 +101,15 @@ public final class Index implements Relation {
             .map(key -> key.column() == 0 ? -1 : table.position(key.column()))
             .toList();
     this.inputs = table.positions(definition.columns());
+    List<Integer> stored = table.codec().keyColumns();
+    this.isKey =
+        definition.isKey()
+            || (claims.isPresent()
+                && isPlain
+                && !isDeferrable()
+                && columns.equals(stored.subList(1, stored.size())));
     this.covered =
-        shape.included().isEmpty()
+        (shape.included().isEmpty() || space == Space.CLAIMS)
             ? List.of()
             : Stream.concat(shape.plainKeys().stream(), shape.included().stream())
                 .map(table::position)
@@ -84,12 +121,14 @@ public final class Index implements Relation {
     List<String> fields =
         columns.stream().map(at -> at < 0 ? "" : table.columns().get(at).field()).toList();
     this.entries =
-        entries.map(spec -> new EntryCodec(spec, fields, keys, isUnique(), hasLeadingNulls()));
+        entries
+            .filter(any -> !isKey)
+            .map(spec -> new EntryCodec(spec, space, fields, keys, isUnique(), hasLeadingNulls()));
   }
 
   private KeyPart key(int key) {
     int at = columns.get(key);
-    int order = definition.storedShape().isPresent() ? definition.orders().get(key) : 0;
+    int order = (!isKey && definition.storedShape().isPresent()) ? definition.orders().get(key) : 0;
     return new KeyPart(
         at,
         at < 0 ? expression(key).type() : table.columns().get(at).type(),
@@ -188,7 +227,21 @@ public final class Index implements Relation {
 
   /** Whether this is the stored key of the table. */
   public boolean isKey() {
-    return definition.isKey();
+    return isKey;
+  }
+
+  /** The second entries that keep its values unique over all homes of a {@link Locality}. */
+  public Optional<Index> claims() {
+    return claims;
+  }
+
+  public boolean isClaims() {
+    return space == Space.CLAIMS;
+  }
+
+  /** This index, and then its claims. */
+  public List<Index> withClaims() {
+    return claims.isPresent() ? List.of(this, claims.get()) : List.of(this);
   }
 
   /** Whether lookups may use the index. */
@@ -214,10 +267,19 @@ public final class Index implements Relation {
   /** The same for a new row, whose expressions may take any time. */
   public Optional<StoreTransaction.Row> entry(@Nullable Object[] written, Runnable checkCancelled) {
     @Nullable Object[] row = table.codec().asStored(written, inputs);
-    return accepts(row, checkCancelled)
-        ? entries()
-            .entry(values(row, checkCancelled), RowCodec.keyOf(row), RowCodec.values(row, covered))
-        : Optional.empty();
+    if (!accepts(row, checkCancelled)) {
+      return Optional.empty();
+    }
+    List<@Nullable Object> values = values(row, checkCancelled);
+    Optional<StoreTransaction.Row> entry =
+        entries().entry(values, RowCodec.keyOf(row), RowCodec.values(row, covered));
+    if (space == Space.PLAIN) {
+      return entry;
+    }
+    String home =
+        isClaims() ? table.locality().orElseThrow().arbiter(values.get(0)) : HomeKeys.homeOf(row);
+    return entry.map(
+        own -> new StoreTransaction.Row(HomeKeys.under(home, own.key()), own.document()));
   }
 
   /** Whether a row satisfies the predicate, if there is one. */
@@ -267,7 +329,9 @@ public final class Index implements Relation {
    * is 0 if a range of the first column is cheap.
    */
   public int prefixMin() {
-    return entries.map(EntryCodec::prefixMin).orElse(table.spec().partitionKeyColumns());
+    return entries
+        .map(EntryCodec::prefixMin)
+        .orElse(table.spec().partitionKeyColumns() - (space == Space.PLAIN ? 0 : 1));
   }
 
   @Override

@@ -143,10 +143,16 @@ public record ObjectDefinition(
     return new ObjectDefinition(id, storedName, name, comments, body, namedIds, severed, other);
   }
 
+  Optional<Locality> locality() {
+    return body instanceof TableDefinition table ? table.locality() : Optional.empty();
+  }
+
   /** The lowest format level at which a cluster may store it. */
   public int formatLevel() {
     if (body instanceof DatabaseState) {
       return FormatFeature.DATABASES.level();
+    } else if (locality().isPresent()) {
+      return FormatFeature.LOCALITIES.level();
     } else if (body instanceof TableDefinition table
         && table.parts().stream().anyMatch(part -> part.deferral().isDeferrable())) {
       return FormatFeature.DEFERRABLE_CONSTRAINTS.level();

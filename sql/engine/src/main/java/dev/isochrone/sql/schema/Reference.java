@@ -3,11 +3,28 @@ package dev.isochrone.sql.schema;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A foreign key with both of its tables. */
 public record Reference(Table child, Part.ForeignKey key, Table parent) {
+  /** The foreign key that keeps all rows of a table in the homes of their parents. */
+  public static Optional<Reference> ofHomes(Schema schema, Table child) {
+    return schema.referencesFrom(child).stream()
+        .filter(each -> each.givesHome() && each.key().isValid())
+        .findFirst();
+  }
+
+  /** Whether a child must have the home of its parent. */
+  public boolean givesHome() {
+    return parent.isByRow()
+        && child
+            .locality()
+            .filter(own -> key.columns().equals(List.of(own.parentColumn())))
+            .isPresent();
+  }
+
   /** Positions in the child's columns. */
   public List<Integer> childColumns() {
     return child.positions(key.columns());

@@ -37,19 +37,25 @@ public final class Table implements Relation {
     this.materialization = materialization;
     this.definition = (TableDefinition) object.definition().body();
     this.codec = new RowCodec(object.spec(), definition.columns());
-    this.allIndexes =
+    List<Index> read =
         parts(Part.Indexed.class).stream()
-            .sorted(Comparator.comparing(part -> !part.isKey()))
-            .map(part -> new Index(this, part, entries.apply(part.entries()), binder))
+            .map(part -> Index.of(this, part, entries.apply(part.entries()), binder))
+            .sorted(
+                Comparator.comparing(
+                    index -> !(index.isKey() && index.kind() == Index.Kind.PRIMARY)))
             .toList();
-    this.indexes = allIndexes.stream().filter(Index::isValid).toList();
+    this.allIndexes =
+        read.stream()
+            .map(index -> index.claims().filter(any -> index.isKey()).orElse(index))
+            .toList();
+    this.indexes = read.stream().filter(Index::isValid).toList();
     Part.Indexed hidden =
         new Part.Indexed(0, "", List.of(), true, Index.Kind.PRIMARY, List.of(), 0);
     this.primary =
         indexes.stream()
             .filter(Index::isKey)
             .findFirst()
-            .orElseGet(() -> new Index(this, hidden, Optional.empty(), binder));
+            .orElseGet(() -> Index.of(this, hidden, Optional.empty(), binder));
   }
 
   public SqlObject object() {
@@ -120,6 +126,15 @@ public final class Table implements Relation {
     return definition.columns();
   }
 
+  /** The columns of the catalog, of {@code *}, and of a write that names none. */
+  public List<SqlColumn> visibleColumns() {
+    return columns().stream().filter(column -> !isHidden(column)).toList();
+  }
+
+  public boolean isHidden(SqlColumn column) {
+    return locality().filter(own -> own.isHidden() && own.column() == column.number()).isPresent();
+  }
+
   public Optional<SqlColumn> column(String name) {
     return columns().stream().filter(column -> column.name().equals(name)).findFirst();
   }
@@ -156,7 +171,10 @@ public final class Table implements Relation {
     return indexes;
   }
 
-  /** The indexes that writers maintain, including those that are not valid yet. */
+  /**
+   * The indexes that writers maintain, including those that are not valid yet. A stored key with
+   * claims appears as those.
+   */
   public List<Index> allIndexes() {
     return allIndexes;
   }
@@ -201,6 +219,36 @@ public final class Table implements Relation {
   /** Caches one value of each class that depends only on the schema, such as bound checks. */
   public <T> T derived(Class<T> type, Supplier<T> compute) {
     return type.cast(derived.computeIfAbsent(type, unused -> compute.get()));
+  }
+
+  public Optional<Locality> locality() {
+    return definition.locality();
+  }
+
+  public boolean isGlobal() {
+    return locality().filter(Locality::isGlobal).isPresent();
+  }
+
+  /** Whether it has a locality that gives each row one home. */
+  public boolean isByRow() {
+    return locality().isPresent() && !isGlobal();
+  }
+
+  /** The homes of its locality, if it has one. */
+  public List<String> homes() {
+    return locality().map(Locality::homes).orElse(List.of());
+  }
+
+  /** The position of the column of its locality. */
+  public int homePosition() {
+    return position(locality().orElseThrow().column());
+  }
+
+  /** The position of the column whose foreign key gives a row its home. */
+  public OptionalInt parentPosition() {
+    return locality().filter(Locality::isInherited).stream()
+        .mapToInt(own -> position(own.parentColumn()))
+        .findAny();
   }
 
   /** The position of the key's first column, if its value alone decides a row's home. */

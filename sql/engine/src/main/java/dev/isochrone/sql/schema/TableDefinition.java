@@ -1,5 +1,7 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.syntax.Mention;
 import java.util.ArrayList;
@@ -19,13 +21,23 @@ import java.util.stream.IntStream;
  * @param revision is raised to stop writers that don't know of a new foreign key to this table
  */
 public record TableDefinition(
-    List<SqlColumn> columns, int lastNumber, int knownFields, List<Part> parts, int revision)
+    List<SqlColumn> columns,
+    int lastNumber,
+    int knownFields,
+    List<Part> parts,
+    int revision,
+    Optional<Locality> locality)
     implements ObjectDefinition.Body {
   public static final TableDefinition EMPTY = new TableDefinition(List.of(), 0, 0, List.of(), 0);
 
   public TableDefinition {
     columns = List.copyOf(columns);
     parts = List.copyOf(parts);
+  }
+
+  public TableDefinition(
+      List<SqlColumn> columns, int lastNumber, int knownFields, List<Part> parts, int revision) {
+    this(columns, lastNumber, knownFields, parts, revision, Optional.empty());
   }
 
   /** A copy with a new last column, or with this one in place of that with its number. */
@@ -36,12 +48,12 @@ public record TableDefinition(
       changed.add(column);
     }
     return new TableDefinition(
-        changed, Math.max(lastNumber, column.number()), knownFields, parts, revision);
+        changed, Math.max(lastNumber, column.number()), knownFields, parts, revision, locality);
   }
 
   public TableDefinition without(SqlColumn column) {
     List<SqlColumn> rest = columns.stream().filter(old -> old.number() != column.number()).toList();
-    return new TableDefinition(rest, lastNumber, knownFields, parts, revision);
+    return new TableDefinition(rest, lastNumber, knownFields, parts, revision, locality);
   }
 
   /** A copy with a new part, or with this one in place of that with its number. */
@@ -51,12 +63,12 @@ public record TableDefinition(
     if (!changed.contains(part)) {
       changed.add(part);
     }
-    return new TableDefinition(columns, lastNumber, knownFields, changed, revision);
+    return new TableDefinition(columns, lastNumber, knownFields, changed, revision, locality);
   }
 
   public TableDefinition without(Part part) {
     List<Part> rest = parts.stream().filter(old -> old.number() != part.number()).toList();
-    return new TableDefinition(columns, lastNumber, knownFields, rest, revision);
+    return new TableDefinition(columns, lastNumber, knownFields, rest, revision, locality);
   }
 
   /** A copy with other spellings of names in the defaults, checks and indexes. */
@@ -69,7 +81,8 @@ public record TableDefinition(
         lastNumber,
         knownFields,
         parts.stream().map(part -> part.withTexts(change)).toList(),
-        revision);
+        revision,
+        locality);
   }
 
   public Optional<SqlColumn> column(int number) {
@@ -81,11 +94,21 @@ public record TableDefinition(
   }
 
   public TableDefinition withKnownFields(int count) {
-    return new TableDefinition(columns, lastNumber, count, parts, revision);
+    return new TableDefinition(columns, lastNumber, count, parts, revision, locality);
+  }
+
+  public TableDefinition withLocality(Optional<Locality> other) {
+    return new TableDefinition(columns, lastNumber, knownFields, parts, revision, other);
+  }
+
+  public Optional<Part.Indexed> primaryKey() {
+    return Streams.stream(Iterables.filter(parts, Part.Indexed.class))
+        .filter(part -> part.kind() == Index.Kind.PRIMARY)
+        .findFirst();
   }
 
   public TableDefinition revised() {
-    return new TableDefinition(columns, lastNumber, knownFields, parts, revision + 1);
+    return new TableDefinition(columns, lastNumber, knownFields, parts, revision + 1, locality);
   }
 
   /** The lowest number that no part has. */

@@ -57,7 +57,9 @@ final class CopyIn {
     }
     List<String> all = found.columns().stream().map(SqlColumn::name).toList();
     List<String> names =
-        copy.columns().isEmpty() ? all : copy.columns().stream().map(Write.Target::name).toList();
+        copy.columns().isEmpty()
+            ? found.visibleColumns().stream().map(SqlColumn::name).toList()
+            : copy.columns().stream().map(Write.Target::name).toList();
     for (String name : names) {
       if (!all.contains(name)) {
         throw SqlState.UNDEFINED_COLUMN.error(

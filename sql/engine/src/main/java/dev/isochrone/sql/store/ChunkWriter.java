@@ -13,6 +13,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +47,13 @@ public final class ChunkWriter {
     this.batcher = new WriteBatcher(transaction, table);
   }
 
-  public void put(Row row) {
-    Optional<Document> before = findLarge(row.key());
+  /** Writes a row under the keys of its replicas. */
+  public void put(List<Key> replicas, Document document) {
+    Optional<Document> before = findLarge(replicas);
+    replicas.forEach(key -> put(new Row(key, document), before));
+  }
+
+  private void put(Row row, Optional<Document> before) {
     try {
       Row stored =
           (DocumentCodec.encode(row.document()).length() > DocumentCodec.BYTES_MAX
@@ -61,9 +67,10 @@ public final class ChunkWriter {
     }
   }
 
-  public void delete(Key key) {
-    findLarge(key).ifPresent(old -> deleteChunks(key, old, Document.EMPTY));
-    batcher.delete(key);
+  public void delete(List<Key> replicas) {
+    findLarge(replicas)
+        .ifPresent(old -> replicas.forEach(key -> deleteChunks(key, old, Document.EMPTY)));
+    replicas.forEach(batcher::delete);
   }
 
   public void flush() {
@@ -78,13 +85,13 @@ public final class ChunkWriter {
   }
 
   /** The present version of a row, if it may have references. */
-  private Optional<Document> findLarge(Key key) {
+  private Optional<Document> findLarge(List<Key> replicas) {
     Set<Key> large = transaction.largeRows();
-    if (large.isEmpty() || !large.contains(key)) {
+    if (large.isEmpty() || Collections.disjoint(large, replicas)) {
       return Optional.empty();
     }
     flush();
-    return transaction.get(table, List.of(key), Guard.LOCK).get(0);
+    return transaction.get(table, replicas.subList(0, 1), Guard.LOCK).get(0);
   }
 
   /** Returns the row with references. */

@@ -99,6 +99,11 @@ public interface Store {
    */
   SortedSet<Region> homes(TableSpec table, Optional<Key> prefix);
 
+  /**
+   * The regions that the rule and residency of a table allow as homes, also if they have failed.
+   */
+  SortedSet<Region> possibleHomes(TableSpec table);
+
   /** Whether this region stores all rows of a table. */
   boolean hasCopy(TableSpec table);
 

@@ -16,6 +16,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -128,6 +129,9 @@ public final class ViewStep {
   }
 
   private void collect(RowChange change, Memory.Account memory) {
+    if (!HomeKeys.isFirstReplica(query.source(), change.key())) {
+      return;
+    }
     before.putIfAbsent(change.key(), change.before());
     after.put(change.key(), change.after());
     rows(Map.of(change.key(), change.after().or(change::before)))

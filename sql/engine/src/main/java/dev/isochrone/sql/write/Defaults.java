@@ -9,11 +9,14 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Parser;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates the defaults of columns. */
 public final class Defaults {
+  private static final int DRAWS_MAX = 1_000;
+
   /** The defaults of one table, by the positions of their columns. */
   private record Bound(Map<Integer, RowExpression> defaults) {}
 
@@ -30,12 +33,31 @@ public final class Defaults {
     if (table.columns().get(position).defaultText().isEmpty()) {
       return null;
     }
-    return table
-        .derived(Bound.class, () -> new Bound(new ConcurrentHashMap<>()))
-        .defaults()
-        .computeIfAbsent(
-            position, same -> bind(library, context, table, table.columns().get(position)))
-        .evaluate(new Object[0], context);
+    RowExpression expression =
+        table
+            .derived(Bound.class, () -> new Bound(new ConcurrentHashMap<>()))
+            .defaults()
+            .computeIfAbsent(
+                position, same -> bind(library, context, table, table.columns().get(position)));
+    Object value = expression.evaluate(new Object[0], context);
+    for (int draws = 1;
+        draws < DRAWS_MAX && expression.isVolatile() && isFarId(table, value);
+        draws++) {
+      value = expression.evaluate(new Object[0], context);
+    }
+    return value;
+  }
+
+  /** Whether another region would have to confirm that a random value is unique. */
+  private boolean isFarId(Table table, @Nullable Object value) {
+    return value instanceof UUID
+        && table
+            .locality()
+            .filter(
+                own ->
+                    !own.isGlobal()
+                        && !own.arbiter(value).equals(own.near(context.store().region())))
+            .isPresent();
   }
 
   public static RowExpression bind(

@@ -93,6 +93,7 @@ public final class DocumentWriter {
   private @Nullable Object[] toCheckedRow(Table table, Key key, Document document) {
     @Nullable Object[] row = toRow(table, key, document);
     RowChecks.of(library, context, table).check(null, row, context);
+    writer.homes().checkGiven(table, row);
     if (!RowCodec.keyOf(table.codec().withKey(row, () -> KeyValues.last(key))).equals(key)) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "the key has trailing spaces or more precision than the columns of \"%s\"", table.name());

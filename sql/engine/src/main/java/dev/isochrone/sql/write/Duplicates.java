@@ -37,9 +37,10 @@ record Duplicates(StoreTransaction transaction, Table table) {
   Optional<@Nullable Object[]> find(
       @Nullable Object[] row,
       Key key,
-      List<Index> arbiters,
+      List<Index> indexes,
       RowLockMode mode,
       Runnable checkCancelled) {
+    List<Index> arbiters = indexes.stream().flatMap(index -> index.withClaims().stream()).toList();
     List<Value> values = new ArrayList<>();
     if (!table.codec().hasHiddenKey()) {
       values.add(new Value(table.primary(), key));
@@ -78,7 +79,10 @@ record Duplicates(StoreTransaction transaction, Table table) {
       if (index.isUnique() && !index.isKey() && (index.isPlain() || arbiters.contains(index))) {
         List<Key> entries =
             rows.stream()
-                .flatMap(row -> index.entry(row, checkCancelled).stream())
+                .flatMap(
+                    row ->
+                        index.withClaims().stream()
+                            .flatMap(each -> each.entry(row, checkCancelled).stream()))
                 .map(Row::key)
                 .filter(entry -> EntryCodec.isUnique(entry) && KeyValues.fits(entry))
                 .toList();

@@ -26,6 +26,12 @@ public final class EditBatcher {
   }
 
   public void update(@Nullable Object[] lockedRow, @Nullable Object[] newRow) {
+    writer.homes().follow(table, lockedRow, newRow);
+    replace(lockedRow, newRow);
+  }
+
+  /** Updates a row whose new home is settled. */
+  void replace(@Nullable Object[] lockedRow, @Nullable Object[] newRow) {
     RowEdit edit = writer.replace(table, lockedRow, newRow);
     movesUniqueValues |= edit.affectsKey();
     for (Index index : table.allIndexes()) {

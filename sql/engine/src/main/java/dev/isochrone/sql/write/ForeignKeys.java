@@ -9,6 +9,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
@@ -23,6 +24,7 @@ import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,10 +45,20 @@ final class ForeignKeys {
   /** The children of so many parents are too costly to validate, so their table is closed. */
   private static final int VALIDATED_PARENTS_MAX = 5_000;
 
-  /** Parents that were deleted, or have got other values. */
-  private record Removal(Reference reference, boolean isDeletion) {
+  /** What has happened to a parent. Children must follow a move before a search in the new home. */
+  private enum Cause {
+    MOVE,
+    UPDATE,
+    DELETION
+  }
+
+  private record Removal(Reference reference, Cause cause) {
     Action action() {
-      return isDeletion ? reference.key().onDelete() : reference.key().onUpdate();
+      return switch (cause) {
+        case MOVE -> Action.CASCADE;
+        case UPDATE -> reference.key().onUpdate();
+        case DELETION -> reference.key().onDelete();
+      };
     }
   }
 
@@ -69,12 +81,15 @@ final class ForeignKeys {
       List<Integer> columns = reference.parentColumns();
 
       for (RowEdit change : changes) {
+        boolean isChanged = change.affects(columns);
         if (change.before() != null
-            && change.affects(columns)
+            && (isChanged || (table.isByRow() && change.isMove()))
             && !RowCodec.values(change.before(), columns).contains(null)) {
+          Cause cause =
+              change.after() == null ? Cause.DELETION : isChanged ? Cause.UPDATE : Cause.MOVE;
           removedParents
               .computeIfAbsent(
-                  new Removal(reference, change.after() == null),
+                  new Removal(reference, cause),
                   same -> new EditSpool(context, PARENT_BATCH_BYTES_MAX))
               .add(
                   new RowEdit(
@@ -103,7 +118,8 @@ final class ForeignKeys {
     for (RowEdit change : changes) {
       if (change.after() != null
           && (change.affects(check.columns()) || (checksMoved && change.affectsKey()))
-          && !clears(change, check.columns())) {
+          && !clears(change, check.columns())
+          && !writer.homes().hasParent(reference, change.after())) {
         children.add(RowCodec.only(change.after(), check.columns()));
       }
     }
@@ -129,7 +145,9 @@ final class ForeignKeys {
 
   void finish() {
     while (!removedParents.isEmpty()) {
-      Removal removal = removedParents.keySet().iterator().next();
+      Removal removal =
+          Collections.min(
+              removedParents.keySet(), Comparator.comparing(each -> each.cause() != Cause.MOVE));
       try (EditSpool changes = requireNonNull(removedParents.remove(removal))) {
         act(removal, changes);
       }
@@ -175,6 +193,16 @@ final class ForeignKeys {
   /** Only the check of NO ACTION can be deferred. */
   private void act(Removal removal, EditSpool changes) {
     Reference reference = removal.reference();
+    if (removal.cause() == Cause.MOVE && !reference.givesHome()) {
+      // The children stay. But if the parent is deleted next, the locks of its former key count,
+      // too.
+      forParents(
+          changes,
+          parents -> {
+            Guard unused = searchChildren(reference, parents);
+          });
+      return;
+    }
     Action action = removal.action();
     StoreTransaction transaction = context.transaction();
     if (changes.size() > VALIDATED_PARENTS_MAX && transaction.isClosed(reference.parent().spec())) {
@@ -242,7 +270,7 @@ final class ForeignKeys {
     changes.forEach(
         change -> byValues.put(references.ofParent(requireNonNull(change.before())), change));
     RowLockMode mode =
-        (removal.action() == Action.CASCADE && removal.isDeletion())
+        (removal.action() == Action.CASCADE && removal.cause() != Cause.UPDATE)
             ? RowLockMode.KEY_WRITE
             : RowLockMode.WRITE;
     RowLocker locker = new RowLocker(context.transaction(), reference.child());
@@ -282,7 +310,7 @@ final class ForeignKeys {
         .transaction()
         .searchChildren(
             reference.parent().spec(),
-            parents.stream().map(RowCodec::keyOf).toList(),
+            HomeKeys.replicas(reference.parent(), parents.stream().map(RowCodec::keyOf).toList()),
             reference.child().spec(),
             guard ->
                 isInForce(reference)
@@ -324,6 +352,11 @@ final class ForeignKeys {
     @Nullable Object[] parent = cause.after();
     if (action == Action.CASCADE && parent == null) {
       edits.delete(child);
+      return;
+    } else if (removal.cause() == Cause.MOVE) {
+      edits.replace(
+          child,
+          HomeKeys.withHome(reference.child(), child, HomeKeys.homeOf(requireNonNull(parent))));
       return;
     }
     @Nullable Object[] changed = child.clone();

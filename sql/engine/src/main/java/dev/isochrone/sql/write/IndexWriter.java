@@ -1,20 +1,24 @@
 package dev.isochrone.sql.write;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.store.WriteBatcher;
-import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,15 +39,15 @@ public final class IndexWriter {
   private final Index index;
   private final TableSpec spec;
   private final StoreTransaction transaction;
-  private final Environment environment;
+  private final Context context;
   private final TableReader reader;
 
-  public IndexWriter(Index index, StoreTransaction transaction, Environment environment) {
+  public IndexWriter(Index index, StoreTransaction transaction, Context context) {
     this.index = index;
     this.spec = index.entries().spec();
     this.transaction = transaction;
-    this.environment = environment;
-    this.reader = new TableReader(transaction, environment);
+    this.context = context;
+    this.reader = new TableReader(transaction, context);
   }
 
   /**
@@ -52,7 +58,7 @@ public final class IndexWriter {
         insertsOf(rows),
         RowEdit.Phase.BOTH,
         row -> {
-          throw Violations.existingDuplicate(index, row, environment);
+          throw Violations.existingDuplicate(index, row, context);
         });
   }
 
@@ -62,7 +68,7 @@ public final class IndexWriter {
         changes,
         phase,
         row -> {
-          throw Violations.duplicate(index, row, environment);
+          throw Violations.duplicate(index, row, context);
         });
   }
 
@@ -72,7 +78,14 @@ public final class IndexWriter {
    */
   List<@Nullable Object[]> applyWithDuplicates(List<RowEdit> changes, RowEdit.Phase phase) {
     List<@Nullable Object[]> duplicates = new ArrayList<>();
-    write(changes, phase, duplicates::add);
+    forEachSpace(
+        changes, (writer, edits) -> duplicates.addAll(writer.writeProvisionally(edits, phase)));
+    return duplicates;
+  }
+
+  private List<@Nullable Object[]> writeProvisionally(List<RowEdit> changes, RowEdit.Phase phase) {
+    List<@Nullable Object[]> duplicates = new ArrayList<>();
+    writeOwn(changes, phase, duplicates::add);
     WriteBatcher batcher = new WriteBatcher(transaction, spec);
     for (@Nullable Object[] row : duplicates) {
       batcher.put(
@@ -88,9 +101,11 @@ public final class IndexWriter {
     List<@Nullable Object[]> rows =
         reader.get(index.table(), keys, Guard.NONE).stream().flatMap(Optional::stream).toList();
     WriteBatcher batcher = new WriteBatcher(transaction, spec);
-    rows.forEach(
-        row ->
-            index.entry(row).flatMap(this::provisional).map(Row::key).ifPresent(batcher::delete));
+    for (Index each : index.withClaims()) {
+      rows.forEach(
+          row ->
+              each.entry(row).flatMap(this::provisional).map(Row::key).ifPresent(batcher::delete));
+    }
     batcher.flush();
     apply(insertsOf(rows), RowEdit.Phase.BOTH);
   }
@@ -119,9 +134,7 @@ public final class IndexWriter {
    */
   private Optional<Row> oldEntry(@Nullable Object[] row) {
     try {
-      return index
-          .entry(row, environment::checkCancelled)
-          .filter(entry -> KeyValues.fits(entry.key()));
+      return index.entry(row, context::checkCancelled).filter(entry -> KeyValues.fits(entry.key()));
     } catch (SqlException e) {
       if (index.isValid() || !e.state().code().startsWith("22")) {
         throw e;
@@ -133,6 +146,30 @@ public final class IndexWriter {
   /** Passes on each new row whose unique values another row has, and writes no entry for it. */
   private void write(
       List<RowEdit> changes, RowEdit.Phase phase, Consumer<@Nullable Object[]> onDuplicate) {
+    forEachSpace(changes, (writer, edits) -> writer.writeOwn(edits, phase, onDuplicate));
+  }
+
+  /**
+   * Passes on edits for each home of a global table, or else for the entries and then the claims.
+   */
+  private void forEachSpace(List<RowEdit> changes, BiConsumer<IndexWriter, List<RowEdit>> action) {
+    Table table = index.table();
+    if (table.isGlobal()) {
+      table
+          .homes()
+          .forEach(
+              home -> action.accept(this, Lists.transform(changes, each -> each.in(table, home))));
+    } else {
+      action.accept(this, changes);
+      index
+          .claims()
+          .ifPresent(
+              claims -> action.accept(new IndexWriter(claims, transaction, context), changes));
+    }
+  }
+
+  private void writeOwn(
+      List<RowEdit> changes, RowEdit.Phase phase, Consumer<@Nullable Object[]> onDuplicate) {
     List<Row> removed = new ArrayList<>();
     List<Row> added = new ArrayList<>();
     List<@Nullable Object[]> addedRows = new ArrayList<>();
@@ -142,10 +179,10 @@ public final class IndexWriter {
       Optional<Row> entry =
           change.after() == null
               ? Optional.empty()
-              : newEntry(index, change.after(), environment::checkCancelled);
+              : newEntry(index, change.after(), context::checkCancelled);
       if (phase.removes()
           && (change.affectsKey() || !old.map(Row::key).equals(entry.map(Row::key)))) {
-        old.ifPresent(removed::add);
+        old.filter(each -> change.after() != null || !isLeftBehind(each)).ifPresent(removed::add);
       }
       if (phase.adds() && entry.isPresent() && !entry.equals(old)) {
         added.add(entry.get());
@@ -174,11 +211,29 @@ public final class IndexWriter {
           taken.add(entry.key());
           onDuplicate.accept(addedRows.get(i));
           continue;
+        } else if (index.isClaims()) {
+          // The commit must depend on the holder's absence, or a failover could bring it back.
+          var unused = transaction.get(index.spec(), List.of(holder), Guard.LOCK);
         }
       }
       batcher.put(entry);
     }
     batcher.flush();
+  }
+
+  /**
+   * Whether a deletion keeps a claim, to stay in its region. Other values than ids may be personal.
+   */
+  private boolean isLeftBehind(Row entry) {
+    if (!index.isClaims() || index.isDeferrable()) {
+      return false;
+    }
+    String arbiter = HomeKeys.homeOf(entry.key());
+    return !arbiter.equals(HomeKeys.homeOf(EntryCodec.rowOf(entry)))
+        && !arbiter.equals(context.store().region().name())
+        && index.keys().stream()
+            .allMatch(
+                key -> Stream.of(Types.INT4, Types.INT8, Types.UUID).anyMatch(key.type()::is));
   }
 
   /** Locks the unique ones among these entries, and returns the rows that they name at present. */

@@ -2,10 +2,12 @@ package dev.isochrone.sql.write;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Iterators;
-import dev.isochrone.model.key.Key;
+import com.google.common.collect.SetMultimap;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
@@ -13,11 +15,11 @@ import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -67,34 +69,40 @@ public final class ReferenceReader {
   List<@Nullable Object[]> orphans(
       List<@Nullable Object[]> children, TableReader reader, Guard guard) {
     List<@Nullable Object[]> referring = children.stream().filter(this::needsParent).toList();
-    Set<List<Object>> found = parents(referring, childColumns, reader, guard);
-    return referring.stream().filter(child -> !found.contains(ofChild(child))).toList();
+    return withoutParent(referring, childColumns, reader, guard);
   }
 
   /** Of these former parents, those whose values no row has now. */
   List<@Nullable Object[]> gone(List<@Nullable Object[]> parents, TableReader reader, Guard guard) {
-    Set<List<Object>> found = parents(parents, parentColumns, reader, guard);
-    return parents.stream().filter(parent -> !found.contains(ofParent(parent))).toList();
+    return withoutParent(parents, parentColumns, reader, guard);
   }
 
-  private Set<List<Object>> parents(
+  /** If the key gives homes, a parent counts only for the rows in its home. */
+  private List<@Nullable Object[]> withoutParent(
       List<@Nullable Object[]> rows, List<Integer> columns, TableReader reader, Guard guard) {
-    Index index = reference.parentIndex();
-    Lookup lookup = Lookup.of(index, prefixes(rows, index.columns(), parentColumns, columns));
-    Set<List<Object>> found = new HashSet<>();
+    Function<@Nullable Object[], List<String>> homes =
+        row -> reference.givesHome() ? List.of(HomeKeys.homeOf(row)) : List.of();
+    Lookup lookup = parentsOf(rows, columns);
+    SetMultimap<List<String>, List<Object>> found = HashMultimap.create();
     reader
-        .find(reference.parent(), lookup, guard)
-        .forEachRemaining(parent -> found.add(ofParent(parent)));
-    return found;
+        .find(reference.parent(), reference.givesHome() ? lookup.in(homesOf(rows)) : lookup, guard)
+        .forEachRemaining(parent -> found.put(homes.apply(parent), ofParent(parent)));
+    return rows.stream()
+        .filter(row -> !found.containsEntry(homes.apply(row), hashKey(row, columns)))
+        .toList();
   }
 
-  /** The key that a child's parent has in its table, or in the entries of its unique index. */
-  Key parentKey(@Nullable Object[] child) {
+  Lookup parentsOf(List<@Nullable Object[]> children) {
+    return parentsOf(children, childColumns);
+  }
+
+  private Lookup parentsOf(List<@Nullable Object[]> rows, List<Integer> columns) {
     Index index = reference.parentIndex();
-    List<Object> values =
-        prefixes(Collections.singletonList(child), index.columns(), parentColumns, childColumns)
-            .get(0);
-    return index.isKey() ? TableReader.key(index, values) : index.entries().uniqueKey(values);
+    return Lookup.of(index, prefixes(rows, index.columns(), parentColumns, columns));
+  }
+
+  private static List<String> homesOf(List<@Nullable Object[]> rows) {
+    return rows.stream().map(HomeKeys::homeOf).distinct().toList();
   }
 
   Iterator<@Nullable Object[]> children(
@@ -108,15 +116,16 @@ public final class ReferenceReader {
             .filter(each -> !each.isPartial())
             .filter(each -> leading(each).size() >= Math.max(1, each.prefixMin()))
             .max(Comparator.comparing(each -> leading(each).size()));
+    Lookup lookup =
+        index
+            .map(
+                found ->
+                    Lookup.of(
+                        found, prefixes(parents, leading(found), childColumns, parentColumns)))
+            .orElseGet(() -> Lookup.of(reference.child().primary(), List.of(List.of())));
+    boolean isConfined = reference.givesHome() && reference.key().isValid();
     Iterator<@Nullable Object[]> candidates =
-        index.isEmpty()
-            ? reader.scan(reference.child(), guard)
-            : reader.find(
-                reference.child(),
-                Lookup.of(
-                    index.get(),
-                    prefixes(parents, leading(index.get()), childColumns, parentColumns)),
-                guard);
+        reader.find(reference.child(), isConfined ? lookup.in(homesOf(parents)) : lookup, guard);
     return Iterators.filter(candidates, child -> wanted.contains(ofChild(child)));
   }
 

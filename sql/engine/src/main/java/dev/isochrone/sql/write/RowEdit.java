@@ -1,6 +1,8 @@
 package dev.isochrone.sql.write;
 
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.SqlArray;
 import java.util.List;
@@ -44,6 +46,20 @@ record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable 
     return (old instanceof Json || old instanceof SqlArray)
         ? old == next
         : Objects.equals(old, next);
+  }
+
+  /** The same edit for a replica of a global table. */
+  RowEdit in(Table table, String home) {
+    return new RowEdit(
+        before == null ? null : HomeKeys.withHome(table, before, home),
+        after == null ? null : HomeKeys.withHome(table, after, home));
+  }
+
+  /** For a table with a locality, whether an update gives the row another home. */
+  boolean isMove() {
+    return before != null
+        && after != null
+        && !HomeKeys.homeOf(before).equals(HomeKeys.homeOf(after));
   }
 
   boolean affectsKey() {

@@ -11,6 +11,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.read.RowLocker;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.Part;
@@ -20,6 +21,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.ChunkWriter;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,6 +46,7 @@ public final class RowWriter {
   private final Context context;
   private final Schema schema;
   private final ForeignKeys foreignKeys;
+  private final RowHomes homes;
   private final boolean isRefresh;
   private @Nullable UUID lastHiddenKey;
   private final Map<Integer, RowProgress> written = new HashMap<>();
@@ -62,13 +65,19 @@ public final class RowWriter {
     this.library = library;
     this.context = context;
     this.schema = context.schema();
+    this.homes = new RowHomes(context, Guard.PRESENCE);
     this.foreignKeys = new ForeignKeys(context, schema, new Defaults(library, context), this);
+  }
+
+  public RowHomes homes() {
+    return homes;
   }
 
   /** Returns the rows with their keys. */
   @CanIgnoreReturnValue
   public List<@Nullable Object[]> insert(Table planned, List<@Nullable Object[]> rows) {
     Table table = writable(planned);
+    homes.place(table, rows);
     List<@Nullable Object[]> keyed = rows.stream().map(row -> prepare(table, row)).toList();
     insertWithKeys(table, keyed);
     return keyed;
@@ -83,12 +92,13 @@ public final class RowWriter {
     }
   }
 
-  /** Returns the new rows with their keys. */
+  /** Takes new rows with their homes, and returns them with their keys. */
   @CanIgnoreReturnValue
   public List<@Nullable Object[]> update(
       Table table, List<@Nullable Object[]> lockedRows, List<@Nullable Object[]> newRows) {
     List<RowEdit> changes = new ArrayList<>(lockedRows.size());
     for (int i = 0; i < lockedRows.size(); i++) {
+
       changes.add(replace(table, lockedRows.get(i), newRows.get(i)));
     }
     apply(table, changes);
@@ -104,7 +114,10 @@ public final class RowWriter {
     return new EditBatcher(this, context, writable(planned));
   }
 
-  /** Reads at once what {@link #findConflict} will read row by row, if the table is closed. */
+  /**
+   * Takes rows with homes. Reads at once what {@link #findConflict} will read row by row, if the
+   * table is closed.
+   */
   public void prefetchConflicts(
       Table planned, List<@Nullable Object[]> rows, List<Index> arbiters) {
     if (rows.size() > 1 && context.transaction().isClosed(planned.spec())) {
@@ -118,15 +131,22 @@ public final class RowWriter {
   }
 
   /**
-   * Finds a row that has the values of a new row in one of these unique indexes, and locks it in a
-   * mode. If there is none, the values stay locked for the insert.
+   * Finds a row that has the values of a new row with a home in one of these unique indexes, and
+   * locks it in a mode. If there is none, the values stay locked for the insert.
    */
   public Optional<@Nullable Object[]> findConflict(
       Table planned, @Nullable Object[] row, List<Index> arbiters, RowLockMode mode) {
     Table table = writable(planned);
     @Nullable Object[] keyed = prepare(table, row);
-    return new Duplicates(context.transaction(), table)
-        .find(keyed, newKey(table, keyed), arbiters, mode, context::checkCancelled);
+    Duplicates duplicates = new Duplicates(context.transaction(), table);
+    if (!table.isGlobal()) {
+      return duplicates.find(keyed, newKey(table, keyed), arbiters, mode, context::checkCancelled);
+    }
+    // All writers of a global table meet in its first home.
+    @Nullable Object[] first = HomeKeys.withHome(table, keyed, table.homes().get(0));
+    return duplicates
+        .find(first, newKey(table, first), arbiters, mode, context::checkCancelled)
+        .map(found -> HomeKeys.withHome(table, found, HomeKeys.homeOf(keyed)));
   }
 
   /** Ends the statement: runs the actions of foreign keys, and the checks that are not deferred. */
@@ -208,6 +228,7 @@ public final class RowWriter {
   void apply(Table planned, List<RowEdit> changes, RowEdit.Phase phase) {
     Table table = writable(planned);
     StoreTransaction transaction = context.transaction();
+    homes.onEdits(table, changes);
     if (phase.removes()) {
       removeRows(table, changes);
     }
@@ -236,7 +257,7 @@ public final class RowWriter {
     ChunkWriter batcher = new ChunkWriter(context.store(), context.transaction(), table.spec());
     for (RowEdit change : changes) {
       if (change.before() != null && change.affectsKey()) {
-        batcher.delete(RowCodec.keyOf(change.before()));
+        batcher.delete(HomeKeys.replicas(table, RowCodec.keyOf(change.before())));
       }
     }
     batcher.flush();
@@ -253,7 +274,7 @@ public final class RowWriter {
     ChunkWriter batcher = new ChunkWriter(context.store(), context.transaction(), table.spec());
     for (RowEdit change : changes) {
       if (change.after() != null) {
-        batcher.put(table.codec().encode(change.after()));
+        put(batcher, table, change.after());
       }
     }
     batcher.flush();
@@ -282,8 +303,14 @@ public final class RowWriter {
     }
     if (!rows.isEmpty() && !context.transaction().isClosed(table.spec())) {
       new RowLocker(context.transaction(), table).lockKeys(rows);
-      context.transaction().onKeysChanged(table.spec(), former);
+      context.transaction().onKeysChanged(table.spec(), HomeKeys.replicas(table, former));
     }
+  }
+
+  /** Stores a row under its key, or in a global table under those of all its replicas. */
+  public static void put(ChunkWriter batcher, Table table, @Nullable Object[] row) {
+    batcher.put(
+        HomeKeys.replicas(table, RowCodec.keyOf(row)), table.codec().encode(row).document());
   }
 
   private void claimKeys(Table table, List<@Nullable Object[]> rows) {

@@ -161,8 +161,8 @@ public final class Violations {
 
   private static String failingRow(Table table, @Nullable Object[] row, Environment environment) {
     StringJoiner values = new StringJoiner(", ", "Failing row contains (", ").");
-    for (int i = 0; i < table.columns().size(); i++) {
-      String text = text(table, i, row, environment);
+    for (SqlColumn column : table.visibleColumns()) {
+      String text = text(table, table.position(column.number()), row, environment);
       String start = Names.truncate(text, VALUE_BYTES_MAX);
       values.add(start.equals(text) ? text : start + "...");
     }

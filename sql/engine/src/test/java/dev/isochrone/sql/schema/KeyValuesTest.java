@@ -90,6 +90,7 @@ class KeyValuesTest {
     var entry =
         new EntryCodec(
                 spec,
+                EntryCodec.Space.PLAIN,
                 Lists.transform(columns, SqlColumn::field),
                 () ->
                     Lists.transform(
@@ -131,6 +132,7 @@ class KeyValuesTest {
     var entry =
         new EntryCodec(
                 spec,
+                EntryCodec.Space.PLAIN,
                 List.of("", ""),
                 () -> List.of(key, key),
                 /* isUnique= */ true,

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
+import com.google.common.reflect.Reflection;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.FormatLevel;
@@ -32,6 +33,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -99,6 +101,21 @@ public final class MemoryStore implements Store {
   /** A cluster of the regions eu-west, which has this node, and us-east. */
   public MemoryStore() {
     regions = List.of(new Region("eu-west"), new Region("us-east"));
+  }
+
+  /** This store, as a node of another region sees it. */
+  public Store in(String region) {
+    return Reflection.newProxy(
+        Store.class,
+        (proxy, method, arguments) -> {
+          try {
+            return method.getName().equals("region")
+                ? new Region(region)
+                : method.invoke(this, arguments);
+          } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+          }
+        });
   }
 
   @Override
@@ -235,6 +252,11 @@ public final class MemoryStore implements Store {
       return new TreeSet<>(homeOf(table, partitionKey.get()).stream().toList());
     }
     return rule.homes().isEmpty() ? new TreeSet<>(regions) : rule.homes();
+  }
+
+  @Override
+  public SortedSet<Region> possibleHomes(TableSpec table) {
+    return homes(table, Optional.empty());
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.conformance;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 
 /**
@@ -12,11 +14,20 @@ public final class GeneratedStatements {
   private GeneratedStatements() {}
 
   public static void compare(long seed, int statements, Pair pair) {
+    compare(seed, statements, pair, List.of());
+  }
+
+  /**
+   * The same after statements that give our tables localities. The rows of {@code a} then keep
+   * moving.
+   */
+  public static void compare(long seed, int statements, Pair pair, List<String> localities) {
     Choices choose = new Choices(seed);
     QueryGenerator queries = new QueryGenerator(choose);
     WriteGenerator writes = new WriteGenerator(choose, queries);
     Tally tally = new Tally();
     pair.require(QueryGenerator.SCHEMA);
+    localities.forEach(sql -> assertThat(pair.ours(sql).message()).isEmpty());
     boolean isAlike = true;
     for (int i = 0; i < statements && isAlike; i++) {
       boolean isWrite = i < 40 || choose.oneIn(5);
@@ -33,6 +44,11 @@ public final class GeneratedStatements {
         }
       }
       if (isWrite) {
+        if (!localities.isEmpty()) {
+          pair.ours(
+              "UPDATE a SET sql_home = '%s' WHERE id %% 3 = %s"
+                  .formatted(choose.of("eu-west", "us-east"), choose.below(3)));
+        }
         pair.ours("ANALYZE");
         String content = "TABLE a; TABLE b; TABLE c";
         Answer expected = pair.postgres(content);

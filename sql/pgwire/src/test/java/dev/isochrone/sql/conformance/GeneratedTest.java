@@ -37,6 +37,26 @@ class GeneratedTest {
   }
 
   @ForSeeds(10)
+  void queriesAndWrites_withLocalities_answerAsPostgres(long seed) throws Exception {
+    List<String> options =
+        seed % 2 == 0
+            ? List.of(
+                "a SET (locality = 'global')",
+                "b SET (locality = 'global')",
+                "c SET (locality = 'by-row')")
+            : List.of(
+                "a SET (locality = 'by-row')",
+                "b SET (home_of = 'a_id')",
+                "c SET (home_of = 'a_id')");
+    MemoryStore store = new MemoryStore();
+    store.inflate(List.of(1, 2_000, 50).get((int) (seed % 3)));
+    try (Pair pair = new Pair(postgres, store)) {
+      GeneratedStatements.compare(
+          seed, STATEMENTS, pair, options.stream().map("ALTER TABLE "::concat).toList());
+    }
+  }
+
+  @ForSeeds(10)
   void migrations_generated_answerAsPostgres(long seed) throws Exception {
     try (Pair pair = new Pair(postgres)) {
       new MigrationGenerator(new Choices(seed)).compare(STATEMENTS / 10, pair);

@@ -50,10 +50,22 @@ public record MigrationGenerator(Choices choose) {
           .lines()
           .toList();
 
+  /** Only we get these. They must change no answer. */
+  private static final List<String> LOCALITIES =
+      List.of(
+          "ALTER TABLE T SET (locality = 'global')",
+          "ALTER TABLE T SET (locality = 'by-row')",
+          "UPDATE T SET sql_home = 'us-east' WHERE id > #",
+          "ALTER TABLE T SET (home = 'eu-west')");
+
   /** Runs blocks on both servers. A statement may have several faults, so errors are all alike. */
   public void compare(int blocks, Pair pair) throws SQLException {
     List<String> trace = new ArrayList<>();
     for (int i = 0; i < blocks; i++) {
+      String placing = fill(choose.of(LOCALITIES));
+      Answer placed = pair.ours(placing);
+      trace.add(placing + "; " + placed.message());
+      assertThat(outcome(placed)).as(() -> String.join("\n", trace)).doesNotContain("ERROR XX");
       for (String statement : block()) {
         Answer ours = pair.ours(statement);
         trace.add(statement + "; " + ours.message());
@@ -74,7 +86,7 @@ public record MigrationGenerator(Choices choose) {
             List.of(
                 "BEGIN ISOLATION LEVEL " + choose.of("READ COMMITTED", "SERIALIZABLE"),
                 "SAVEPOINT early"));
-    for (String statement : choose.some(20, this::statement)) {
+    for (String statement : choose.some(20, () -> fill(choose.of(STATEMENTS)))) {
       block.addAll(List.of("SAVEPOINT s", statement, "SAVEPOINT s", "ROLLBACK TO s"));
       if (choose.oneIn(4)) {
         block.add(choose.of("SAVEPOINT early", "SAVEPOINT early", "ROLLBACK TO early"));
@@ -85,10 +97,10 @@ public record MigrationGenerator(Choices choose) {
     return block;
   }
 
-  private String statement() {
+  private String fill(String statement) {
     String table = choose.of(TABLES);
     return Pattern.compile("\\b[TUCDNK]\\b|#")
-        .matcher(choose.of(STATEMENTS))
+        .matcher(statement)
         .replaceAll(
             found ->
                 switch (found.group()) {

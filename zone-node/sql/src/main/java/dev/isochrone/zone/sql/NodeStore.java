@@ -160,6 +160,11 @@ final class NodeStore implements Store {
   }
 
   @Override
+  public SortedSet<Region> possibleHomes(TableSpec table) {
+    return context.directory().homes(table);
+  }
+
+  @Override
   public boolean sharesHomes(TableSpec index, TableSpec table) {
     return grants.sharesHomes(index, table);
   }

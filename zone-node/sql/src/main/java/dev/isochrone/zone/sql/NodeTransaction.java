@@ -122,6 +122,9 @@ final class NodeTransaction implements StoreTransaction {
   /** Whether the running statement has given up a snapshot because history was being copied. */
   private boolean hasMetCopying;
 
+  /** A search that misses its row in the first home goes on in a snapshot. */
+  private boolean hasGot;
+
   NodeTransaction(
       TableGrants grants,
       ConnectionTransactions transactions,
@@ -362,7 +365,9 @@ final class NodeTransaction implements StoreTransaction {
     } else if (isPlainRead(table)) {
       return plain.get(table, keys, chosenLevel(guard));
     }
-    return options.isOneRead() && keys.size() == 1 && begun == null
+    boolean isOnly = options.isOneRead() && keys.size() == 1 && begun == null && !hasGot;
+    hasGot = true;
+    return isOnly
         ? closed.read(table, waiter, () -> plain.get(table, keys, Optional.of(options.level())))
         : getInTransaction(table, placed, guard);
   }

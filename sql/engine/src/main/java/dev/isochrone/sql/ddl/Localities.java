@@ -1,0 +1,230 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.TableSpec.Placement;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Locality;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.StoredValues;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Sets or removes the {@link Locality} of a table. */
+record Localities(TableOptions options) {
+  /**
+   * Whether {@code ALTER} needs this class. Only a locality can keep a home outside the stored key.
+   */
+  boolean concerns(Table table) {
+    return options.hasLocality()
+        || (table.locality().isPresent()
+            && (options.has("home") || options.has("home_column") || options.has("partition_key")))
+        || options
+            .homeColumn(table)
+            .filter(
+                home ->
+                    !table.codec().hasHiddenKey()
+                        && !table.primary().definition().columns().contains(home.number()))
+            .isPresent();
+  }
+
+  /** A rewrite keeps the columns, so the hidden one comes before it, and goes afterwards. */
+  List<Consumer<Edit>> steps(Edit view, Table table) {
+    check(view, table);
+    Optional<SqlColumn> hidden = table.columns().stream().filter(table::isHidden).findAny();
+    Optional<SqlColumn> visible =
+        options
+            .homeColumn(table)
+            .or(() -> presentColumn(table))
+            .filter(column -> !table.isHidden(column));
+    boolean needsHidden = visible.isEmpty() && !options.has("home");
+    String name = visible.or(() -> hidden).map(SqlColumn::name).orElse(Locality.HIDDEN_COLUMN);
+    List<Consumer<Edit>> steps = new ArrayList<>();
+    if (needsHidden && hidden.isEmpty()) {
+      steps.add(edit -> addHidden(edit, edit.current(table)));
+    }
+    steps.add(
+        options.has("home")
+            ? edit -> pin(edit, edit.current(table))
+            : edit -> spread(edit, edit.adopt(edit.current(table)), name, needsHidden));
+    if (!needsHidden && hidden.isPresent()) {
+      steps.add(
+          edit ->
+              new Removal(edit, /* isCascade= */ false)
+                  .dropColumn(edit.current(table), hidden.get().name()));
+    }
+    return steps;
+  }
+
+  private void check(Edit view, Table table) {
+    Edit.checkTransactional(table.spec());
+    Constraints.checkLinkable(view, table);
+    checkIsOn(view);
+    if (Temporary.has(table.spec())
+        || table.spec().placement().isResidentByHome()
+        || table.columns().stream().anyMatch(column -> column.field().isEmpty())) {
+      throw SqlException.notSupported(
+          "a locality for a table that is temporary, has residency by home, or stores whole documents");
+    } else if (options.has("partition_key") || (options.has("home") && options.hasLocality())) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "a table with a locality has neither home nor partition_key");
+    } else if (options.isGlobal() && (options.has("home_of") || options.has("home_column"))) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "a global table has neither home_of nor home_column");
+    }
+  }
+
+  static void checkIsOn(Edit edit) {
+    if (!edit.store().isOn(FormatFeature.LOCALITIES)) {
+      throw SqlException.notSupported("a locality during an upgrade")
+          .withHint("Run 'isochrone upgrade finalize'.");
+    }
+  }
+
+  /** The column that names the homes of the rows already. */
+  private Optional<SqlColumn> presentColumn(Table table) {
+    return table.columns().stream()
+        .filter(
+            column ->
+                !options.isGlobal()
+                    && table
+                        .spec()
+                        .placement()
+                        .rule()
+                        .equals(new HomeRule.ByRegionColumn(column.field())))
+        .findAny();
+  }
+
+  private static String anchorOf(Edit edit, Table table) {
+    return table
+        .locality()
+        .map(Locality::anchor)
+        .orElseGet(
+            () ->
+                Layouts.anchor(table.spec().placement(), edit.store().region())
+                    .rule()
+                    .homes()
+                    .first()
+                    .name());
+  }
+
+  /** The existing rows stay in the table's region. */
+  private static void addHidden(Edit edit, Table table) {
+    SqlColumn column = Columns.addPlain(edit, table, Locality.HIDDEN_COLUMN, Types.TEXT);
+    edit.change(
+        table, each -> each.with(column.withMissing(StoredValues.encode(anchorOf(edit, table)))));
+  }
+
+  private void pin(Edit edit, Table table) {
+    checkNoChildren(edit, table);
+    Rewrite.planKey(
+        edit,
+        table,
+        table.definition().withLocality(Optional.empty()),
+        options.placementOf(table),
+        0);
+  }
+
+  private void spread(Edit edit, Table table, String name, boolean isHidden) {
+    SqlColumn column = Columns.get(table, name);
+    if (!column.type().is(Types.TEXT) && !column.type().is(Types.VARCHAR)) {
+      throw SqlState.DATATYPE_MISMATCH.error(
+          "home column \"%s\" must be of type text or varchar", name);
+    }
+    Placement placement =
+        options.placementOf(table, Optional.of(new HomeRule.ByRegionColumn(column.field())));
+    List<String> homes =
+        edit.store().possibleHomes(Layouts.placed(table.spec(), placement)).stream()
+            .map(Region::name)
+            .toList();
+    String anchor = anchorOf(edit, table);
+    Locality locality =
+        new Locality(
+            options.isGlobal(),
+            column.number(),
+            isHidden,
+            options.parentColumn(table).map(SqlColumn::number).orElse(0),
+            homes,
+            homes.contains(anchor) ? anchor : homes.get(0),
+            options.flag("random_ids").orElse(false));
+    if (table.locality().filter(old -> keepsHomes(old, locality)).isEmpty()) {
+      checkNoChildren(edit, table);
+    }
+    Rewrite.planKey(
+        edit,
+        table,
+        table.definition().with(column.withNotNull(true)).withLocality(Optional.of(locality)),
+        placement,
+        0);
+    if (locality.isInherited()) {
+      // A writer of the parents that does not know of these children would move without them.
+      edit.change(parentOf(edit, edit.current(table)), TableDefinition::revised);
+    }
+  }
+
+  private static boolean keepsHomes(Locality old, Locality next) {
+    return old.isGlobal() == next.isGlobal()
+        && old.column() == next.column()
+        && (!next.isInherited() || old.parentColumn() == next.parentColumn());
+  }
+
+  private static Table parentOf(Edit edit, Table table) {
+    return Reference.ofHomes(edit.schema(), table)
+        .map(Reference::parent)
+        .filter(parent -> parent.oid() != table.oid())
+        .orElseThrow(
+            () ->
+                SqlState.INVALID_TABLE_DEFINITION
+                    .error(
+                        "home_of must name the only column of a valid foreign key to another table with homes by row")
+                    .withHint("Give the parent table locality = 'by-row', or home_of, first."));
+  }
+
+  /** A rewrite gives rows other homes without taking their children along. */
+  private static void checkNoChildren(Edit edit, Table table) {
+    for (Reference reference : edit.schema().referencesTo(table)) {
+      Table child = reference.child();
+      if (child.parentPosition().stream().boxed().toList().equals(reference.childColumns())) {
+        throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST
+            .error("the rows of \"%s\" take their homes from \"%s\"", child.name(), table.name())
+            .withHint("Give that table locality = 'by-row' first, and home_of again afterwards.");
+      }
+    }
+  }
+
+  /** Creates or drops the hidden table of the primary key, as the next layout of a table needs. */
+  static TableDefinition fitKey(Edit edit, Table table, TableDefinition next, Placement placement) {
+    Optional<Part.Indexed> key = next.primaryKey();
+    Optional<Part.Indexed> stored =
+        key.filter(
+            part ->
+                !Layouts.canBeKey(next, placement, part.columns())
+                    || next.locality().filter(own -> own.needsClaims(next, part)).isPresent());
+    if (stored.isPresent()) {
+      return stored
+          .filter(Part.Indexed::isKey)
+          .map(
+              part ->
+                  next.with(
+                      Indexes.withEntries(edit, table, part, placement, /* isFilled= */ true)))
+          .orElse(next);
+    }
+    table
+        .definition()
+        .primaryKey()
+        .filter(old -> !old.isKey())
+        .flatMap(old -> edit.schema().object(old.entries()))
+        .ifPresent(entries -> edit.draft().drop(entries.spec()));
+    return key.map(part -> next.with(part.withEntries(0, Optional.empty()))).orElse(next);
+  }
+}

@@ -1,0 +1,219 @@
+package dev.isochrone.sql.read;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.HomeKeys;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Locality;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the homes that a read of a table with a {@link Locality} must ask.
+ *
+ * <pre>
+ *   a read of                  asks
+ *   a global table             the near home
+ *   a unique value             the near home; then the one in the local copy; then the arbiter
+ *   the children of a parent   for the parent, as a unique value; then its home
+ *   anything else              all homes
+ * </pre>
+ */
+public record HomeSearch(
+    TableReader reader, StoreTransaction transaction, Context context, Table table) {
+  private static final StoreTransaction.Options FROM_COPY =
+      new StoreTransaction.Options(
+          /* isReadCommitted= */ true,
+          ReadLevel.EVENTUAL,
+          WriteConcern.HOME,
+          /* isSingleStatement= */ true,
+          /* isOneRead= */ false);
+
+  /** The homes that a lookup asks if all its rows are near. */
+  static List<String> firstHomes(Lookup lookup, Region here) {
+    Locality locality = lookup.index().table().locality().orElseThrow();
+    if (!lookup.homes().isEmpty()) {
+      return lookup.homes();
+    }
+    return (lookup.isUnique() || parentsIn(lookup).isPresent())
+        ? List.of(locality.near(here))
+        : locality.scannedBy(here);
+  }
+
+  /** The homes that together have each row once. Empty without a locality. */
+  public List<String> all() {
+    return table.locality().map(own -> own.scannedBy(context.store().region())).orElse(List.of());
+  }
+
+  private String near() {
+    return table.locality().orElseThrow().near(context.store().region());
+  }
+
+  /** Gives a lookup all homes in which it can find rows, unless it has homes already. */
+  public Lookup confine(Lookup lookup, Guard guard) {
+    if (table.locality().isEmpty() || !lookup.homes().isEmpty()) {
+      return lookup;
+    }
+    // Only a plain read has the snapshot in which the parents are read.
+    return lookup.in(
+        parentsIn(lookup)
+            .filter(any -> guard == Guard.NONE)
+            .map(this::ofChildren)
+            .orElseGet(this::all));
+  }
+
+  private static Optional<List<Object>> parentsIn(Lookup lookup) {
+    OptionalInt position = lookup.index().table().parentPosition();
+    int key = position.isEmpty() ? -1 : lookup.index().columns().indexOf(position.getAsInt());
+    return (key >= 0
+            && lookup.prefixes().stream()
+                .allMatch(each -> key < each.size() && !Lookup.NULL.equals(each.get(key))))
+        ? Optional.of(lookup.prefixes().stream().map(prefix -> prefix.get(key)).distinct().toList())
+        : Optional.empty();
+  }
+
+  /**
+   * The homes of the rows that refer to these distinct parents. Under a deferred key, the children
+   * of an absent parent can be anywhere.
+   */
+  public List<String> ofChildren(List<Object> parents) {
+    Reference reference = Reference.ofHomes(context.schema(), table).orElse(null);
+    if (reference == null
+        || !transaction.isStrong()
+        || !context.store().canRead(reference.parent().spec())) {
+      return all();
+    }
+    Multiset<String> homes = HashMultiset.create();
+    Lookup lookup = Lookup.of(reference.parentIndex(), Lists.transform(parents, List::of));
+    if (TableReader.canUse(lookup.index(), transaction)) {
+      reader
+          .find(reference.parent(), lookup, Guard.NONE)
+          .forEachRemaining(row -> homes.add(HomeKeys.homeOf(row)));
+    }
+    return all().stream()
+        .filter(home -> homes.contains(home) || homes.size() < parents.size())
+        .toList();
+  }
+
+  boolean isLocalFirst(Lookup lookup) {
+    return table.isByRow() && lookup.isUnique() && TableReader.canUse(lookup.index(), transaction);
+  }
+
+  /**
+   * Runs a unique lookup. Its last step alone would find all rows, also those that have just moved.
+   */
+  Iterator<@Nullable Object[]> find(Lookup lookup, Guard guard) {
+    Search search = new Search(lookup, guard);
+    search.ask(search.rest().in(List.of(near())));
+    if (!search.missing.isEmpty()) {
+      search.ask(search.rest().in(inCopy(search.rest())));
+    }
+    if (!search.missing.isEmpty()) {
+      Lookup rest = search.rest();
+      search.ask(
+          lookup
+              .index()
+              .claims()
+              .filter(claims -> claims.isValid() && TableReader.canUse(claims, transaction))
+              .map(claims -> Lookup.of(claims, rest.prefixes()).in(all()))
+              .orElseGet(() -> confine(rest, guard)));
+    }
+    return search.found.iterator();
+  }
+
+  /**
+   * The stored keys that the row of a get probably has, lazily. Without homes by row, the one key
+   * is certain.
+   */
+  public Iterator<Key> guessKeys(Lookup get) {
+    if (!table.isByRow()) {
+      return confine(get, Guard.NONE).keys().iterator();
+    }
+    List<Supplier<List<String>>> guesses = List.of(() -> List.of(near()), () -> inCopy(get));
+    return Iterators.concat(
+        Iterators.transform(guesses.iterator(), homes -> get.in(homes.get()).keys().iterator()));
+  }
+
+  /**
+   * The far homes under which the local copy has rows of a unique lookup. The copy may be behind.
+   */
+  private List<String> inCopy(Lookup lookup) {
+    TableSpec spec = TableReader.spec(lookup.index());
+    List<Key> keys =
+        List.copyOf(lookup.in(all().stream().filter(home -> !home.equals(near())).toList()).keys());
+    if (keys.isEmpty()
+        || transaction.isClosed(spec)
+        || !context.store().hasCopy(spec)
+        || !context.store().canRead(table.spec())) {
+      return List.of();
+    }
+    StoreTransaction copy = context.store().begin(FROM_COPY, context::checkCancelled);
+    try {
+      List<Optional<Document>> rows = copy.get(spec, keys, Guard.NONE);
+      return IntStream.range(0, keys.size())
+          .filter(i -> rows.get(i).isPresent())
+          .mapToObj(i -> HomeKeys.homeOf(keys.get(i)))
+          .distinct()
+          .toList();
+    } catch (SqlException unreadable) {
+      context.checkCancelled();
+      return List.of();
+    } finally {
+      copy.rollBack();
+    }
+  }
+
+  /** The progress of one unique lookup. */
+  private final class Search {
+    final List<@Nullable Object[]> found = new ArrayList<>();
+
+    /** The prefixes without a row so far, by their keys. */
+    final Map<Key, List<Object>> missing = new LinkedHashMap<>();
+
+    private final Index index;
+    private final Guard guard;
+
+    Search(Lookup lookup, Guard guard) {
+      this.index = lookup.index();
+      this.guard = guard;
+      lookup.prefixes().forEach(prefix -> missing.put(lookup.keyOf(prefix), prefix));
+    }
+
+    Lookup rest() {
+      return Lookup.of(index, List.copyOf(missing.values()));
+    }
+
+    void ask(Lookup step) {
+      for (var rows = reader.find(table, step, guard); rows.hasNext(); ) {
+        @Nullable Object[] row = rows.next();
+        Key key = index.isKey() ? RowCodec.keyOf(row) : index.entry(row).orElseThrow().key();
+        if (missing.remove(HomeKeys.withoutHome(key)) != null) {
+          found.add(row);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package dev.isochrone.sql.schema;
+
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.scan.ScanRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The first component of the stored keys of a table with a {@link Locality}. */
+public final class HomeKeys {
+  private HomeKeys() {}
+
+  public static String homeOf(Key stored) {
+    return ((KeyPart.Text) stored.parts().get(0)).value();
+  }
+
+  public static String homeOf(@Nullable Object[] row) {
+    return homeOf(RowCodec.keyOf(row));
+  }
+
+  public static Key under(String home, Key key) {
+    List<KeyPart> parts = new ArrayList<>(key.parts().size() + 1);
+    parts.add(new KeyPart.Text(home));
+    parts.addAll(key.parts());
+    return new Key(parts);
+  }
+
+  public static ScanRange under(String home, ScanRange range) {
+    return new ScanRange(
+        range.prefix().map(key -> under(home, key)).or(() -> Optional.of(Key.of(home))),
+        range.from().map(key -> under(home, key)),
+        range.to().map(key -> under(home, key)));
+  }
+
+  public static Key withoutHome(Key stored) {
+    return new Key(stored.parts().subList(1, stored.parts().size()));
+  }
+
+  public static Key withHome(Key stored, String home) {
+    return stored.with(0, new KeyPart.Text(home));
+  }
+
+  /** A copy of a row for another home. */
+  public static @Nullable Object[] withHome(Table table, @Nullable Object[] row, String home) {
+    @Nullable Object[] copy = row.clone();
+    copy[table.homePosition()] = home;
+    copy[copy.length - 1] = withHome(RowCodec.keyOf(row), home);
+    return copy;
+  }
+
+  /** Whether a stored row is the one that stands for all its replicas. */
+  public static boolean isFirstReplica(Table table, Key stored) {
+    return !table.isGlobal() || homeOf(stored).equals(table.homes().get(0));
+  }
+
+  /** The keys under which a row is stored: one for each home of a global table, or else its own. */
+  public static List<Key> replicas(Table table, Key stored) {
+    return table.isGlobal()
+        ? table.homes().stream().map(home -> withHome(stored, home)).toList()
+        : List.of(stored);
+  }
+
+  public static List<Key> replicas(Table table, List<Key> stored) {
+    return table.isGlobal()
+        ? stored.stream().flatMap(key -> replicas(table, key).stream()).toList()
+        : stored;
+  }
+}

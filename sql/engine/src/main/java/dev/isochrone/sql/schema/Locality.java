@@ -1,0 +1,71 @@
+package dev.isochrone.sql.schema;
+
+import com.google.common.base.Preconditions;
+import dev.isochrone.model.Region;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The homes of a table whose statements name none (ADR 0154). The stored keys of its rows and
+ * entries begin with the name of a home. A name stays when another region inherits its rows.
+ *
+ * @param isGlobal whether each home has all rows
+ * @param column the number of the column that has a row's home
+ * @param isHidden whether the catalog and {@code *} leave that column out
+ * @param parentColumn the number of the column whose foreign key gives a row its home; 0 for none
+ * @param homes ascending
+ * @param anchor the home that stands in for all other regions, and arbitrates values that are no
+ *     ids
+ * @param trustsUuids whether two homes never get the same UUID, so that it needs no claim
+ */
+public record Locality(
+    boolean isGlobal,
+    int column,
+    boolean isHidden,
+    int parentColumn,
+    List<String> homes,
+    String anchor,
+    boolean trustsUuids) {
+  public static final String HIDDEN_COLUMN = "sql_home";
+
+  public Locality {
+    homes = List.copyOf(homes);
+    Preconditions.checkArgument(homes.contains(anchor), "the anchor is no home");
+  }
+
+  public boolean isInherited() {
+    return parentColumn != 0;
+  }
+
+  /** The home in which a region looks first, and puts its new rows. */
+  public String near(Region region) {
+    return homes.contains(region.name()) ? region.name() : anchor;
+  }
+
+  /** The homes from which a region gets each row once. */
+  public List<String> scannedBy(Region region) {
+    return isGlobal ? List.of(near(region)) : homes;
+  }
+
+  /** The home that has the claims of the unique values that begin with this one. */
+  public String arbiter(@Nullable Object value) {
+    if (value instanceof Long id) {
+      return homes.get(Stripes.of(id, homes.size()));
+    }
+    return value instanceof UUID id ? homes.get(Stripes.of(id, homes.size())) : anchor;
+  }
+
+  /** Whether rows in two homes could violate an index of the table. */
+  public boolean needsClaims(TableDefinition table, Part.Indexed index) {
+    List<Integer> keys = index.shape().plainKeys();
+    boolean isTrusted =
+        trustsUuids
+            && index.kind() == Index.Kind.PRIMARY
+            && keys.size() == 1
+            && table.column(keys.get(0)).orElseThrow().type().is(Types.UUID);
+    return index.kind() != Index.Kind.PLAIN
+        && !(isGlobal || isTrusted || keys.contains(column) || keys.contains(parentColumn));
+  }
+}

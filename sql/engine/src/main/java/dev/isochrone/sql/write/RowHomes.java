@@ -1,0 +1,160 @@
+package dev.isochrone.sql.write;
+
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.HomeKeys;
+import dev.isochrone.sql.schema.Locality;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.syntax.LockMode;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Sets the home column in the rows that one statement writes to tables with a {@link Locality}. */
+public final class RowHomes {
+  private static final int PARENTS_MAX = 10_000;
+
+  private final Context context;
+  private final Guard guard;
+
+  /** The homes of the parents that it has read, by {@link ReferenceReader#ofParent}. */
+  private final Map<Reference, Map<List<Object>, String>> parents = new HashMap<>();
+
+  /** The guard must keep the parents in their homes, unless their table is closed. */
+  public RowHomes(Context context, Guard guard) {
+    this.context = context;
+    this.guard = guard;
+  }
+
+  /**
+   * Gives each row the home of its parent, or else leaves it its own, or else gives it the near
+   * one.
+   */
+  public void place(Table table, List<@Nullable Object[]> rows) {
+    Locality locality = table.locality().orElse(null);
+    if (locality == null) {
+      return;
+    }
+    int at = table.homePosition();
+    for (@Nullable Object[] row : rows) {
+      if (row[at] == null || locality.isGlobal()) {
+        row[at] = locality.near(context.store().region());
+      }
+    }
+    if (locality.isInherited()) {
+      inherit(referenceOf(table), rows);
+    }
+  }
+
+  private void inherit(Reference reference, List<@Nullable Object[]> children) {
+    ReferenceReader references = new ReferenceReader(reference);
+    parents.values().removeIf(known -> known.size() > PARENTS_MAX);
+    Map<List<Object>, String> homes = parents.computeIfAbsent(reference, any -> new HashMap<>());
+    List<@Nullable Object[]> unknown =
+        children.stream()
+            .filter(
+                child ->
+                    references.needsParent(child) && !homes.containsKey(references.ofChild(child)))
+            .toList();
+    if (!unknown.isEmpty()) {
+      context.locks().lockTable(reference.parent().spec(), LockMode.ROW_SHARE);
+      new TableReader(context.transaction(), context)
+          .find(reference.parent(), references.parentsOf(unknown), guard)
+          .forEachRemaining(
+              parent -> homes.put(references.ofParent(parent), HomeKeys.homeOf(parent)));
+    }
+    int at = reference.child().homePosition();
+    for (@Nullable Object[] child : children) {
+      String home = homes.get(references.ofChild(child));
+      child[at] = home == null ? child[at] : home;
+    }
+  }
+
+  /**
+   * Places the next version of a row. An ORM writes all columns back, so a wrong home is an error
+   * only in the hidden column.
+   */
+  public void follow(Table table, @Nullable Object[] before, @Nullable Object[] after) {
+    if (!mayMove(table, new RowEdit(before, after))) {
+      return;
+    }
+    int at = table.homePosition();
+    Object wanted = after[at];
+    place(table, Collections.singletonList(after));
+    if (wanted != null
+        && !wanted.equals(before[at])
+        && !wanted.equals(after[at])
+        && table.locality().orElseThrow().isHidden()) {
+      throw SqlState.CHECK_VIOLATION
+          .error("a row of \"%s\" can't get a home of its own", table.name())
+          .withHint(table.isGlobal() ? "The table is global." : "Move its parent instead.");
+    }
+  }
+
+  private static boolean mayMove(Table table, RowEdit edit) {
+    return table.locality().isPresent()
+        && edit.affects(
+            List.of(table.homePosition(), table.parentPosition().orElse(table.homePosition())));
+  }
+
+  /** Checks edits that are about to be written. */
+  void onEdits(Table table, List<RowEdit> edits) {
+    for (RowEdit edit : table.locality().isPresent() ? edits : List.<RowEdit>of()) {
+      if (edit.before() != null) {
+        parents.keySet().removeIf(reference -> reference.parent().oid() == table.oid());
+      }
+      if (edit.after() != null && mayMove(table, edit)) {
+        check(table, edit.after());
+      }
+    }
+  }
+
+  /**
+   * Refuses a row whose key another interface has chosen, unless that has the home of its parent.
+   */
+  void checkGiven(Table table, @Nullable Object[] row) {
+    if (table.parentPosition().isPresent()) {
+      inherit(referenceOf(table), Collections.singletonList(row));
+      if (!HomeKeys.homeOf(row).equals(row[table.homePosition()])) {
+        throw SqlState.CHECK_VIOLATION.error(
+            "the key of a row of \"%s\" must begin with the home of its parent", table.name());
+      }
+    }
+  }
+
+  /** Refuses a row that readers would not find. */
+  public void check(Table table, @Nullable Object[] row) {
+    if (table.locality().isPresent() && !table.homes().contains(HomeKeys.homeOf(row))) {
+      throw SqlState.CHECK_VIOLATION
+          .error(
+              "a row of \"%s\" must have one of the homes %s",
+              table.name(), String.join(", ", table.homes()))
+          .withHint("To add a new region, set the table's locality again.");
+    }
+  }
+
+  /** Whether it has found the parent of a child in the child's home, so that no check is needed. */
+  boolean hasParent(Reference reference, @Nullable Object[] child) {
+    Map<List<Object>, String> homes = parents.get(reference);
+    return homes != null
+        && HomeKeys.homeOf(child).equals(homes.get(new ReferenceReader(reference).ofChild(child)));
+  }
+
+  private Reference referenceOf(Table table) {
+    return Reference.ofHomes(context.schema(), table)
+        .orElseThrow(
+            () ->
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+                    .error(
+                        "the homes of \"%s\" need a valid foreign key from \"%s\" to a table with homes by row",
+                        table.name(),
+                        table.columns().get(table.parentPosition().orElseThrow()).name())
+                    .withHint(
+                        "Add or validate that key, or run ALTER TABLE ... SET (locality = 'by-row')."));
+  }
+}
