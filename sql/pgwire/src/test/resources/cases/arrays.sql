@@ -36,9 +36,9 @@ SELECT * FROM unnest(ARRAY['b', NULL, 'a']) WITH ORDINALITY;
 --> NULL | 2
 --> a | 3
 --> b | 1
-SELECT length(array_replace(string_to_array(repeat('a', 20), NULL), 'a', repeat('b', 1000000))::text);
+SELECT length(array_replace(string_to_array(repeat('a', 50), NULL), 'a', repeat('b', 1000000))::text);
 --> length int4
---> 20000021
+--> 50000051
 --! ERROR 54000
 SELECT unnest(NULL::int[]);
 --> unnest int4
