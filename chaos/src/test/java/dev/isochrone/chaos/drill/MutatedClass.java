@@ -252,8 +252,8 @@ public enum MutatedClass {
 
   /** A sequence forgets the blocks that nodes have taken. */
   BLOCKS_FORGOTTEN(
-      "write/Sequences",
-      "transaction.put(sequence.spec(), new StoreTransaction.Row(COUNTER, counter));",
+      "write/SequenceCounter",
+      "transaction.put(sequence.spec(), new StoreTransaction.Row(key(), counter));",
       ""),
 
   /** Each region keeps the version it received first. */

@@ -73,12 +73,25 @@ final class Alterations {
           .notice(
               SqlState.SUCCESSFUL_COMPLETION.error(
                   "objects have no owners, so OWNER TO has no effect"));
+    } else if (alter.kind() == Kind.SEQUENCE
+        && alter.actions().get(0) instanceof Alteration.SetOptions set) {
+      SequenceHomes.set(editor, alter.name(), set.options());
     } else {
       new Alterations(editor, view.table(alter.name()), alter.actions()).runAll(alter.actions());
+      SequenceHomes.follow(
+          editor, view.table(alter.name()), view.schema(), setsPlacement(editor, alter));
       for (var action : Iterables.filter(alter.actions(), Alteration.ValidateConstraint.class)) {
         Validation.repeat(editor, view.table(alter.name()), action.name());
       }
     }
+  }
+
+  private static boolean setsPlacement(Editor editor, Definition.Alter alter) {
+    return alter.actions().stream()
+        .anyMatch(
+            action ->
+                action instanceof Alteration.SetOptions set
+                    && TableOptions.ofTable(set.options(), editor.context()).hasPlacement());
   }
 
   private static void checkExists(Edit view, Definition.Alter alter) {

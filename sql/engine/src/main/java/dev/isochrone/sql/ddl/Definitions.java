@@ -92,10 +92,10 @@ public final class Definitions {
       MaterializedViews.refresh(editor, refresh.name(), onFilled);
       return "REFRESH MATERIALIZED VIEW";
     } else if (statement instanceof Definition.CreateSequence create) {
-      editor.run(edit -> SequenceSettings.create(edit, create));
+      SequenceSettings.create(editor, create);
       return "CREATE SEQUENCE";
     } else if (statement instanceof Definition.AlterSequence alter) {
-      editor.run(edit -> SequenceSettings.alter(edit, alter));
+      SequenceSettings.alter(editor, alter);
       return "ALTER SEQUENCE";
     } else if (statement instanceof Definition.CreateEnum create) {
       editor.run(edit -> EnumTypes.create(edit, create));

@@ -29,6 +29,7 @@ import java.util.SortedSet;
 /** Decides the keys, declared columns and placement of stored tables. */
 final class Layouts {
   static final String HIDDEN_KEY = "sql_row_id";
+  private static final List<KeyColumn> SINGLE_KEY = List.of(new KeyColumn("id", KeyType.INT64));
 
   private Layouts() {}
 
@@ -40,17 +41,26 @@ final class Layouts {
   /** The table of a sequence, or of an object without rows. */
   static TableSpec ofSingleRow(
       int id, TableName name, Placement placement, TableAttributes attributes) {
-    List<KeyColumn> key = List.of(new KeyColumn("id", KeyType.INT64));
     return new TableSpec(
-        id, name, key, 1, List.of(), placement, TableSpec.Versions.FIRST, attributes);
+        id, name, SINGLE_KEY, 1, List.of(), placement, TableSpec.Versions.FIRST, attributes);
+  }
+
+  /** The table of a sequence with another placement: one row, or one for each home. */
+  static TableSpec ofCounters(TableSpec spec, Placement placement) {
+    List<KeyColumn> home = placement.rule().columns();
+    return copy(spec, home.isEmpty() ? SINGLE_KEY : home, 1, List.of(), placement);
   }
 
   /** One region of a table, for data that belongs to all its rows. */
   static Placement anchor(Placement table, Region here) {
     SortedSet<Region> homes = table.rule().homes();
-    Placement pinned =
-        pinned(homes.isEmpty() || homes.contains(here) ? here : homes.first()).with(table.copies());
-    return table.residency().map(pinned::withResidency).orElse(pinned);
+    return heldLike(table, pinned(homes.isEmpty() || homes.contains(here) ? here : homes.first()));
+  }
+
+  /** Gives a placement the copies and the residency of a table. */
+  static Placement heldLike(Placement table, Placement placement) {
+    Placement copied = placement.with(table.copies());
+    return table.residency().map(copied::withResidency).orElse(copied);
   }
 
   /** Whether these columns of a table decide the home of its rows. */

@@ -52,6 +52,7 @@ final class NewTables {
               new QualifiedName(
                   name.at(), Optional.of(view.namespaceFor(name).name()), name.name()));
       new Localities(options).steps(view, table).forEach(editor::run);
+      SequenceHomes.follow(editor, table, view.schema(), /* isPlaced= */ true);
     }
   }
 

@@ -5,17 +5,20 @@ import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SequenceDefinition.Owner;
 import dev.isochrone.sql.schema.SequenceDefinition.Restart;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Setbacks;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Definition.SequenceOptions;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import dev.isochrone.sql.write.Sequences;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,7 +27,16 @@ import java.util.OptionalLong;
 final class SequenceSettings {
   private SequenceSettings() {}
 
-  static void create(Edit edit, Definition.CreateSequence create) {
+  static void create(Editor editor, Definition.CreateSequence create) {
+    Edit done = editor.run(edit -> create(edit, create));
+    if (!done.draft().isEmpty() && create.options().ownedBy().isPresent()) {
+      String schema = done.namespaceFor(create.name()).name();
+      SequenceHomes.followLocality(
+          editor, (Sequence) done.schema().relation(schema, create.name().name()).orElseThrow());
+    }
+  }
+
+  private static void create(Edit edit, Definition.CreateSequence create) {
     String schema = edit.namespaceFor(create.name()).name();
     if (edit.isFree(schema, create.name().name(), create.ifNotExists())) {
       SequenceDefinition definition = define(edit, create.options(), Types.INT8, Optional.empty());
@@ -69,7 +81,45 @@ final class SequenceSettings {
         definition);
   }
 
-  static void alter(Edit edit, Definition.AlterSequence alter) {
+  static void alter(Editor editor, Definition.AlterSequence alter) {
+    Edit done = editor.run(edit -> change(edit, alter));
+    if (editor.transaction().isPresent()
+        && done.resolver().find(alter.name()).orElse(null) instanceof Sequence next) {
+      Sequence old = get(done.draft().basis(), next.oid());
+      // After a failover, a counter skips by its present settings. So those of a generation stay.
+      if (alter.options().restart().isEmpty()
+          && !old.definition().hasStepsOf(next.definition())
+          && (old.definition().lead() > 0 || next.definition().lead() > 0)) {
+        carryOver(editor, old);
+      }
+      if (alter.options().ownedBy().isPresent()) {
+        SequenceHomes.followLocality(editor, next);
+      }
+    }
+  }
+
+  /** Begins a generation of an edited sequence after all values of its former state. */
+  static void carryOver(Editor editor, Sequence old) {
+    long mark = Setbacks.markOf(editor.context().store());
+    Restart position = Sequences.close(editor.context(), old);
+    editor.run(
+        edit -> {
+          Sequence next = get(edit.schema(), old.oid());
+          edit.put(
+              next.object(),
+              next.definition().restartedAt(position.value(), position.isCalled(), mark));
+        });
+  }
+
+  static Sequence get(Schema schema, int oid) {
+    return (Sequence)
+        schema
+            .relation(oid)
+            .orElseThrow(
+                () -> SqlState.UNDEFINED_TABLE.error("the sequence was dropped meanwhile"));
+  }
+
+  private static void change(Edit edit, Definition.AlterSequence alter) {
     if (alter.ifExists() && edit.resolver().find(alter.name()).isEmpty()) {
       edit.notice("relation \"" + alter.name().name() + "\" does not exist, skipping");
       return;
@@ -77,6 +127,9 @@ final class SequenceSettings {
     Sequence sequence = (Sequence) edit.relation(Definition.Kind.SEQUENCE, alter.name());
     SequenceDefinition old = sequence.definition();
     SequenceDefinition definition = define(edit, alter.options(), old.type(), Optional.of(old));
+    if (!definition.suitsHomes()) {
+      throw SequenceHomes.unsuitable(sequence);
+    }
     edit.put(sequence.object(), withOwner(edit, sequence.schema(), definition, alter.options()));
   }
 
@@ -84,7 +137,12 @@ final class SequenceSettings {
     for (Sequence sequence : edit.schema().sequencesOf(table)) {
       edit.put(
           sequence.object(),
-          sequence.definition().restartedAt(sequence.definition().start(), /* isCalled= */ false));
+          sequence
+              .definition()
+              .restartedAt(
+                  sequence.definition().start(),
+                  /* isCalled= */ false,
+                  Setbacks.markOf(edit.store())));
     }
   }
 
@@ -131,6 +189,7 @@ final class SequenceSettings {
                 .orElse(increment > 0 ? min : max),
             min,
             max);
+    long mark = Setbacks.markOf(edit.store());
     SequenceDefinition definition =
         new SequenceDefinition(
             type,
@@ -141,13 +200,15 @@ final class SequenceSettings {
             options.isCycle().or(() -> old.map(SequenceDefinition::isCycle)).orElse(false),
             old.map(SequenceDefinition::restart)
                 .orElse(new Restart(0, start, /* isCalled= */ false)),
-            old.flatMap(SequenceDefinition::owner));
+            old.flatMap(SequenceDefinition::owner),
+            old.map(SequenceDefinition::setbacks).orElse(mark),
+            old.flatMap(SequenceDefinition::homes));
     return options
         .restart()
         .map(
             value ->
                 definition.restartedAt(
-                    within("RESTART", value.orElse(start), min, max), /* isCalled= */ false))
+                    within("RESTART", value.orElse(start), min, max), /* isCalled= */ false, mark))
         .orElse(definition);
   }
 

@@ -97,6 +97,18 @@ final class TableOptions {
     return new TableOptions(options, OF_VIEW::contains, environment);
   }
 
+  /** Empty for a regional sequence. */
+  static Optional<Region> homeOfSequence(List<Option> written, Environment environment) {
+    TableOptions options =
+        new TableOptions(written, Set.of("home", "locality")::contains, environment);
+    if (written.size() != 1
+        || !(options.has("home") || "regional".equals(options.values.get("locality")))) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "a sequence has either a home or locality = 'regional'");
+    }
+    return options.read("home", Region::new);
+  }
+
   boolean isContinuous() {
     String refresh = values.getOrDefault("refresh", "manual");
     if (!refresh.equals("manual") && !refresh.equals("continuous")) {

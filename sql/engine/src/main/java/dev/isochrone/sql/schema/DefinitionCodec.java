@@ -105,6 +105,10 @@ final class DefinitionCodec {
       body.list(definition.droppedColumns(), body::droppedColumn);
     }
     definition.locality().ifPresent(body::locality);
+    if (format >= FORMAT_WITH_LOCALITY
+        && definition.body() instanceof SequenceDefinition sequence) {
+      body.counters(sequence);
+    }
     ByteWriter out = new ByteWriter().u8(format).u8(kind).u64(ids.applyAsLong(definition.id()));
     out.string(definition.storedName().toString()).string(definition.name());
     out.varint(definition.comments().size());
@@ -114,7 +118,7 @@ final class DefinitionCodec {
 
   /** The oldest format that loses nothing. */
   private static int formatOf(ObjectDefinition definition) {
-    if (definition.locality().isPresent()) {
+    if (definition.needsLocalities()) {
       return FORMAT_WITH_LOCALITY;
     } else if (!definition.droppedColumns().isEmpty()) {
       return FORMAT_WITH_DROPPED_COLUMNS;
@@ -151,6 +155,9 @@ final class DefinitionCodec {
     }
     if (format >= FORMAT_WITH_LOCALITY && definition.body() instanceof TableDefinition table) {
       definition = definition.with(table.withLocality(Optional.of(reader.locality(table))));
+    } else if (format >= FORMAT_WITH_LOCALITY
+        && definition.body() instanceof SequenceDefinition sequence) {
+      definition = definition.with(sequence.with(in.u64(), reader.homes()));
     }
     in.checkEnd("SQL definition");
     return definition;
@@ -215,6 +222,18 @@ final class DefinitionCodec {
       list(locality.homes(), out::string);
       out.string(locality.anchor());
       flag(locality.trustsUuids());
+    }
+
+    void counters(SequenceDefinition sequence) {
+      out.u64(sequence.setbacks());
+      flag(sequence.homes().isPresent());
+      sequence
+          .homes()
+          .ifPresent(
+              homes -> {
+                list(homes.names(), out::string);
+                out.string(homes.anchor());
+              });
     }
 
     private long id(long given) {
@@ -367,6 +386,12 @@ final class DefinitionCodec {
       return locality;
     }
 
+    Optional<SequenceDefinition.Homes> homes() throws FormatException {
+      return oneOf(FLAGS)
+          ? Optional.of(new SequenceDefinition.Homes(in.list(1, ByteReader::string), in.string()))
+          : Optional.empty();
+    }
+
     private TableDefinition table() throws FormatException {
       TableDefinition table =
           new TableDefinition(
@@ -393,7 +418,9 @@ final class DefinitionCodec {
           new SequenceDefinition.Restart(in.u64(), in.u64(), oneOf(FLAGS)),
           oneOf(FLAGS)
               ? Optional.of(new SequenceDefinition.Owner(in.u64(), in.u16()))
-              : Optional.empty());
+              : Optional.empty(),
+          0,
+          Optional.empty());
     }
 
     private ObjectDefinition.Query view() throws FormatException {

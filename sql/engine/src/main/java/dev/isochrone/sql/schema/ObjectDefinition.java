@@ -147,11 +147,17 @@ public record ObjectDefinition(
     return body instanceof TableDefinition table ? table.locality() : Optional.empty();
   }
 
+  boolean needsLocalities() {
+    return body instanceof SequenceDefinition sequence
+        ? (sequence.setbacks() != 0 || sequence.homes().isPresent())
+        : locality().isPresent();
+  }
+
   /** The lowest format level at which a cluster may store it. */
   public int formatLevel() {
     if (body instanceof DatabaseState) {
       return FormatFeature.DATABASES.level();
-    } else if (locality().isPresent()) {
+    } else if (needsLocalities()) {
       return FormatFeature.LOCALITIES.level();
     } else if (body instanceof TableDefinition table
         && table.parts().stream().anyMatch(part -> part.deferral().isDeferrable())) {

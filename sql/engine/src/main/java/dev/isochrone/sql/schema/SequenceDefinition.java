@@ -1,12 +1,20 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.base.Preconditions;
+import com.google.common.math.IntMath;
+import com.google.common.primitives.Longs;
+import dev.isochrone.model.Region;
 import dev.isochrone.sql.type.Type;
+import java.math.BigInteger;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * The settings of a sequence. Its only row holds the last value that a node has reserved.
+ * The settings of a sequence. Its rows count how far nodes have reserved its values.
  *
  * @param restart where the values of this generation begin
+ * @param setbacks the mark of the cluster's {@code Setbacks} when this generation began
+ * @param homes present if the sequence is regional
  */
 public record SequenceDefinition(
     Type type,
@@ -16,8 +24,16 @@ public record SequenceDefinition(
     long max,
     boolean isCycle,
     Restart restart,
-    Optional<Owner> owner)
+    Optional<Owner> owner,
+    long setbacks,
+    Optional<Homes> homes)
     implements ObjectDefinition.Body {
+  private static final long BLOCK_VALUES_MAX = 1_000;
+  private static final long LEAD_VALUES_MAX = 10_000_000;
+
+  /** A block or lead is at most one of so many parts, so that failures don't use a sequence up. */
+  private static final int PARTS_MIN = 1_000;
+
   /**
    * The last {@code RESTART} or {@code setval}. It overrides a row of an earlier generation.
    *
@@ -28,12 +44,26 @@ public record SequenceDefinition(
   /** The id of a table and the number of its column. The sequence is dropped with it. */
   public record Owner(long table, int column) {}
 
-  public SequenceDefinition restartedAt(long value, boolean isCalled) {
-    return with(new Restart(restart.generation() + 1, value, isCalled));
+  /** The names and the anchor are those of a {@link Locality}. */
+  public record Homes(List<String> names, String anchor) {
+    public Homes {
+      names = List.copyOf(names);
+      Preconditions.checkArgument(names.contains(anchor), "the anchor is no home");
+    }
+  }
+
+  public SequenceDefinition restartedAt(long value, boolean isCalled, long mark) {
+    return with(new Restart(restart.generation() + 1, value, isCalled)).with(mark, homes);
   }
 
   public SequenceDefinition with(Restart next) {
-    return new SequenceDefinition(type, start, increment, min, max, isCycle, next, owner);
+    return new SequenceDefinition(
+        type, start, increment, min, max, isCycle, next, owner, setbacks, homes);
+  }
+
+  public SequenceDefinition with(long mark, Optional<Homes> others) {
+    return new SequenceDefinition(
+        type, start, increment, min, max, isCycle, restart, owner, mark, others);
   }
 
   /** Of two values, the one that the sequence reaches last. */
@@ -42,6 +72,67 @@ public record SequenceDefinition(
   }
 
   public SequenceDefinition ownedBy(Optional<Owner> other) {
-    return new SequenceDefinition(type, start, increment, min, max, isCycle, restart, other);
+    return new SequenceDefinition(
+        type, start, increment, min, max, isCycle, restart, other, setbacks, homes);
+  }
+
+  /**
+   * The number of counters. Each runs through all values, and uses those of its {@link Stripes}.
+   */
+  public int stripes() {
+    return homes.map(all -> all.names().size()).orElse(1);
+  }
+
+  public int stripeOf(Region region) {
+    return homes
+        .map(
+            all ->
+                all.names()
+                    .indexOf(all.names().contains(region.name()) ? region.name() : all.anchor()))
+        .orElse(0);
+  }
+
+  /** How many values follow this one before the limit; at most {@code Long.MAX_VALUE}. */
+  public long stepsAfter(long value) {
+    return BigInteger.valueOf(increment > 0 ? max : min)
+        .subtract(BigInteger.valueOf(value))
+        .divide(BigInteger.valueOf(increment))
+        .max(BigInteger.ZERO)
+        .min(BigInteger.valueOf(Long.MAX_VALUE))
+        .longValue();
+  }
+
+  /** The steps that a node reserves at once. */
+  public long blockSteps() {
+    return Longs.constrainToRange(partSteps(), 1, BLOCK_VALUES_MAX * stripes());
+  }
+
+  /**
+   * The steps of a counter between two checks of the standbys; 0 if they must confirm each block.
+   * Stored counters depend on this function, so it can never change.
+   */
+  public long lead() {
+    return (isCycle || partSteps() < BLOCK_VALUES_MAX * stripes())
+        ? 0
+        : Math.min(partSteps(), LEAD_VALUES_MAX * stripes());
+  }
+
+  private long partSteps() {
+    return stepsAfter(increment > 0 ? min : max) / PARTS_MIN;
+  }
+
+  /** Whether each home gets values, and needs no other region for them. */
+  public boolean suitsHomes() {
+    int period = Stripes.WIDTH * stripes();
+    return homes.isEmpty()
+        || (lead() > 0 && IntMath.gcd(Math.floorMod(increment, period), period) <= Stripes.WIDTH);
+  }
+
+  /** Whether the same value follows each value in both. */
+  public boolean hasStepsOf(SequenceDefinition other) {
+    return increment == other.increment
+        && min == other.min
+        && max == other.max
+        && isCycle == other.isCycle;
   }
 }

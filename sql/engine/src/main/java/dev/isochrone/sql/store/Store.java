@@ -119,6 +119,11 @@ public interface Store {
   /** Differs between clusters, and after each failover, which may take back rows that were read. */
   int lineage();
 
+  Setbacks setbacks();
+
+  /** Waits a few seconds until a region's standbys have its writes up to a time. False if not. */
+  boolean awaitStandbys(Region region, HlcTimestamp upTo, Runnable checkCancelled);
+
   /** Whether the caller may see what other callers do. */
   boolean canMonitor();
 

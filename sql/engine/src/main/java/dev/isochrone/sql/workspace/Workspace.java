@@ -245,6 +245,19 @@ public final class Workspace {
     return !open.isEmpty();
   }
 
+  /** Closes the counters of a sequence that the transaction has edited. */
+  public void close(Sequence sequence) {
+    if (overlayOf(sequence.spec()).isEmpty()) {
+      staged().close(List.of(sequence.spec()));
+      closed.put(sequence.spec().id(), sequence.spec());
+    }
+  }
+
+  /** Lets the commit replace the table of a closed sequence with an empty one. */
+  public void clear(Sequence sequence) {
+    overlay(List.of(sequence.spec()), /* isWhole= */ true);
+  }
+
   /** Removes all rows of a table that is closed or new. Scans that have begun still find them. */
   public void clear(Table table) {
     overlay(table.specs(), /* isWhole= */ true);

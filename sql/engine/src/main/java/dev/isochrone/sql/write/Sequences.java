@@ -4,9 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.Uninterruptibles;
-import dev.isochrone.model.document.Document;
-import dev.isochrone.model.key.Key;
-import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
@@ -20,15 +18,15 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.Stripes;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.Setbacks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.workspace.PrivateSchema;
 import dev.isochrone.sql.workspace.PrivateSequences;
-import java.math.BigInteger;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -39,24 +37,16 @@ import org.jspecify.annotations.Nullable;
  * Hands out the values of sequences on one node. Thread-safe.
  *
  * <p>The node reserves a block of values in a transaction of its own, so no rollback repeats them.
- * A block ends when its sequence's definition changes, as it does with {@code setval}.
+ * A block ends when its sequence's definition changes, as it does with {@code setval}. Of a
+ * regional sequence, the node uses only the values in the stripe of its region.
  */
 public final class Sequences {
-  private static final int BLOCK_VALUES_MAX = 1_000;
-
-  /** Short sequences get smaller blocks, so that restarts of nodes don't use them up. */
-  private static final int BLOCKS_MIN = 1_000;
-
   private static final int SEQUENCES_MAX = 10_000;
   private static final int ATTEMPTS_MAX = 10;
   private static final long LOCK_WAIT_MILLIS = 50;
 
   /** In {@link Context#currentValues}, this key has the OID of the sequence of {@code lastval}. */
   private static final int LAST_USED = 0;
-
-  private static final Key COUNTER = Key.of(new KeyPart.Int64(1));
-  private static final String GENERATION = "generation";
-  private static final String LAST = "last";
 
   /** The values that this node may still use. The lock guards the other fields. */
   private static final class Block {
@@ -95,7 +85,7 @@ public final class Sequences {
             context
                 .workspace()
                 .positionsFor(sequence)
-                .map(own -> take(own, sequence))
+                .map(own -> take(own, sequence, context.store().region()))
                 .orElseGet(() -> take(context, sequence));
         context.currentValues().put(sequence.oid(), value);
         context.currentValues().put(LAST_USED, oid);
@@ -108,14 +98,27 @@ public final class Sequences {
     }
   }
 
-  private static long take(PrivateSequences own, Sequence sequence) {
-    SequenceDefinition.Restart position = own.position(sequence);
-    long value = position.isCalled() ? after(sequence, position.value()) : position.value();
+  /** The regions that {@code nextval} asks for a block; none if the OID is no shared sequence. */
+  public static Set<Region> regions(Context context, long oid) {
+    return (schema(context).relation((int) oid).orElse(null) instanceof Sequence sequence
+            && context.workspace().positionsFor(sequence).isEmpty())
+        ? SequenceCounter.near(context, stored(context, sequence)).regions()
+        : Set.of();
+  }
+
+  private static long take(PrivateSequences own, Sequence sequence, Region here) {
+    SequenceDefinition definition = sequence.definition();
+    long value = first(sequence, own.position(sequence));
+    int stripe = definition.stripeOf(here);
+    while (Stripes.of(value, definition.stripes()) != stripe) {
+      value = after(sequence, value);
+    }
     own.advance(sequence, value);
     return value;
   }
 
   private long take(Context context, Sequence sequence) {
+    checkReachable(context, sequence);
     SequenceDefinition definition = sequence.definition().ownedBy(Optional.empty());
     Block block = blocks.asMap().computeIfAbsent(sequence.spec().id(), id -> new Block());
     while (!Uninterruptibles.tryLockUninterruptibly(
@@ -123,16 +126,42 @@ public final class Sequences {
       context.checkCancelled();
     }
     try {
-      if (block.left == 0 || !definition.equals(block.definition)) {
-        reserve(context, stored(context, sequence), block);
-        block.definition = definition;
-      }
-      long value = block.next;
-      block.left--;
-      block.next += definition.increment();
+      int stripes = definition.stripes();
+      int stripe = definition.stripeOf(context.store().region());
+      block.left = definition.equals(block.definition) ? block.left : 0;
+      block.definition = definition;
+      long value;
+      do {
+        if (block.left == 0) {
+          reserve(context, stored(context, sequence), block);
+        }
+        value = block.next;
+        block.left--;
+        block.next += definition.increment();
+      } while (Stripes.of(value, stripes) != stripe);
       return value;
     } finally {
       block.lock.unlock();
+    }
+  }
+
+  /** Refuses every call that could need a block, so that the outcome does not depend on chance. */
+  private static void checkReachable(Context context, Sequence sequence) {
+    if (context.workspace().overlayOf(sequence.spec()).isPresent()) {
+      throw SqlState.OBJECT_IN_USE
+          .error(
+              "sequence \"%s\" is still closed by a change that was rolled back", sequence.name())
+          .withHint("End the transaction first.");
+    } else if (context.setting("isochrone.regions").equals(Optional.of("local"))) {
+      for (Region region : regions(context, sequence.oid())) {
+        if (!region.equals(context.store().region())) {
+          throw SqlState.INSUFFICIENT_PRIVILEGE
+              .error(
+                  "isochrone.regions is 'local', but the statement needs %s for sequence \"%s\"",
+                  region, sequence.name())
+              .withHint("Use ALTER SEQUENCE with SET (locality = 'regional').");
+        }
+      }
     }
   }
 
@@ -144,33 +173,25 @@ public final class Sequences {
         sequence.definition());
   }
 
-  /** The reservation must reach the heirs, or a failover would repeat its values. */
   private static void reserve(Context context, Sequence sequence, Block block) {
     SequenceDefinition definition = sequence.definition();
+    SequenceCounter counter = SequenceCounter.near(context, sequence);
     StoreTransaction transaction =
-        SessionTransaction.beginOwn(
-            context.store(), WriteConcern.STANDBYS, context::checkCancelled);
+        SessionTransaction.beginOwn(context.store(), counter.concern(), context::checkCancelled);
     try {
-      SequenceDefinition.Restart position = lockPosition(transaction, sequence);
-      long first = position.isCalled() ? after(sequence, position.value()) : position.value();
-      long size =
-          Math.max(
-              1,
-              steps(definition, definition.increment() > 0 ? definition.min() : definition.max())
-                  / BLOCKS_MIN);
-      long further = Math.min(size - 1, steps(definition, first));
+      SequenceCounter.State state = counter.read(transaction, Guard.LOCK);
+      long first = first(sequence, state.position());
+      long further = Math.min(definition.blockSteps() - 1, definition.stepsAfter(first));
       long last = first + further * definition.increment();
-      checkForward(context, sequence, position.value(), last);
-      commitPosition(transaction, sequence, position.generation(), last);
+      checkForward(context, sequence, state.position().value(), last);
+      counter.write(transaction, counter.spend(transaction, state, further + 1), last);
+      transaction.commit();
       block.next = first;
       block.left = further + 1;
     } catch (SqlException e) {
       // Only the block is in doubt. The caller's statement has certainly failed.
       throw e.state() == SqlState.STATEMENT_COMPLETION_UNKNOWN
-          ? SqlState.SYSTEM_ERROR
-              .error("could not reserve values of sequence \"%s\"", sequence.name())
-              .withDetail(String.valueOf(e.getMessage()))
-              .withHint("Try again; 'isochrone status' shows whether a standby is down.")
+          ? counter.unconfirmed(String.valueOf(e.getMessage()))
           : e;
     } finally {
       transaction.rollBack();
@@ -191,23 +212,29 @@ public final class Sequences {
     }
   }
 
-  private static SequenceDefinition.Restart lockPosition(
-      StoreTransaction transaction, Sequence sequence) {
-    SequenceDefinition.Restart restart = sequence.definition().restart();
-    return transaction
-        .get(sequence.spec(), List.of(COUNTER), Guard.LOCK)
-        .get(0)
-        .map(
-            row -> new SequenceDefinition.Restart(row.getLong(GENERATION), row.getLong(LAST), true))
-        .filter(stored -> stored.generation() >= restart.generation())
-        .orElse(restart);
+  /**
+   * The position after all values that any node may have. It keeps others from reserving more until
+   * the session's transaction ends.
+   */
+  public static SequenceDefinition.Restart close(Context context, Sequence sequence) {
+    context.workspace().close(sequence);
+    return context
+        .workspace()
+        .positionsFor(sequence)
+        .map(own -> own.position(sequence))
+        .orElseGet(() -> furthest(context, sequence, context.transaction(), Guard.CLOSED));
   }
 
-  private static void commitPosition(
-      StoreTransaction transaction, Sequence sequence, long generation, long last) {
-    Document counter = Document.of(Map.of(GENERATION, generation, LAST, last));
-    transaction.put(sequence.spec(), new StoreTransaction.Row(COUNTER, counter));
-    transaction.commit();
+  private static SequenceDefinition.Restart furthest(
+      Context context, Sequence sequence, StoreTransaction transaction, Guard guard) {
+    SequenceDefinition definition = sequence.definition();
+    return SequenceCounter.all(context, sequence).stream()
+        .map(counter -> counter.read(transaction, guard).position())
+        .filter(SequenceDefinition.Restart::isCalled)
+        .reduce(
+            (one, other) ->
+                definition.later(one.value(), other.value()) == one.value() ? one : other)
+        .orElse(definition.restart());
   }
 
   /**
@@ -235,30 +262,28 @@ public final class Sequences {
         SessionTransaction.beginOwn(
             context.store(), WriteConcern.STANDBYS, context::checkCancelled);
     try {
-      SequenceDefinition.Restart position = lockPosition(transaction, sequence);
+      SequenceDefinition.Restart position = furthest(context, sequence, transaction, Guard.LOCK);
       long last = sequence.definition().later(position.value(), value);
-      commitPosition(transaction, sequence, position.generation(), last);
+      for (SequenceCounter counter : SequenceCounter.all(context, sequence)) {
+        SequenceCounter.State state = counter.read(transaction, Guard.LOCK);
+        counter.write(
+            transaction, state, sequence.definition().later(state.position().value(), last));
+      }
+      transaction.commit();
       return new SequenceDefinition.Restart(position.generation(), last, /* isCalled= */ true);
     } finally {
       transaction.rollBack();
     }
   }
 
-  /** How many values follow this one before the limit, counted only as far as blocks need. */
-  private static long steps(SequenceDefinition definition, long value) {
-    long limit = definition.increment() > 0 ? definition.max() : definition.min();
-    return BigInteger.valueOf(limit)
-        .subtract(BigInteger.valueOf(value))
-        .divide(BigInteger.valueOf(definition.increment()))
-        .max(BigInteger.ZERO)
-        .min(BigInteger.valueOf(BLOCK_VALUES_MAX * BLOCKS_MIN))
-        .longValue();
+  private static long first(Sequence sequence, SequenceDefinition.Restart position) {
+    return position.isCalled() ? after(sequence, position.value()) : position.value();
   }
 
   private static long after(Sequence sequence, long value) {
     SequenceDefinition definition = sequence.definition();
     boolean isAscending = definition.increment() > 0;
-    if (steps(definition, value) > 0) {
+    if (definition.stepsAfter(value) > 0) {
       // ALTER SEQUENCE may have moved the other limit past the counter.
       return Longs.constrainToRange(
           value + definition.increment(), definition.min(), definition.max());
@@ -302,7 +327,9 @@ public final class Sequences {
                 "setval: value %s is out of bounds for sequence \"%s\" (%s..%s)",
                 value, sequence.name(), definition.min(), definition.max());
           }
-          draft.put(sequence.object(), definition.restartedAt(value, isCalled));
+          draft.put(
+              sequence.object(),
+              definition.restartedAt(value, isCalled, Setbacks.markOf(context.store())));
           return sequence;
         };
     SqlObject object = find(context, schema(context), oid).object();

@@ -86,6 +86,20 @@ class UndropFromHistoryTest {
   }
 
   @Test
+  void rows_regionalSequence_continuesAfterThemInEachRegion() {
+    session.run(
+        "ALTER SEQUENCE users_id_seq SET (locality = 'regional'); INSERT INTO users VALUES (5000, NULL, 'c')");
+    moment = store.now();
+    session.run("TRUNCATE users RESTART IDENTITY CASCADE");
+    undropRows("users");
+
+    String next = "SELECT nextval('users_id_seq')";
+    assertThat(session.run(next)).containsExactly("5001");
+    assertThat(new TestSession(store.in("us-east"), TestSession.node(2)).run(next))
+        .containsExactly("5120");
+  }
+
+  @Test
   void rows_sequenceIsFurther_doesNotSetItBack() {
     session.run(
         "TRUNCATE users CASCADE; SELECT setval('users_id_seq', 70), nextval('users_id_seq')");

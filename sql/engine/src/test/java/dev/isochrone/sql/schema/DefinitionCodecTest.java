@@ -76,7 +76,9 @@ class DefinitionCodecTest {
                   4,
                   true,
                   new SequenceDefinition.Restart(5, 6, false),
-                  Optional.of(new SequenceDefinition.Owner(8, 1))),
+                  Optional.of(new SequenceDefinition.Owner(8, 1)),
+                  0,
+                  Optional.empty()),
               new ObjectDefinition.Query(
                   "TABLE t",
                   List.of("public"),
@@ -209,6 +211,29 @@ class DefinitionCodecTest {
 
     assertThat(DefinitionCodec.encode(definition, type -> 6).toHex()).isEqualTo(golden.toHex());
     assertThat(DefinitionCodec.decode(golden, id -> MOOD)).isEqualTo(definition);
+  }
+
+  @Test
+  void codec_regionalSequence_matchesTheGoldenFile() throws FormatException, IOException {
+    Bytes golden = golden("sql-regional-sequence.hex");
+    var sequence =
+        new SequenceDefinition(
+            Types.INT8,
+            1,
+            2,
+            3,
+            4,
+            /* isCycle= */ false,
+            new SequenceDefinition.Restart(5, 6, /* isCalled= */ true),
+            Optional.empty(),
+            9,
+            Optional.of(new SequenceDefinition.Homes(List.of("eu", "us"), "us")));
+    var definition =
+        new ObjectDefinition(7, TableName.parse("a.b"), "B", new TreeMap<>(), sequence);
+
+    assertThat(DefinitionCodec.encode(definition, type -> 6).toHex()).isEqualTo(golden.toHex());
+    assertThat(DefinitionCodec.decode(golden, id -> MOOD)).isEqualTo(definition);
+    assertThat(definition.formatLevel()).isEqualTo(4);
   }
 
   private static Bytes golden(String file) throws IOException {

@@ -50,6 +50,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +92,10 @@ public final class MemoryStore implements Store {
 
   private int waiting;
   private int failovers;
+
+  /** The standbys have the commits up to this time. */
+  private long replicated = Long.MAX_VALUE;
+
   private volatile double sampledShare = 1;
   final AtomicLong rowsRead = new AtomicLong();
   volatile boolean canScanInOrder = true;
@@ -100,7 +105,11 @@ public final class MemoryStore implements Store {
 
   /** A cluster of the regions eu-west, which has this node, and us-east. */
   public MemoryStore() {
-    regions = List.of(new Region("eu-west"), new Region("us-east"));
+    regions = new ArrayList<>(List.of(new Region("eu-west"), new Region("us-east")));
+  }
+
+  public void addRegion(String name) {
+    regions.add(new Region(name));
   }
 
   /** This store, as a node of another region sees it. */
@@ -343,7 +352,29 @@ public final class MemoryStore implements Store {
     return failovers;
   }
 
-  public void failOver() {
+  @Override
+  public Setbacks setbacks() {
+    return new Setbacks(1, IntStream.rangeClosed(1, failovers).boxed().toList());
+  }
+
+  @Override
+  public synchronized boolean awaitStandbys(
+      Region region, HlcTimestamp upTo, Runnable checkCancelled) {
+    return upTo.packed() <= replicated;
+  }
+
+  /** Lets the next failover lose the rows of all later commits. */
+  public synchronized void cutOffStandbys() {
+    replicated = Math.min(replicated, time);
+  }
+
+  public synchronized void failOver() {
+    for (NavigableMap<Bytes, Version> table : rows.values()) {
+      table.replaceAll(
+          (key, row) ->
+              row.time() > replicated ? new Version(replicated, row.at(replicated), null) : row);
+    }
+    replicated = Long.MAX_VALUE;
     failovers++;
   }
 

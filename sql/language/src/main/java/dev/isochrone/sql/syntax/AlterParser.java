@@ -33,7 +33,8 @@ final class AlterParser {
           ifExists,
           in.accept("rename") ? List.of(rename(in)) : in.list(AlterParser::action));
     }
-    if (in.is("owner")) {
+    if (in.is("owner")
+        || (kind == Definition.Kind.SEQUENCE && in.is("set") && in.peek(1).is("("))) {
       return new Definition.Alter(kind, name, ifExists, List.of(action(in)));
     }
     if (kind == Definition.Kind.TYPE && in.accept("add", "value")) {

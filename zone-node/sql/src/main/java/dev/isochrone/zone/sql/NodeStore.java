@@ -29,6 +29,7 @@ import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.NamedLock;
+import dev.isochrone.sql.store.Setbacks;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -42,6 +43,7 @@ import java.util.SortedSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The cluster for one caller. Not thread-safe. */
@@ -209,6 +211,26 @@ final class NodeStore implements Store {
                 versions.failovers().values().stream(), versions.cuts().stream().map(Cut::since))
             .reduce(0, Math::max);
     return context.node().cluster().hex().hashCode() + lastFailover;
+  }
+
+  @Override
+  public Setbacks setbacks() {
+    HomeVersions versions = context.directory().overrides().versions();
+    Stream<Integer> restores =
+        IntStream.rangeClosed(1, versions.current() / HomeVersions.SKIPPED_BY_RESTORE)
+            .mapToObj(count -> count * HomeVersions.SKIPPED_BY_RESTORE);
+    return new Setbacks(
+        context.node().cluster().hex().hashCode(),
+        Stream.concat(versions.cuts().stream().map(Cut::since), restores).toList());
+  }
+
+  @Override
+  public boolean awaitStandbys(Region region, HlcTimestamp upTo, Runnable checkCancelled) {
+    Waiter waiter = waiter(checkCancelled);
+    return waiter
+        .await(context.coordinator().awaitStandbys(region, upTo, waiter.deadline()))
+        .toOptional()
+        .isPresent();
   }
 
   @Override

@@ -9,10 +9,13 @@ import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.hlc.TickResult;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
@@ -138,6 +141,27 @@ public final class Coordinator {
               attempts.add(id);
               return Step.done(id).then(commit).always(() -> attempts.remove(id));
             });
+  }
+
+  /** Waits until no failover to its standbys can lose what a region has written up to a time. */
+  public CompletableFuture<Outcome<Reply>> awaitStandbys(
+      Region region, HlcTimestamp upTo, TimeLimit deadline) {
+    Call await = new Call.AwaitStandbys(upTo);
+    return calls
+        .repeat(
+            Refusals::isTransientOrUnknown,
+            deadline,
+            () ->
+                gateway
+                    .directory()
+                    .region(region)
+                    .map(
+                        entry ->
+                            new OriginPartition(
+                                entry.origin(), entry.layout().owner(Slot.FIRST).id()))
+                    .map(partition -> calls.toLeader(partition, await, calls.attempt(deadline)))
+                    .orElseGet(() -> Step.refused(Refusals.OTHER_DIRECTORY)))
+        .future();
   }
 
   /**

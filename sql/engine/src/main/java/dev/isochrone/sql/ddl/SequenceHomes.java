@@ -1,0 +1,135 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.model.table.TableSpec.Placement;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SequenceDefinition;
+import dev.isochrone.sql.schema.SequenceDefinition.Homes;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Option;
+import dev.isochrone.sql.syntax.QualifiedName;
+import java.util.List;
+import java.util.Optional;
+
+/** Moves a sequence to one region, or makes it regional, by replacing the table of its counters. */
+final class SequenceHomes {
+  private static final Placement REGIONAL =
+      new Placement(
+          TableLocality.REGIONAL_BY_ROW, new HomeRule.ByRegionColumn("home"), Partitioning.HASH);
+
+  private SequenceHomes() {}
+
+  /** {@code ALTER SEQUENCE ... SET (...)}. */
+  static void set(Editor editor, QualifiedName name, List<Option> options) {
+    Edit view = editor.view();
+    Sequence sequence = (Sequence) view.relation(Definition.Kind.SEQUENCE, name);
+    Optional<Region> home = TableOptions.homeOfSequence(options, editor.context());
+    Localities.checkIsOn(view);
+    if (Temporary.has(sequence.spec())) {
+      throw SqlException.notSupported("a home or locality for a temporary sequence");
+    }
+    Placement placement =
+        Layouts.heldLike(sequence.spec().placement(), home.map(Layouts::pinned).orElse(REGIONAL));
+    Optional<Homes> homes =
+        home.isPresent()
+            ? Optional.empty()
+            : ownerOf(view, sequence)
+                .flatMap(SequenceHomes::homesOf)
+                .or(() -> Optional.of(possibleHomes(view, sequence, placement)));
+    move(editor, sequence, placement, homes);
+  }
+
+  private static Homes possibleHomes(Edit view, Sequence sequence, Placement placement) {
+    List<String> names =
+        view.store().possibleHomes(Layouts.ofCounters(sequence.spec(), placement)).stream()
+            .map(Region::name)
+            .toList();
+    return new Homes(names, names.get(0));
+  }
+
+  /**
+   * Places the sequences that a statement has added to a table, or all if it has placed the table.
+   */
+  static void follow(Editor editor, Table table, Schema before, boolean isPlaced) {
+    Edit view = editor.view();
+    Table now = view.current(table);
+    if (editor.transaction().isEmpty() || Temporary.has(now.spec())) {
+      return;
+    }
+    Placement placement = now.spec().placement();
+    for (Sequence sequence : view.schema().sequencesOf(now)) {
+      if (isPlaced && placement.rule() instanceof HomeRule.Pinned) {
+        move(editor, sequence, Layouts.anchor(placement, view.store().region()), Optional.empty());
+      } else if (isPlaced || before.relation(sequence.oid()).isEmpty()) {
+        followLocality(editor, sequence);
+      }
+    }
+  }
+
+  /** Makes a sequence regional if its table has homes by row, and its settings allow it. */
+  static void followLocality(Editor editor, Sequence sequence) {
+    Optional<Table> owner = ownerOf(editor.view(), sequence);
+    Optional<Homes> homes = owner.flatMap(SequenceHomes::homesOf);
+    if (!withHomes(sequence, homes).suitsHomes()) {
+      editor.context().notice(unsuitable(sequence));
+    } else if (homes.isPresent()) {
+      move(
+          editor,
+          sequence,
+          Layouts.heldLike(owner.orElseThrow().spec().placement(), REGIONAL),
+          homes);
+    }
+  }
+
+  private static Optional<Table> ownerOf(Edit view, Sequence sequence) {
+    return sequence.definition().owner().flatMap(owner -> view.schema().table(owner.table()));
+  }
+
+  private static Optional<Homes> homesOf(Table table) {
+    return table
+        .locality()
+        .filter(locality -> !locality.isGlobal())
+        .map(locality -> new Homes(locality.homes(), locality.anchor()));
+  }
+
+  private static SequenceDefinition withHomes(Sequence sequence, Optional<Homes> homes) {
+    return sequence.definition().with(sequence.definition().setbacks(), homes);
+  }
+
+  private static void move(
+      Editor editor, Sequence sequence, Placement placement, Optional<Homes> homes) {
+    if (placement.equals(sequence.spec().placement())
+        && homes.equals(sequence.definition().homes())) {
+      return;
+    }
+    Edit done =
+        editor.run(
+            edit -> {
+              Sequence old = SequenceSettings.get(edit.schema(), sequence.oid());
+              SequenceDefinition next = withHomes(old, homes);
+              if (!next.suitsHomes()) {
+                throw unsuitable(old);
+              }
+              edit.put(
+                  Layouts.ofCounters(old.spec(), placement), old.object().definition().with(next));
+            });
+    Sequence replaced = SequenceSettings.get(done.draft().basis(), sequence.oid());
+    SequenceSettings.carryOver(editor, replaced);
+    editor.context().workspace().clear(replaced);
+  }
+
+  static SqlException unsuitable(Sequence sequence) {
+    return SqlState.INVALID_PARAMETER_VALUE
+        .error("sequence \"%s\" can't be regional with these settings", sequence.name())
+        .withHint(
+            "Give it NO CYCLE, a million values for each region, and an increment of at most 1024.");
+  }
+}

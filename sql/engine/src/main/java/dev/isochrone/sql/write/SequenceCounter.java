@@ -1,0 +1,160 @@
+package dev.isochrone.sql.write;
+
+import com.google.common.primitives.Longs;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SequenceDefinition;
+import dev.isochrone.sql.schema.SequenceDefinition.Restart;
+import dev.isochrone.sql.store.Setbacks;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * The row that counts the reserved values of a sequence, or of one stripe (ADR 0155).
+ *
+ * <p>A counter runs ahead of its standbys. Once in each {@link SequenceDefinition#lead} it passes a
+ * checkpoint, for which the standbys must have the checkpoint before. So a failover loses at most
+ * two leads, and readers skip two for each of the {@link Setbacks} that the row does not know. The
+ * skip needs no confirmation: if another failover loses it, the next reader skips for both. The
+ * definition stands in for a missing row, so the first write needs none either.
+ */
+record SequenceCounter(Context context, Sequence sequence, int stripe) {
+  private static final String GENERATION = "generation";
+  private static final String LAST = "last";
+  private static final String SETBACKS = "setbacks";
+  private static final String SPENT = "spent";
+  private static final String CHECKPOINT = "checkpoint";
+
+  /**
+   * The content of the row.
+   *
+   * @param setbacks the mark of those that the position has skipped
+   * @param spent the steps since the last checkpoint
+   * @param checkpoint its packed time; 0 before the first
+   */
+  record State(Restart position, long setbacks, long spent, long checkpoint) {}
+
+  static SequenceCounter near(Context context, Sequence sequence) {
+    return new SequenceCounter(
+        context, sequence, sequence.definition().stripeOf(context.store().region()));
+  }
+
+  static List<SequenceCounter> all(Context context, Sequence sequence) {
+    return IntStream.range(0, sequence.definition().stripes())
+        .mapToObj(each -> new SequenceCounter(context, sequence, each))
+        .toList();
+  }
+
+  private Key key() {
+    return sequence
+        .definition()
+        .homes()
+        .map(homes -> Key.of(homes.names().get(stripe)))
+        .orElseGet(() -> Key.of(new KeyPart.Int64(1)));
+  }
+
+  Set<Region> regions() {
+    return context.store().homes(sequence.spec(), Optional.of(key()));
+  }
+
+  /** Nodes of earlier releases skip nothing. */
+  private long lead() {
+    return context.store().isOn(FormatFeature.LOCALITIES) ? sequence.definition().lead() : 0;
+  }
+
+  WriteConcern concern() {
+    return lead() == 0 ? WriteConcern.STANDBYS : WriteConcern.HOME;
+  }
+
+  State read(StoreTransaction transaction, Guard guard) {
+    SequenceDefinition definition = sequence.definition();
+    State stored =
+        transaction
+            .get(sequence.spec(), List.of(key()), guard)
+            .get(0)
+            .filter(row -> row.getLong(GENERATION) >= definition.restart().generation())
+            .map(this::decode)
+            .orElseGet(() -> new State(definition.restart(), definition.setbacks(), 0, 0));
+    // Only a directory from after the read is sure to have the failover that it has met.
+    Setbacks setbacks = context.store().setbacks();
+    return new State(
+        skip(stored.position(), 2 * lead() * setbacks.countSince(stored.setbacks())),
+        setbacks.renew(stored.setbacks()),
+        stored.spent(),
+        stored.checkpoint());
+  }
+
+  private State decode(Document row) {
+    return new State(
+        new Restart(row.getLong(GENERATION), row.getLong(LAST), /* isCalled= */ true),
+        row.find(SETBACKS, Long.class).orElse(sequence.definition().setbacks()),
+        row.find(SPENT, Long.class).orElse(0L),
+        row.find(CHECKPOINT, Long.class).orElse(0L));
+  }
+
+  private Restart skip(Restart position, long steps) {
+    if (steps == 0) {
+      return position;
+    }
+    SequenceDefinition definition = sequence.definition();
+    long from = Longs.constrainToRange(position.value(), definition.min(), definition.max());
+    long to = from + Math.min(steps, definition.stepsAfter(from)) * definition.increment();
+    return new Restart(position.generation(), to, /* isCalled= */ true);
+  }
+
+  /** Counts the steps of a block, after a checkpoint if one is due. The row must be locked. */
+  State spend(StoreTransaction transaction, State state, long steps) {
+    if (lead() == 0) {
+      return state;
+    } else if (state.spent() + steps <= lead()) {
+      return new State(
+          state.position(), state.setbacks(), state.spent() + steps, state.checkpoint());
+    }
+    for (Region home : regions()) {
+      if (state.checkpoint() != 0
+          && !context
+              .store()
+              .awaitStandbys(home, new HlcTimestamp(state.checkpoint()), context::checkCancelled)) {
+        throw unconfirmed("The sequence is too far ahead of the standbys of " + home + ".");
+      }
+    }
+    // Unlike this node's clock, a new snapshot is never older than the row.
+    transaction.nextStatement();
+    var unused = transaction.get(sequence.spec(), List.of(key()), Guard.NONE);
+    return new State(
+        state.position(), state.setbacks(), steps, transaction.moment().orElseThrow().packed());
+  }
+
+  void write(StoreTransaction transaction, State state, long last) {
+    Document counter =
+        Document.of(
+            Map.of(
+                GENERATION, state.position().generation(),
+                LAST, last,
+                SETBACKS, state.setbacks(),
+                SPENT, state.spent(),
+                CHECKPOINT, state.checkpoint()));
+    transaction.put(sequence.spec(), new StoreTransaction.Row(key(), counter));
+  }
+
+  SqlException unconfirmed(String detail) {
+    return SqlState.SYSTEM_ERROR
+        .error("could not reserve values of sequence \"%s\"", sequence.name())
+        .withDetail(detail)
+        .withHint("Try again; 'isochrone status' shows whether a standby is down.");
+  }
+}
