@@ -23,7 +23,9 @@ import org.postgresql.copy.CopyManager;
 /** Statements whose rows exceed an ordinary commit, on a real node. */
 @Tag("full")
 class UploadsTest {
-  private static final String UPDATE = "UPDATE t SET n = n + 1";
+  /** The index closes the table, so a few megabytes take the path of a large update. */
+  private static final String UPDATE = "CREATE INDEX ON t (id); UPDATE t SET n = n + 1";
+
   private static final DiskWatermarks ROOMY =
       new DiskWatermarks(0.98, 0.999, 0.99, Optional.empty());
   private static final DiskWatermarks NEARLY_FULL =
@@ -58,9 +60,9 @@ class UploadsTest {
       try (Sql sql = cluster.connectSql(EU)) {
         sql.run(
             "CREATE TABLE t (id serial PRIMARY KEY, n int, s text); CREATE INDEX ON t (n)",
-            "INSERT INTO t (n, s) SELECT 0, repeat('x', 10000) FROM generate_series(1, 4000)");
+            "INSERT INTO t (n, s) SELECT 0, repeat('x', 10000) FROM generate_series(1, 500)");
       }
-      int rows = 4_000;
+      int rows = 500;
       for (DiskWatermarks marks : List.of(NEARLY_FULL, FULL, ROOMY)) {
         cluster.stop(EU);
         disk.set(marks);

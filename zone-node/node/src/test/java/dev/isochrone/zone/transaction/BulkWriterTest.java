@@ -23,6 +23,7 @@ import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.store.FlushedKeys;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -77,14 +78,36 @@ class BulkWriterTest extends BankFixture {
       writer.write(table, Key.of(EU.name(), 1_000), large);
       assertThat(writer.finish()).hasSize(1);
       for (int partition = 0; isFlushed && partition < 2; partition++) {
-        PartitionStore store = banks.eu.replicas.get(partition).store();
-        var flushed = store.flush();
-        while (store.flushStep()) {}
-        assertThat(flushed).isCompleted();
+        assertThat(banks.eu.replicas.get(partition).store().flush())
+            .succeedsWithin(Duration.ofMinutes(1));
       }
     }
 
     assertRowsInEachRegion(5);
+  }
+
+  @Test
+  void block_twoMemtablesAwaitTheirFlush_waitsWhileOtherWritesHaveRoom() throws RefusedException {
+    hide();
+    PartitionStore store = banks.eu.replicas.get(0).store();
+    CompletableFuture<Boolean> disk = new CompletableFuture<>();
+    store.watch(Optional.of(new FlushedKeys(key -> disk.join())));
+    try {
+      for (int i = 0; i < 2; i++) {
+        writeNew(EU, 20);
+        assertThat(writer.finish()).hasSize(1);
+        assertThat(store.flush()).isNotDone();
+      }
+      var second = banks.eu.after(Duration.ofSeconds(1));
+
+      writeNew(EU, 20);
+
+      assertThat(writer.finish()).hasSize(1);
+      assertThat(second).isDone();
+      assertThat(store.isFull()).isFalse();
+    } finally {
+      disk.complete(false);
+    }
   }
 
   @Test

@@ -520,6 +520,11 @@ public final class PartitionStore implements AutoCloseable {
         || flusher.view().bytes() >= Math.min(config.memoryBytesMax(), memoryShare);
   }
 
+  /** Whether flushes lag, so that bulk rows should leave the rest of the memory to other writes. */
+  public boolean isBacklogged() {
+    return isFull() || flusher.view().frozen().size() >= MEMTABLES_PER_SHARE / 2;
+  }
+
   /**
    * Sets this store's shares of the node's memory. They only lower the configured limits. The cache
    * shrinks at once, the memtables with the next entry.

@@ -30,7 +30,7 @@ record BulkCalls(Homes homes, TransactionEnvironment environment) {
     TableSpec table = first.table();
     if (!routes.homes().equals(call.homes()) || !table.takesBulkRows(call.commit())) {
       return Step.refused(Refusals.OTHER_DIRECTORY);
-    } else if (leader.store().isFull() && deadline.remaining().compareTo(TIME_TO_APPLY) > 0) {
+    } else if (leader.store().isBacklogged() && deadline.remaining().compareTo(TIME_TO_APPLY) > 0) {
       // After a refusal, the caller would send the whole block again.
       return new Step<>(environment.after(PAUSE).thenApply(any -> Outcome.done(Step.Ok.OK)))
           .then(any -> serve(leader, call, deadline));
