@@ -9,6 +9,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.gateway.grpc.PartitionLeaders;
+import dev.isochrone.zone.health.clocks.RegionWatch;
 import dev.isochrone.zone.routing.RequestForwarder;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.CallCodec;
@@ -41,7 +42,8 @@ final class TransactionNetwork implements TransactionEnvironment {
     this.scheduler = node.scheduler;
     this.network = node.world.network();
     this.timer = node.timer();
-    this.leaders = new PartitionLeaders(node::directory, node.id());
+    var withoutProbes = new RegionWatch(node::directory, () -> 0, (other, callback) -> {});
+    this.leaders = new PartitionLeaders(node::directory, node.id(), withoutProbes);
   }
 
   @Override

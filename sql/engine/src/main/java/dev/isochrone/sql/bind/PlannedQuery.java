@@ -1,5 +1,6 @@
 package dev.isochrone.sql.bind;
 
+import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Limit;
@@ -13,6 +14,7 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,11 @@ public record PlannedQuery(
       last = last.inputs().get(0);
     }
     return reads.size() == 1 && last instanceof TableScan scan && scan.isOneRow() && !isWrite;
+  }
+
+  @Override
+  public Optional<ReadLevel> tableLevel(Store store) {
+    return isWrite ? Optional.empty() : scans.tableLevel(store);
   }
 
   @Override

@@ -2,11 +2,13 @@ package dev.isochrone.sql.dml;
 
 import com.google.common.collect.Iterators;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.plan.ResultColumn;
+import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
 import dev.isochrone.sql.type.Type;
@@ -40,6 +42,11 @@ record Explain(Command command, boolean isAnalyze) implements Command {
   @Override
   public boolean isOneRead() {
     return false;
+  }
+
+  @Override
+  public Optional<ReadLevel> tableLevel(Store store) {
+    return command.tableLevel(store);
   }
 
   @Override

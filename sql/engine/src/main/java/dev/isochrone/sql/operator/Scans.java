@@ -2,13 +2,18 @@ package dev.isochrone.sql.operator;
 
 import com.google.common.collect.Sets;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,24 +65,67 @@ public record Scans(List<TableScan> all) {
   /**
    * Tells the transaction what a statement with several scans will read. A large scan can't be
    * checked again, so a strong snapshot must not have to move after it. Lookups name their homes
-   * only later.
+   * only later. A weak read gets a moment that the copies of all its homes have reached.
    */
   public void announce(Execution run) {
-    if (all.size() < 2) {
+    if (all.size() < 2 && all.stream().noneMatch(Scans::choosesHomes)) {
       return;
     }
     StoreTransaction transaction = run.context().transaction();
-    if (transaction.isStrong() && all.stream().noneMatch(TableScan::isWhole)) {
+    if (!transaction.isStrong()) {
+      transaction.announce(copiedRanges(run));
+      return;
+    } else if (all.size() < 2 || all.stream().noneMatch(TableScan::isWhole)) {
       return;
     }
     Map<TableSpec, List<ScanRange>> reads = new HashMap<>();
     for (TableScan scan : all) {
-      if (!transaction.isStrong() || scan.isWhole() || scan.homes(run).size() == 1) {
+      if (scan.isWhole() || scan.homes(run).size() == 1) {
         reads
             .computeIfAbsent(scan.table().spec(), any -> new ArrayList<>())
             .addAll(scan.homeRanges(run));
       }
     }
     transaction.announce(reads);
+  }
+
+  private static boolean choosesHomes(TableScan scan) {
+    return scan.table().locality().isPresent()
+        || (scan.homeValues().isPresent() && !scan.isOneRow());
+  }
+
+  /** What a weak read may need. It can't read parents before it has a moment. */
+  private Map<TableSpec, List<ScanRange>> copiedRanges(Execution run) {
+    Map<TableSpec, List<ScanRange>> reads = new HashMap<>();
+    for (TableScan scan : all) {
+      boolean needsParents = scan.homeValues().filter(ScanHomes::isOfParents).isPresent();
+      reads
+          .computeIfAbsent(scan.table().spec(), any -> new ArrayList<>())
+          .addAll(needsParents ? List.of(ScanRange.ALL) : scan.homeRanges(run));
+    }
+    return reads;
+  }
+
+  /**
+   * The strictest default level of their tables, if all allow reads of local copies. Empty if a
+   * scan has a secondary index, which only strong reads use.
+   */
+  public Optional<ReadLevel> tableLevel(Store store) {
+    for (TableScan scan : all) {
+      TableSpec table = scan.table().spec();
+      ReadLevel level = table.placement().reads();
+      if (!(level.equals(ReadLevel.EVENTUAL) || level.stalenessMax().isPresent())
+          || !table.attributes().isTransactional()
+          || Temporary.has(table)
+          || !store.hasCopy(table)
+          || !scan.allPaths().allMatch(path -> path.index().isKey())) {
+        return Optional.empty();
+      }
+    }
+    return all.stream()
+        .map(scan -> scan.table().spec().placement().reads())
+        .min(
+            Comparator.comparing(
+                level -> level.stalenessMax().orElse(ChronoUnit.FOREVER.getDuration())));
   }
 }

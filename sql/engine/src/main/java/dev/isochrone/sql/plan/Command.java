@@ -1,5 +1,7 @@
 package dev.isochrone.sql.plan;
 
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +22,11 @@ public interface Command {
 
   /** Whether it only gets rows by their keys, once. */
   boolean isOneRead();
+
+  /** The weak level that the option {@code consistency} of its tables allows. */
+  default Optional<ReadLevel> tableLevel(Store store) {
+    return Optional.empty();
+  }
 
   /** Runs a write to its end. A query runs as its rows are taken. */
   Result run(Context context, @Nullable Object[] parameters);

@@ -102,7 +102,8 @@ public record HomeSearch(
   public List<String> ofChildren(List<Object> parents) {
     Reference reference = Reference.ofHomes(context.schema(), table).orElse(null);
     if (reference == null
-        || !transaction.isStrong()
+        || !transaction.hasSnapshotOf(table.spec())
+        || !transaction.hasSnapshotOf(reference.parent().spec())
         || !context.store().canRead(reference.parent().spec())) {
       return all();
     }

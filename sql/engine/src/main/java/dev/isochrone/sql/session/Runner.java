@@ -70,6 +70,7 @@ record Runner(
               : "a statement that writes or locks rows");
     }
     transactions.onQuery(command.isWrite(), command.isOneRead());
+    command.tableLevel(context.store()).ifPresent(transactions::allowLevel);
     Memory memory = context.memory();
     return transactions.attempt(
         () ->

@@ -148,6 +148,11 @@ final class Settings {
     return find(name).orElseThrow(() -> unknown(name));
   }
 
+  /** Whether the client has given the setting a value, even the default one. */
+  boolean isSet(String name) {
+    return now.current().containsKey(key(name));
+  }
+
   /** The name as PostgreSQL spells it. */
   static String spelling(String name) {
     Setting setting = Setting.ALL.get(key(name));
@@ -188,6 +193,14 @@ final class Settings {
   void reset(String name, boolean isLocal) {
     Setting setting = Setting.ALL.get(key(name));
     set(name, initial.getOrDefault(key(name), setting == null ? "" : setting.initial()), isLocal);
+    if (key(name).equals(Setting.CONSISTENCY) && !initial.containsKey(key(name))) {
+      // Without a value, the levels of the tables count again.
+      restore(
+          snapshotOf(
+              isLocal ? now.committed() : without(now.committed(), key(name)),
+              without(now.current(), key(name)),
+              user));
+    }
   }
 
   /** Keeps the modes of the transaction. */
@@ -275,6 +288,12 @@ final class Settings {
   private static Map<String, String> with(Map<String, String> values, String key, String value) {
     Map<String, String> copy = new HashMap<>(values);
     copy.put(key, value);
+    return copy;
+  }
+
+  private static Map<String, String> without(Map<String, String> values, String key) {
+    Map<String, String> copy = new HashMap<>(values);
+    copy.remove(key);
     return copy;
   }
 

@@ -85,6 +85,7 @@ final class TransactionBlocks {
   private boolean isAlone;
   private boolean isWrite;
   private boolean isOneRead;
+  private Optional<ReadLevel> tableLevel = Optional.empty();
   private boolean needsSnapshot;
 
   TransactionBlocks(SessionContext context, Settings settings, Portals portals) {
@@ -124,6 +125,7 @@ final class TransactionBlocks {
   void onStatement(boolean isLast) {
     isAlone = state == State.IMPLICIT && !hasStatements && isLast;
     hasStatements = true;
+    tableLevel = Optional.empty();
   }
 
   /** Whether the running statement is its transaction's only one. */
@@ -140,6 +142,13 @@ final class TransactionBlocks {
     this.isOneRead = isOneRead;
     needsSnapshot = true;
     settings.freeze(Setting.MODES);
+  }
+
+  /** Lets the announced query read at the level of its tables, unless the session has chosen. */
+  void allowLevel(ReadLevel level) {
+    if (isAlone && isReadCommitted() && !settings.isSet(Setting.CONSISTENCY)) {
+      tableLevel = Optional.of(level);
+    }
   }
 
   /** Runs the announced statement. With READ COMMITTED, it runs again after a conflict. */
@@ -196,7 +205,7 @@ final class TransactionBlocks {
   private StoreTransaction.Options options() {
     return new StoreTransaction.Options(
         isReadCommitted(),
-        asOf.orElseGet(() -> level(isWrite)),
+        asOf.or(() -> tableLevel).orElseGet(() -> level(isWrite)),
         WriteConcern.parse(settings.get(Setting.WRITE_CONCERN)),
         isAlone,
         isAlone && isOneRead);

@@ -96,6 +96,11 @@ public interface StoreTransaction {
     return true;
   }
 
+  /** Whether it reads a table at the same moment as all others for which this holds. */
+  default boolean hasSnapshotOf(TableSpec table) {
+    return isStrong();
+  }
+
   /** Whether reads should avoid an index, because it is newer than the snapshot. */
   default boolean isBeforeIndex(TableSpec entries) {
     return false;

@@ -735,6 +735,11 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   @Override
+  public boolean hasSnapshotOf(TableSpec table) {
+    return inner.hasSnapshotOf(table);
+  }
+
+  @Override
   public boolean isOpen() {
     return inner.isOpen();
   }

@@ -163,6 +163,37 @@ class StoreUseTest {
   }
 
   @Test
+  void options_ofASingleQuery_takeTheLevelOfItsTables_unlessTheSessionHasOne() throws IOException {
+    client.query(
+        "CREATE TABLE e (id int PRIMARY KEY, n int UNIQUE) WITH (consistency = 'eventual')");
+    client.query(
+        "CREATE TABLE b (id int PRIMARY KEY) WITH (consistency = 'bounded-staleness', max_staleness = '5s')");
+    ReadLevel strong = ReadLevel.of(Consistency.STRONG);
+
+    assertThat(levelOf("TABLE e")).isEqualTo(ReadLevel.EVENTUAL);
+    assertThat(levelOf("SELECT FROM e, b")).isEqualTo(ReadLevel.within(Duration.ofSeconds(5)));
+    for (String query :
+        List.of(
+            "SELECT FROM e, t",
+            "SELECT FROM e WHERE n = 1",
+            "SELECT FROM e FOR UPDATE",
+            "DELETE FROM e",
+            "BEGIN; TABLE e; COMMIT")) {
+      assertThat(levelOf(query)).as(query).isEqualTo(strong);
+    }
+    client.query("SET isochrone.consistency = 'strong'");
+    assertThat(levelOf("TABLE e")).isEqualTo(strong);
+    client.query("RESET isochrone.consistency");
+    assertThat(levelOf("TABLE e")).isEqualTo(ReadLevel.EVENTUAL);
+  }
+
+  private ReadLevel levelOf(String query) throws IOException {
+    begun.clear();
+    client.query(query);
+    return begun.get(begun.size() - 1).level();
+  }
+
+  @Test
   void asOf_inAQuery_coversOnlyThatQuery() throws IOException {
     client.query("SELECT * FROM (SELECT * FROM t AS OF SYSTEM TIME '1577836800000.7') q, t u");
     client.query("TABLE t");

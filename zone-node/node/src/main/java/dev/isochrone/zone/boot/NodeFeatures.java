@@ -199,7 +199,12 @@ final class NodeFeatures {
         node.directory(),
         new Gateway.Clocks(node.clock(), node.ticker(), node.replicaContext().responseBatch()),
         replicas,
-        new GrpcRequestForwarder(node.directory(), self, node.channels(), memory.writeBytes()),
+        new GrpcRequestForwarder(
+            node.directory(),
+            self,
+            node.channels(),
+            node.clockProber().regions(),
+            memory.writeBytes()),
         node.random(),
         memory,
         historyReads);

@@ -22,6 +22,7 @@ import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.DepartingHomes;
 import dev.isochrone.zone.routing.Moments;
 import dev.isochrone.zone.routing.ReplicaStaleness;
+import dev.isochrone.zone.routing.ScannedHomes;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.time.Duration;
 import java.util.Collection;
@@ -101,7 +102,7 @@ record ScanStaleness(ScanManager.Context context) {
    */
   Optional<Refusal> redirectHome(LocatedScan scan) {
     Directory directory = directoryOf(scan);
-    List<Home> homes = homes(scan, directory);
+    List<Home> homes = allHomes(scan, directory);
     return homes.stream()
         .filter(home -> isHomed(scan))
         .filter(home -> homes.size() == 1 || isHeirWithAllRows(home, scan.table(), directory))
@@ -204,7 +205,22 @@ record ScanStaleness(ScanManager.Context context) {
     return new Moments.Rows(directory, table, homes(scan, directory));
   }
 
+  /** The homes that can have rows of the scan's range. */
   private static List<Home> homes(LocatedScan scan, Directory directory) {
+    List<Home> all = allHomes(scan, directory);
+    if (all.size() < 2
+        || scan.request().range().prefix().isEmpty()
+        || scan.regionOfDomain().isPresent()) {
+      return all;
+    }
+    return ScannedHomes.ofRange(directory, scan.table(), scan.request().range())
+        .toOptional()
+        .map(regions -> all.stream().filter(home -> regions.contains(home.region())).toList())
+        .orElse(all);
+  }
+
+  /** The home of the scan's partition key, or else all homes of its table and domain. */
+  private static List<Home> allHomes(LocatedScan scan, Directory directory) {
     Optional<Region> inDomain = scan.regionOfDomain();
     return scan.home()
         .map(List::of)

@@ -16,6 +16,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.transaction.coordinator.LockRequest;
 import dev.isochrone.zone.transaction.coordinator.LockedRows;
 import dev.isochrone.zone.transaction.coordinator.Locking;
@@ -128,7 +129,7 @@ final class NodeLocks {
                 .error("canceling statement due to lock timeout")
                 .withDetail(refused.refusal().message());
           }
-          return locked;
+          return AwayRefusals.naming(some.get(0).table(), locked);
         });
   }
 

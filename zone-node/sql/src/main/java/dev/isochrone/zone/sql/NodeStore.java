@@ -35,7 +35,7 @@ import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
-import dev.isochrone.zone.transaction.protocol.ScannedHomes;
+import dev.isochrone.zone.routing.ScannedHomes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -36,6 +36,7 @@ import dev.isochrone.sql.store.Computation;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
+import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.sql.fragment.FragmentPages;
 import dev.isochrone.zone.sql.fragment.Gather;
@@ -195,6 +196,11 @@ final class NodeTransaction implements StoreTransaction {
   @Override
   public boolean isStrong() {
     return options.level().consistency() == Consistency.STRONG;
+  }
+
+  @Override
+  public boolean hasSnapshotOf(TableSpec table) {
+    return isStrong() || plain.hasMomentFor(table);
   }
 
   @Override
@@ -555,7 +561,13 @@ final class NodeTransaction implements StoreTransaction {
   @Override
   public void announce(Map<TableSpec, List<ScanRange>> reads) {
     if (!isStrong()) {
-      plain.chooseMoment(reads.keySet(), options.level());
+      // Later statements keep the moment, and may read other homes.
+      plain.chooseMoment(
+          Maps.transformEntries(
+              reads,
+              (table, ranges) ->
+                  options.isSingleStatement() ? possible(table, ranges) : List.of(ScanRange.ALL)),
+          options.level());
       return;
     }
     Set<TableSpec> transactional =
@@ -563,8 +575,15 @@ final class NodeTransaction implements StoreTransaction {
     if (!transactional.isEmpty()) {
       Map<TableSpec, List<ScanRange>> ranges =
           Maps.toMap(transactional, table -> possible(table, requireNonNull(reads.get(table))));
+      Outcome<HlcTimestamp> time =
+          await(begun().transaction().prepare(begun().view(), ranges, waiter.deadline()));
       HlcTimestamp unused =
-          valueOf(begun().transaction().prepare(begun().view(), ranges, waiter.deadline()));
+          SqlErrors.valueOf(
+              AwayRefusals.naming(
+                  () ->
+                      "can't reach all rows of "
+                          + transactional.stream().map(TableSpec::visibleName).toList(),
+                  time));
     }
   }
 
@@ -814,7 +833,7 @@ final class NodeTransaction implements StoreTransaction {
           closed.read(table, waiter, () -> TableWaits.unlessClosed(begun().locks().run(read)));
       if (!(outcome instanceof Outcome.Refused<T> refused)
           || !Refusals.is(RowHistory.COPYING, refused.refusal())) {
-        return outcome;
+        return AwayRefusals.naming(table, outcome);
       } else if (isAttempt) {
         hasMetCopying = true;
         return Outcome.refused(Refusals.SNAPSHOT_TOO_OLD);

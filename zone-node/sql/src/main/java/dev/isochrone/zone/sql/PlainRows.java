@@ -40,6 +40,7 @@ import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.store.Traffic;
+import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.routing.Moments;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +67,9 @@ import java.util.stream.Stream;
 final class PlainRows {
   /** The gets that are under way at once. */
   private static final int GETS_MAX = 256;
+
+  private static final Set<RefusalCode> WAITS_FOR_HOME =
+      Set.of(RefusalCode.STALE, RefusalCode.NOT_CAUGHT_UP, RefusalCode.HOME_UNREACHABLE);
 
   private final StoreContext context;
   private final Waiter waiter;
@@ -99,10 +103,17 @@ final class PlainRows {
     traffic = figures;
   }
 
-  /** Chooses a moment that the local copies of all these tables have reached. */
-  void chooseMoment(Set<TableSpec> tables, ReadLevel level) {
+  /** Whether it has chosen a moment, and the local copy of the table reaches back to it. */
+  boolean hasMomentFor(TableSpec table) {
+    return moment.isPresent()
+        && context.hasCopy(table)
+        && context.gateway().moments().check(table, moment).isEmpty();
+  }
+
+  /** Chooses a moment that the local copies of all these ranges have reached. */
+  void chooseMoment(Map<TableSpec, List<ScanRange>> reads, ReadLevel level) {
     List<TableSpec> copied =
-        tables.stream()
+        reads.keySet().stream()
             .filter(table -> context.hasCopy(table) && Moments.check(table).isEmpty())
             .toList();
     if (!copied.isEmpty()) {
@@ -112,11 +123,15 @@ final class PlainRows {
               level,
               () ->
                   copied.stream()
-                      .map(table -> safeTime(table, ScanRange.ALL))
+                      .flatMap(
+                          table ->
+                              reads.getOrDefault(table, List.of()).stream()
+                                  .distinct()
+                                  .map(range -> safeTime(table, range)))
                       .reduce(HlcTimestamp::min)
-                      .orElseThrow()
+                      .orElseGet(context.node().clock()::now)
                       .max(
-                          tables.stream()
+                          reads.keySet().stream()
                               .map(table -> table.load().loadedAt())
                               .reduce(HlcTimestamp.MIN, HlcTimestamp::max)));
     }
@@ -190,7 +205,9 @@ final class PlainRows {
 
     long start = waiter.ticker().nanos();
     List<ReadAnswer> answers =
-        SqlErrors.valueOf(waiter.repeat(deadline -> attempt(table, keys, level, deadline)));
+        SqlErrors.valueOf(
+            AwayRefusals.naming(
+                table, waiter.repeat(deadline -> attempt(table, keys, level, deadline))));
     count(answers.stream().map(answer -> answer.header().served()));
     noteLevel(level.orElse(table.placement().reads()));
     if (traffic.isPresent()) {
@@ -269,7 +286,12 @@ final class PlainRows {
     boolean hasWritten = !Objects.requireNonNull(seen.get()).seen().equals(CausalContext.EMPTY);
     ReadLevel level =
         wanted
-            .map(asked -> atOneMoment(table, asked, () -> safeTime(table, range)))
+            .map(
+                asked ->
+                    atOneMoment(
+                        table,
+                        asked,
+                        () -> safeTime(table, isInPartitionKey ? range : ScanRange.ALL)))
             .orElse(
                 byDefault.equals(ReadLevel.EVENTUAL) && hasWritten
                     ? ReadLevel.of(Consistency.SESSION)
@@ -300,7 +322,15 @@ final class PlainRows {
             .withOrder(order);
     long start = waiter.ticker().nanos();
     ScanPage<ScannedRow> page =
-        SqlErrors.valueOf(waiter.repeat(deadline -> context.scans().apply(request)));
+        SqlErrors.valueOf(
+            AwayRefusals.naming(
+                table,
+                waiter.repeat(
+                    deadline ->
+                        context
+                            .scans()
+                            .apply(request)
+                            .thenApply(outcome -> blameAwayHome(table, range, outcome)))));
     count(Stream.of(page.header().served()));
     noteLevel(level);
     note(
@@ -308,6 +338,19 @@ final class PlainRows {
         page.rows().stream().flatMap(row -> row.document().stream()),
         start);
     return page;
+  }
+
+  /** A copy can't catch up while a home of its rows is away. */
+  private <T> Outcome<T> blameAwayHome(TableSpec table, ScanRange range, Outcome<T> outcome) {
+    if (!(outcome instanceof Outcome.Refused<T> refused)
+        || !WAITS_FOR_HOME.contains(refused.refusal().code())) {
+      return outcome;
+    }
+    return context.homes(table, range).stream()
+        .filter(context.node().clockProber().regions()::isAway)
+        .findFirst()
+        .map(away -> Outcome.<T>refused(AwayRefusals.of(away)))
+        .orElse(outcome);
   }
 
   /** The rows of an earlier moment are those of a predecessor, which may have other types. */
@@ -388,9 +431,11 @@ final class PlainRows {
               concern);
       WriteAnswer answer =
           SqlErrors.valueOf(
-              waiter
-                  .uncancellable()
-                  .repeat(deadline -> context.gateway().write(request, deadline)));
+              AwayRefusals.naming(
+                  written.orElseThrow(),
+                  waiter
+                      .uncancellable()
+                      .repeat(deadline -> context.gateway().write(request, deadline))));
       seen.updateAndGet(token -> token.after(answer));
       count(Stream.of(answer.header().served()));
     }

@@ -17,6 +17,7 @@ import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.zone.grpc.RowDemands;
+import dev.isochrone.zone.routing.ScannedHomes;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.util.List;
 import java.util.Optional;
@@ -205,11 +206,9 @@ record TableGrants(
   }
 
   boolean sharesHomes(TableSpec index, TableSpec table) {
-    Set<Integer> moved = context.directory().overrides().byTable().keySet();
     return index.placement().rule().equals(table.placement().rule())
         && !index.placement().rule().columns().isEmpty()
-        && !moved.contains(index.id())
-        && !moved.contains(table.id());
+        && ScannedHomes.haveMovedAlike(context.directory(), index, table);
   }
 
   private Demand at(ReadLevel level, Demand present) {

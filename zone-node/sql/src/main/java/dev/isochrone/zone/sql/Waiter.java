@@ -7,6 +7,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.zone.routing.AwayRefusals;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -108,7 +109,7 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
 
   /** Repeats a request while it has had no effect, and may succeed later. */
   public <T> Outcome<T> repeat(Attempt<T> attempt) {
-    return repeat(deadline(), Waiter::isTransient, attempt);
+    return repeat(deadline(), AwayRefusals.impatient(Waiter::isTransient, ticker), attempt);
   }
 
   /** Repeats a request while its refusal is retryable, until shortly before the deadline. */

@@ -24,6 +24,7 @@ import dev.isochrone.wire.grpc.LeaderCall;
 import dev.isochrone.wire.grpc.OperationClient;
 import dev.isochrone.wire.grpc.OperationClients;
 import dev.isochrone.zone.budget.Allowance;
+import dev.isochrone.zone.health.clocks.RegionWatch;
 import dev.isochrone.zone.routing.RequestForwarder;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -51,9 +52,10 @@ public final class GrpcRequestForwarder implements RequestForwarder {
       Supplier<Directory> directory,
       ForwardingGateway gateway,
       Channels channels,
+      RegionWatch regions,
       long writeBytesMax) {
     this.writes = new Allowance(writeBytesMax, "too many writes wait for other nodes");
-    this.leaders = new PartitionLeaders(directory, gateway.node());
+    this.leaders = new PartitionLeaders(directory, gateway.node(), regions);
     this.clients =
         OperationClients.forInternalPorts(channels, ForwardingGatewayWire.toProto(gateway));
   }

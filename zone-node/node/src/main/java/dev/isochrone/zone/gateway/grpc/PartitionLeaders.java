@@ -9,6 +9,8 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.grpc.LeaderCall;
+import dev.isochrone.zone.health.clocks.RegionWatch;
+import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.routing.RequestForwarder;
 import java.time.Duration;
 import java.util.List;
@@ -27,15 +29,17 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionLeaders {
   private final Supplier<Directory> directory;
   private final NodeId self;
+  private final RegionWatch regions;
   private final Map<RequestForwarder.Target, NodeId> leaders = new ConcurrentHashMap<>();
 
-  public PartitionLeaders(Supplier<Directory> directory, NodeId self) {
+  public PartitionLeaders(Supplier<Directory> directory, NodeId self, RegionWatch regions) {
     this.directory = directory;
     this.self = self;
+    this.regions = regions;
   }
 
   /**
-   * See {@link LeaderCall}.
+   * See {@link LeaderCall}. Sends nothing to a region that is away.
    *
    * @param attempt may throw {@link IllegalStateException} if the node's channels are closed
    */
@@ -43,6 +47,9 @@ public final class PartitionLeaders {
       RequestForwarder.Target target,
       TimeLimit deadline,
       LeaderCall.Attempt<NodeEntry, T> attempt) {
+    if (regions.isAway(target.region())) {
+      return CompletableFuture.completedFuture(Outcome.refused(AwayRefusals.of(target.region())));
+    }
     List<NodeEntry> nodes =
         directory.get().region(target.region()).stream()
             .flatMap(region -> otherReplicas(region, target.partition()))
@@ -63,8 +70,11 @@ public final class PartitionLeaders {
                 outcome -> {
                   if (outcome instanceof Outcome.Done<T>) {
                     leaders.put(target, node.id());
+                    regions.onAnswer(target.region());
                   }
-                  onOutcome.accept(outcome);
+                  onOutcome.accept(
+                      AwayRefusals.naming(
+                          () -> node.id() + " in region " + target.region(), outcome));
                 });
           } catch (IllegalStateException e) {
             onOutcome.accept(unreachable(target));

@@ -120,6 +120,10 @@ public final class RemoteClockMonitor {
         .orElse(0);
   }
 
+  boolean isLocal(Target target) {
+    return target.region().equals(region);
+  }
+
   synchronized void onAnswer(Target target, ClockSample sample) {
     samplesByNode.put(
         target.node().id(), new NodeSamples(target.region(), samplesOf(target).with(sample)));

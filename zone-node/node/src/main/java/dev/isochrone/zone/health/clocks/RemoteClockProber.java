@@ -24,6 +24,7 @@ public final class RemoteClockProber {
   private final SteadyClock clock;
   private final Ticker ticker;
   private final RemoteClocks remoteClocks;
+  private final RegionWatch regions;
 
   /** The nodes of the current round that have not answered yet. */
   private volatile AtomicInteger pending = new AtomicInteger();
@@ -42,12 +43,18 @@ public final class RemoteClockProber {
     this.clock = clock;
     this.ticker = ticker;
     this.remoteClocks = remoteClocks;
+    this.regions = new RegionWatch(directory, ticker, remoteClocks);
     this.nextRoundNanos = ticker.nanos();
   }
 
   /** The clock that this prober corrects. */
   public SteadyClock clock() {
     return clock;
+  }
+
+  /** Watches the regions that have missed a measurement. */
+  public RegionWatch regions() {
+    return regions;
   }
 
   /** Advances the clock, and starts a measurement if it is time. One thread calls it. */
@@ -80,6 +87,9 @@ public final class RemoteClockProber {
               reading ->
                   monitor.onAnswer(target, new ClockSample(localTime, reading, ticker.nanos())),
               () -> monitor.onNoAnswer(target));
+          if (answer.isEmpty() && !monitor.isLocal(target)) {
+            regions.onNoAnswer(target.region());
+          }
           if (unanswered.decrementAndGet() == 0) {
             compare();
           }

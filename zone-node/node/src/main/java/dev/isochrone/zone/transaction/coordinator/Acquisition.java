@@ -90,7 +90,7 @@ final class Acquisition {
     TimeLimit deadline = request.deadline().get();
     return statements
         .calls()
-        .repeat(
+        .repeatUnlessAway(
             refusal ->
                 Refusals.isTransient(refusal)
                     && !Refusals.isForOtherDomain(refusal)

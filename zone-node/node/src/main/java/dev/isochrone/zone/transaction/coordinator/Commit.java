@@ -19,6 +19,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
@@ -90,7 +91,7 @@ record Commit(
   Step<Transaction.Committed> run(
       Reads reads, WriteBuffer writes, TransactionMemory memory, WriteConcern concern) {
     return calls
-        .repeat(
+        .repeatUnlessAway(
             refusal ->
                 Refusals.isTransient(refusal) && (waitsForTables || !Refusals.isClosed(refusal)),
             deadline,
@@ -117,10 +118,30 @@ record Commit(
             waivesStandbys,
             calls.isOn(FormatFeature.LOCK_MODES));
     checkConcern(routes, plan, concern);
+    for (Map.Entry<OriginPartition, CommitPlan.Share> share : plan.shares().entrySet()) {
+      requireReachable(routes, share.getKey(), "a home", share.getValue().mutations());
+    }
+    for (Map.Entry<OriginPartition, List<Mutation>> intent : plan.standbys().entrySet()) {
+      requireReachable(routes, intent.getKey(), "a standby", intent.getValue());
+    }
     plan.shares().keySet().forEach(locks::add);
     return plan.isOnePhase() && !locks.needsLease()
         ? inOnePhase(plan)
         : awaitStandbys(routes, plan, reads).then(any -> inTwoPhases(plan, reads));
+  }
+
+  /** Refuses a commit that needs a region which is away, before it waits or prepares elsewhere. */
+  private void requireReachable(
+      Routes routes, OriginPartition partition, String role, List<Mutation> rows)
+      throws RefusedException {
+    Optional<Refusal> away = calls.checkAway(partition.origin());
+    if (away.isPresent()) {
+      String what =
+          rows.isEmpty()
+              ? " of rows that it has scanned"
+              : " of " + routes.table(rows.get(0).key().tableId()).visibleName();
+      throw AwayRefusals.naming("the commit needs " + role + what, away.get()).asException();
+    }
   }
 
   /**

@@ -217,7 +217,7 @@ final class HeldLocks {
     TimeLimit deadline = calls.in(WEAKENING_MAX);
     return calls
         .repeat(
-            Refusals::isTransient,
+            Refusals::isTransientUnlessAway,
             deadline,
             () ->
                 trips.sendAll(

@@ -114,7 +114,8 @@ public final class OrderedScan {
         () ->
             statements
                 .calls()
-                .repeat(statements.reads()::isWorthRepeating, deadline, () -> fill(deadline))
+                .repeatUnlessAway(
+                    statements.reads()::isWorthRepeating, deadline, () -> fill(deadline))
                 .then(any -> statements.writes().payloads().reading(() -> Step.done(merge()))));
   }
 

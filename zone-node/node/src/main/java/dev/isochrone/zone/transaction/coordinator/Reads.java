@@ -223,7 +223,8 @@ final class Reads {
   /** Reads rows at the snapshot. */
   Step<Map<StoredKey, StoredRow>> get(SortedMap<StoredKey, PlacedKey> keys, TimeLimit deadline) {
     return calls
-        .repeat(this::isWorthRepeating, deadline, () -> ask(calls.routes().batches(keys), deadline))
+        .repeatUnlessAway(
+            this::isWorthRepeating, deadline, () -> ask(calls.routes().batches(keys), deadline))
         .then(replies -> remember(keys.keySet(), replies, /* isLocked= */ false, deadline));
   }
 

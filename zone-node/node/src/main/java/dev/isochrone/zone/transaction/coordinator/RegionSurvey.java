@@ -35,7 +35,8 @@ record RegionSurvey(Calls calls, RoundTrips trips) {
             .map(
                 region ->
                     calls
-                        .repeat(Refusals::isTransient, deadline, () -> ask(region, deadline))
+                        .repeat(
+                            Refusals::isTransientUnlessAway, deadline, () -> ask(region, deadline))
                         .orElse(refusal -> Step.done(List.of()))));
   }
 

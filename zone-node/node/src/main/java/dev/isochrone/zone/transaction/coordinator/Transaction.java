@@ -369,7 +369,9 @@ public final class Transaction {
       View view, TimeLimit deadline, Step.Start<Page> attempt) {
     return readRanges(
         view,
-        () -> node.calls().repeat(view.statements.reads()::isWorthRepeating, deadline, attempt));
+        () ->
+            node.calls()
+                .repeatUnlessAway(view.statements.reads()::isWorthRepeating, deadline, attempt));
   }
 
   /**
@@ -380,7 +382,7 @@ public final class Transaction {
     return statement(
         () ->
             node.calls()
-                .repeat(
+                .repeatUnlessAway(
                     refusal -> Refusals.isTransient(refusal) && !Refusals.isForOtherDomain(refusal),
                     deadline,
                     () -> view.statements.prepare(ranges, deadline)));

@@ -4,6 +4,7 @@ import dev.isochrone.api.internal.v1.ParticipantCall;
 import dev.isochrone.api.internal.v1.ParticipantReply;
 import dev.isochrone.api.internal.v1.ParticipantsGrpc;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -48,7 +49,8 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
 
   GrpcEnvironment(NodeParts node) {
     this.node = node;
-    this.leaders = new PartitionLeaders(node.directory(), node.self().id());
+    this.leaders =
+        new PartitionLeaders(node.directory(), node.self().id(), node.clockProber().regions());
     this.timer = Threads.scheduler("pauses-" + node.self().id());
     this.disk =
         Threads.workers(
@@ -144,6 +146,11 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
       // The ports are closing, so no caller waits.
     }
     return over;
+  }
+
+  @Override
+  public boolean isAway(Region region) {
+    return node.clockProber().regions().isAway(region);
   }
 
   @Override

@@ -3,22 +3,18 @@ package dev.isochrone.zone.transaction.participant;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
-import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.TableHomes;
+import dev.isochrone.zone.routing.ScannedHomes;
 import dev.isochrone.zone.scan.RowCursor;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.transaction.protocol.Routes;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 
 /** Tells the rows that are at home in a region from its copies of other rows. */
 final class HomeFilter {
@@ -50,19 +46,9 @@ final class HomeFilter {
 
   /** Whether keys begin with the name of a region, and no single partition key has moved. */
   private static boolean dependsOnlyOnFirstName(Directory directory, TableSpec table) {
-    if (!(table.placement().rule() instanceof HomeRule.ByRegionColumn rule)
-        || !rule.column().equals(table.key().get(0).name())) {
-      return false;
-    }
-    HomeOverrides overrides = directory.overrides();
-    Set<Bytes> moved =
-        new HashSet<>(
-            overrides.byTable().getOrDefault(table.id(), Collections.emptySortedMap()).keySet());
-    for (Region region : moved.isEmpty() ? Set.<Region>of() : directory.regions().keySet()) {
-      moved.remove(overrides.tokenOfValue(table, new KeyPart.Text(region.name())));
-      moved.remove(overrides.tokenOfRuleHome(table, region));
-    }
-    return moved.isEmpty();
+    return table.placement().rule() instanceof HomeRule.ByRegionColumn rule
+        && rule.column().equals(table.key().get(0).name())
+        && ScannedHomes.movedKeys(directory, table).isEmpty();
   }
 
   private static Bytes firstComponent(Bytes tuple) throws RefusedException {

@@ -10,6 +10,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import java.time.Duration;
@@ -65,6 +66,13 @@ public final class Calls {
 
   public boolean isLocal(Origin region) {
     return origin.equals(region);
+  }
+
+  /** Refuses a region that is away. */
+  public Optional<Refusal> checkAway(Origin region) {
+    return isLocal(region)
+        ? Optional.empty()
+        : gateway.directory().regionName(region).filter(environment::isAway).map(AwayRefusals::of);
   }
 
   public TimeLimit in(Duration time) {
@@ -128,9 +136,15 @@ public final class Calls {
     return Step.run(attempt)
         .orElse(
             refusal ->
-                isWorthIt.test(refusal)
-                        && deadline.remainingNanos() > 2 * pauseFor(refusal).toNanos()
+                (isWorthIt.test(refusal)
+                        && deadline.remainingNanos() > 2 * pauseFor(refusal).toNanos())
                     ? pauseAfter(refusal).then(any -> repeat(isWorthIt, deadline, attempt))
                     : Step.refused(refusal));
+  }
+
+  /** The same for a statement, which gives up within a second on a region that is away. */
+  public <T> Step<T> repeatUnlessAway(
+      Predicate<Refusal> isWorthIt, TimeLimit deadline, Step.Start<T> attempt) {
+    return repeat(AwayRefusals.impatient(isWorthIt, gateway.ticker()), deadline, attempt);
   }
 }

@@ -3,6 +3,7 @@ package dev.isochrone.zone.transaction.protocol;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.zone.routing.AwayRefusals;
 import java.time.Duration;
 
 /** The refusals that several parts of a transaction give. */
@@ -51,6 +52,11 @@ public final class Refusals {
   /** Whether a call had no effect, and may succeed when it is routed and sent again. */
   public static boolean isTransient(Refusal refusal) {
     return refusal.kind() == RefusalKind.LATER || refusal.kind() == RefusalKind.ELSEWHERE;
+  }
+
+  /** The same, unless its region is away: for calls that a statement can do without. */
+  public static boolean isTransientUnlessAway(Refusal refusal) {
+    return isTransient(refusal) && !AwayRefusals.isAway(refusal);
   }
 
   /** Whether a load or staged commit has closed a table to the call, which had no effect. */

@@ -27,6 +27,7 @@ import dev.isochrone.placement.RowPlace;
 import dev.isochrone.placement.Standbys;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.routing.ScannedHomes;
 import dev.isochrone.zone.scan.Scan;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.transaction.protocol;
 
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
@@ -20,6 +21,11 @@ public interface TransactionEnvironment {
 
   CompletableFuture<Outcome<Reply>> toNode(
       RegionEntry region, NodeEntry node, Call call, TimeLimit deadline);
+
+  /** Whether a region has been silent for so long that calls to its leaders are refused. */
+  default boolean isAway(Region region) {
+    return false;
+  }
 
   /** Completes after the pause. */
   CompletableFuture<?> after(Duration pause);

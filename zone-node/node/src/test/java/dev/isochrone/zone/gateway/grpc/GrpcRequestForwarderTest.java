@@ -29,6 +29,7 @@ import dev.isochrone.server.RpcServer;
 import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
+import dev.isochrone.zone.health.clocks.RegionWatch;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.routing.RequestForwarder.Target;
 import io.grpc.BindableService;
@@ -78,6 +79,7 @@ class GrpcRequestForwarderTest {
           () -> directory,
           new ForwardingGateway(TwoRegions.CLUSTER, TwoRegions.SELF, TwoRegions.EU),
           channels,
+          new RegionWatch(() -> directory, ticker, (node, callback) -> {}),
           /* writeBytesMax= */ 8 << 20);
 
   GrpcRequestForwarderTest() throws IOException {}

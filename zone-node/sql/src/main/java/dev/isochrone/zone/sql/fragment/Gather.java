@@ -18,6 +18,7 @@ import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.sql.store.Computation;
+import dev.isochrone.zone.routing.ScannedHomes;
 import dev.isochrone.zone.transaction.coordinator.FragmentCalls;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
@@ -26,7 +27,6 @@ import dev.isochrone.zone.transaction.protocol.Piece;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
-import dev.isochrone.zone.transaction.protocol.ScannedHomes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,7 +127,7 @@ public final class Gather {
 
   private Step<List<Bytes>> exchange(TimeLimit deadline) {
     return calls
-        .repeat(
+        .repeatUnlessAway(
             view::isWorthRepeating, deadline, () -> send(deadline).then(any -> receive(deadline)))
         .then(
             outputs ->

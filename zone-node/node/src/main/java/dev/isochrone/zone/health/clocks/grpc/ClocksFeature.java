@@ -33,6 +33,7 @@ public record ClocksFeature(NodeParts node) implements NodeFeature {
    */
   private void tickClock() {
     node.clockProber().tick();
+    node.clockProber().regions().tick();
     if (node.clockProber().clock().isConfirmed()) {
       try {
         node.clockBound().extend();

@@ -1,0 +1,170 @@
+package dev.isochrone.zone.routing;
+
+import com.google.common.collect.Sets;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.HomeOverrides;
+import dev.isochrone.placement.HomeOverrides.MovedHome;
+import dev.isochrone.placement.TableHomes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+/** Tells which homes a scan must ask. Pure. */
+public final class ScannedHomes {
+  private ScannedHomes() {}
+
+  /**
+   * The regions that may be home to rows of a range. Refused with {@code NO_HOME} if the rule gives
+   * the first column of its prefix none.
+   */
+  public static Outcome<SortedSet<Region>> ofRange(
+      Directory directory, TableSpec table, ScanRange range) {
+    Key prefix = range.prefix().orElse(null);
+    if (prefix == null || !table.placement().rule().columns().equals(table.key().subList(0, 1))) {
+      return Outcome.done(
+          new TreeSet<>(TableHomes.of(directory, table).stream().map(Home::region).toList()));
+    }
+    HomeOverrides overrides = directory.overrides();
+    Map<Bytes, MovedHome> moved = overrides.byTable().get(table.id());
+    MovedHome ofValue =
+        moved == null ? null : moved.get(overrides.tokenOfValue(table, prefix.parts().get(0)));
+    if (ofValue != null) { // The rule may give it no home: it can name a removed region.
+      return Outcome.done(
+          withMovedKeys(directory, table, ofValue.home(), ofValue.former().keySet()));
+    }
+    return TableHomes.byRule(directory, table, prefix)
+        .map(
+            byRule ->
+                overrides
+                    .findRuleHome(table, byRule)
+                    .map(
+                        heir ->
+                            withMovedKeys(directory, table, heir.home(), heir.former().keySet()))
+                    .orElseGet(() -> withMovedKeys(directory, table, byRule, Set.of())));
+  }
+
+  /**
+   * The home of a value, and those of the keys that may have moved out of it. Tokens hide the keys,
+   * but such a key has once had the same home as its value.
+   */
+  private static SortedSet<Region> withMovedKeys(
+      Directory directory, TableSpec table, Region home, Set<Region> former) {
+    Set<Region> visited = Sets.union(former, Set.of(home));
+    // A removal erases a region from all former homes, even if it joins again.
+    boolean knowsFormerHomes =
+        directory.departures().isEmpty()
+            && directory.joinedLater().isEmpty()
+            && !table.isRelocated();
+    NavigableSet<Region> homes = new TreeSet<>(Set.of(home));
+    for (MovedHome key : movedKeys(directory, table)) {
+      boolean mayBelong =
+          !knowsFormerHomes
+              || key.former().isEmpty()
+              || visited.contains(key.home())
+              || !Collections.disjoint(visited, key.former().keySet());
+      if (mayBelong && directory.mayHold(table, home, key.home())) {
+        homes.add(key.home());
+      }
+    }
+    return homes;
+  }
+
+  /** The moves of single partition keys, and of values that the rule does not list. */
+  public static Collection<MovedHome> movedKeys(Directory directory, TableSpec table) {
+    HomeOverrides overrides = directory.overrides();
+    Map<Bytes, MovedHome> all = overrides.byTable().get(table.id());
+    if (all == null) {
+      return List.of();
+    }
+    Map<Bytes, MovedHome> rest = new HashMap<>(all);
+    directory
+        .regions()
+        .keySet()
+        .forEach(region -> rest.remove(overrides.tokenOfRuleHome(table, region)));
+    values(directory, table)
+        .keySet()
+        .forEach(value -> rest.remove(overrides.tokenOfValue(table, new KeyPart.Text(value))));
+    return rest.values();
+  }
+
+  /** The values that the rule lists, with the regions that it gives them. */
+  private static Map<String, Region> values(Directory directory, TableSpec table) {
+    HomeRule rule = table.placement().rule();
+    Map<String, Region> values = new TreeMap<>();
+    if (rule instanceof HomeRule.ByValue byValue) {
+      values.putAll(byValue.regions());
+    } else if (rule instanceof HomeRule.ByRegionColumn) {
+      directory.regions().keySet().forEach(region -> values.put(region.name(), region));
+      directory.departures().forEach(left -> values.put(left.region().name(), left.region()));
+    }
+    return values;
+  }
+
+  /** Whether the moves of two tables with the same rule have left equal keys with equal homes. */
+  public static boolean haveMovedAlike(Directory directory, TableSpec first, TableSpec second) {
+    Set<Integer> moved = directory.overrides().byTable().keySet();
+    return (!moved.contains(first.id()) && !moved.contains(second.id()))
+        || (movedKeys(directory, first).isEmpty()
+            && movedKeys(directory, second).isEmpty()
+            && presentHomes(directory, first).equals(presentHomes(directory, second)));
+  }
+
+  /** The home of each value of the rule or, if it lists none, of each of its regions. */
+  private static List<Region> presentHomes(Directory directory, TableSpec table) {
+    HomeOverrides overrides = directory.overrides();
+    Map<Bytes, MovedHome> moved =
+        overrides.byTable().getOrDefault(table.id(), Collections.emptySortedMap());
+    UnaryOperator<Region> ofRegion =
+        region -> overrides.findRuleHome(table, region).map(MovedHome::home).orElse(region);
+    List<Region> homes = new ArrayList<>();
+    values(directory, table)
+        .forEach(
+            (value, byRule) -> {
+              MovedHome own = moved.get(overrides.tokenOfValue(table, new KeyPart.Text(value)));
+              homes.add(own == null ? ofRegion.apply(byRule) : own.home());
+            });
+    return homes.isEmpty()
+        ? table.placement().rule().homes().stream().map(ofRegion).toList()
+        : homes;
+  }
+
+  /** Whether rows of two tables with equal partition keys have the same slot and home. */
+  public static boolean areColocated(Directory directory, TableSpec first, TableSpec second) {
+    HomeRule rule = first.placement().rule();
+    HomeRule other = second.placement().rule();
+    boolean isSameRule =
+        rule.equals(other)
+            || (rule instanceof HomeRule.ByRegionColumn
+                && other instanceof HomeRule.ByRegionColumn);
+    return first.id() == second.id()
+        || (isSameRule
+            && first.partitionKey().stream()
+                .map(KeyColumn::type)
+                .toList()
+                .equals(second.partitionKey().stream().map(KeyColumn::type).toList())
+            && rule.columns().stream()
+                .map(first.key()::indexOf)
+                .toList()
+                .equals(other.columns().stream().map(second.key()::indexOf).toList())
+            && haveMovedAlike(directory, first, second));
+  }
+}
