@@ -1,5 +1,6 @@
 package dev.isochrone.sql.dml;
 
+import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Scalar;
@@ -10,6 +11,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The default of a column. */
 record DefaultValue(Library library, Table table, int position) implements Scalar {
+  /** A scalar, with the expression of a default in its place. */
+  static Scalar resolve(Scalar value, Context context) {
+    if (!(value instanceof DefaultValue own)) {
+      return value;
+    }
+    return own.isVolatile()
+        ? Defaults.bind(own.library, context, own.table, own.table.columns().get(own.position))
+            .scalar()
+        : new Constant(own.type(), null);
+  }
+
   @Override
   public Type type() {
     return table.columns().get(position).type();

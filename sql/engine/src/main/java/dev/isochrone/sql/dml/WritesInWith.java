@@ -112,7 +112,7 @@ record WritesInWith(
     return result;
   }
 
-  private static Scans scansOf(Command part) {
+  static Scans scansOf(Command part) {
     return part instanceof PlannedWrite write ? write.scans() : ((PlannedQuery) part).scans();
   }
 

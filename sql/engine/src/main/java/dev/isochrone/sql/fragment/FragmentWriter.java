@@ -211,7 +211,8 @@ final class FragmentWriter {
       return;
     }
     Set<Region> homes = lookup.scan().homes(run);
-    if (homes.size() > 1 && !source.homes(run).containsAll(homes)) { // Its lookups might ask fewer.
+    // Its lookups might ask fewer homes.
+    if (lookup.hashLeavesHomes() || (homes.size() > 1 && !source.homes(run).containsAll(homes))) {
       throw new Unfit();
     }
     node(lookup.byHash());

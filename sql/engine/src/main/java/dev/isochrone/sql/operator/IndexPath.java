@@ -156,7 +156,7 @@ public record IndexPath(
     return Stream.concat(from.stream(), to.stream()).flatMap(PathBound::scalars);
   }
 
-  List<Scalar> scalars() {
+  public List<Scalar> scalars() {
     return Stream.concat(equalities.stream().map(Equality::value), boundValues()).toList();
   }
 

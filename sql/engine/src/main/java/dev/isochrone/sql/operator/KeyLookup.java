@@ -1,7 +1,9 @@
 package dev.isochrone.sql.operator;
 
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Costs;
 import dev.isochrone.sql.plan.Execution;
@@ -14,6 +16,7 @@ import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Table;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,6 +48,10 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
   /** What the lookups of one run have done. */
   private static final class Progress {
     final Set<Region> homes = new HashSet<>();
+
+    /** The homes of the rows that were found, in a table with homes by row. */
+    final Set<String> rowHomes = new HashSet<>();
+
     Map<List<@Nullable Object>, List<@Nullable Object[]>> fetched = Map.of();
     double cost;
     OptionalDouble scanCost = OptionalDouble.empty();
@@ -82,7 +89,7 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
       if (fetched != null || !turnsToHash(lookup, progress, run)) {
         Cursor rows =
             fetched == null
-                ? scan.open(lookup, run)
+                ? find(lookup, progress, run)
                 : Cursors.over(fetched.iterator(), outputs(), run);
         return rescans.filter(rows);
       }
@@ -100,15 +107,36 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
   public boolean prefetch(Cursor outer, boolean isLast, Execution run) {
     Map<List<@Nullable Object>, List<Object>> prefixes = new LinkedHashMap<>();
     Lookup last = Lookup.of(path().index(), List.of());
+    int rows = 0;
     while (outer.next()) {
+      rows++;
       last = path().evaluate(run);
       last.prefixes().forEach(prefix -> prefixes.put(hashKey(prefix), prefix));
     }
     Lookup all = last.with(List.copyOf(prefixes.values()));
     Progress progress = run.once(this, Progress::new);
     return !progress.isHashed
-        && ((isLast && prefixes.size() < 2)
+        && ((isLast && (rows < 2 || prefixes.isEmpty()))
             || (!turnsToHash(all, progress, run) && fetch(all, progress, run)));
+  }
+
+  /** Only its rows show which homes a search has asked. */
+  private Cursor find(Lookup lookup, Progress progress, Execution run) {
+    Cursor rows = scan.open(lookup, run);
+    Table table = scan.table();
+    if (!table.isByRow()) {
+      return rows;
+    }
+    ValueSlot column = outputs().get(table.homePosition());
+    return Cursors.where(
+        rows,
+        () -> {
+          if (column.evaluate(run) instanceof String home && progress.rowHomes.add(home)) {
+            progress.homes.addAll(
+                run.context().store().homes(table.spec(), Optional.of(Key.of(home))));
+          }
+          return true;
+        });
   }
 
   /** Returns whether the rows fit. */
@@ -117,7 +145,7 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
     Map<List<@Nullable Object>, List<@Nullable Object[]>> fetched = new HashMap<>();
     lookup.prefixes().forEach(prefix -> fetched.put(hashKey(prefix), new ArrayList<>(1)));
     progress.fetched = Map.of();
-    Cursor rows = scan.open(lookup, run);
+    Cursor rows = find(lookup, progress, run);
     List<Scalar> columns = keyColumns();
     for (int count = 0; rows.next(); count++) {
       if (count == FETCHED_ROWS_MAX || memory.isFull()) {
@@ -135,17 +163,19 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
 
   /**
    * Counts a lookup, and decides whether a scan takes its place. That must ask no other homes than
-   * the lookups have, and must not widen what a commit validates.
+   * the statement does anyway, and must not widen what a commit validates.
    */
   private boolean turnsToHash(Lookup lookup, Progress progress, Execution run) {
     Context context = run.context();
-    Set<Region> homes = TableReader.homes(context.store(), lookup);
+    Set<Region> homes =
+        scan.hasKnownRowHomes() ? Set.of() : TableReader.homes(context.store(), lookup);
+    progress.homes.addAll(homes);
     double trip =
-        homes.stream().allMatch(context.store().region()::equals)
+        (scan.table().isByRow() ? progress.homes : homes)
+                    .stream().allMatch(context.store().region()::equals)
                 || !context.transaction().isStrong()
             ? 0
             : Costs.ROUND_TRIP;
-    progress.homes.addAll(homes);
     progress.cost += Costs.REQUEST + trip + Costs.KEY * lookup.prefixes().size();
     if (progress.cost > COST_MIN + trip && progress.scanCost.isEmpty()) {
       progress.scanCost =
@@ -159,8 +189,19 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
         !TableReader.canUse(lookup.index(), context.transaction())
             || (progress.cost > progress.scanCost.orElse(Double.MAX_VALUE)
                 && !context.transaction().isValidated()
-                && progress.homes.containsAll(scan.homes(run)));
+                && !hashLeavesHomes()
+                && (scan.hasKnownRowHomes()
+                    || Sets.union(progress.homes, Scans.askedAnyway(run))
+                        .containsAll(scan.homes(run))));
     return progress.isHashed;
+  }
+
+  /** Whether an index without the home column would lead the hash table out of the known homes. */
+  public boolean hashLeavesHomes() {
+    return scan.knownHomes().isPresent()
+        && Scans.first(byHash)
+            .filter(hashed -> !hashed.allPaths().allMatch(hashed::namesHomes))
+            .isPresent();
   }
 
   public IndexPath path() {

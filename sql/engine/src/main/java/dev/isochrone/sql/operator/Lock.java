@@ -56,6 +56,7 @@ public record Lock(
             && input instanceof Filter filter
             && filter.input() instanceof TableScan get
             && get.isOneRow()
+            && !get.implied().isShared()
         ? Optional.of(get)
         : Optional.empty();
   }
@@ -83,7 +84,7 @@ public record Lock(
   }
 
   /** Whether the locking get has no condition besides its key. */
-  private boolean hasOnlyKey() {
+  public boolean hasOnlyKey() {
     return ((Filter) input).scalars().size()
         == lockingGet().orElseThrow().path().orElseThrow().equalities().size();
   }

@@ -6,33 +6,88 @@ import dev.isochrone.sql.read.HomeSearch;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Table;
 import java.util.List;
+import java.util.Optional;
 
-/**
- * What the conditions of a scan say about the homes of its rows. The values are fixed in a run.
- *
- * @param isOfParents whether they are those of the {@link Table#parentPosition}, and not of the
- *     {@link Table#homeColumn}
- */
-public record ScanHomes(IndexPath.Equality values, boolean isOfParents) {
-  /** Without push-down, each value of the home column costs a scan of its home. */
-  private static final int VALUES_MAX = 16;
+/** The homes that have all rows which a statement needs of a scan. They are fixed in a run. */
+public sealed interface ScanHomes {
+  /** The homes in a table with a locality. */
+  List<String> names(Table table, Execution run);
 
-  /** The homes in a table with a locality. The first call reads the parents. */
-  List<String> names(Table table, Execution run) {
-    HomeSearch search = TableScan.reader(run).homesOf(table);
-    return run.once(
-        this,
-        () ->
-            isOfParents
-                ? search.ofChildren(values.values(run))
-                : search.all().stream().filter(values.values(run)::contains).toList());
+  default List<ScanRange> ranges(Table table, Execution run) {
+    return TableReader.homeRanges(table, names(table, run));
   }
 
-  List<ScanRange> ranges(Table table, Execution run) {
-    if (table.locality().isPresent()) {
-      return TableReader.homeRanges(table, names(table, run));
+  /** The homes with these values of the {@link Table#homeColumn}. */
+  record Named(IndexPath.Equality values) implements ScanHomes {
+    @Override
+    public List<String> names(Table table, Execution run) {
+      return TableScan.reader(run).homesOf(table).all().stream()
+          .filter(values.values(run)::contains)
+          .toList();
     }
-    List<Object> all = values.values(run);
-    return all.size() <= VALUES_MAX ? TableReader.valueRanges(table, all) : List.of(ScanRange.ALL);
+
+    @Override
+    public List<ScanRange> ranges(Table table, Execution run) {
+      return table.locality().isPresent()
+          ? ScanHomes.super.ranges(table, run)
+          : TableReader.valueRanges(table, values.values(run));
+    }
+  }
+
+  /**
+   * The homes of the rows with some unique values, such as a tenant. A run reads these rows once.
+   *
+   * @param mayBeAbsent whether the statement also needs the children of an absent row, which can be
+   *     anywhere
+   */
+  record OfRows(IndexPath path, boolean mayBeAbsent) implements ScanHomes {
+    @Override
+    public List<String> names(Table table, Execution run) {
+      if (!run.context().transaction().hasSnapshotOf(table.spec())) {
+        return table.homes();
+      }
+      List<String> homes =
+          run.once(this, () -> search(run).ofRows(path.evaluate(run), mayBeAbsent));
+      return homes.containsAll(path.index().table().homes())
+          ? table.homes()
+          : table.homes().stream().filter(homes::contains).toList();
+    }
+
+    /** Whether the near home has all these rows. It asks no other home. */
+    boolean isNear(Execution run) {
+      return run.once(path, () -> search(run).isNear(path.evaluate(run)));
+    }
+
+    private HomeSearch search(Execution run) {
+      return TableScan.reader(run).homesOf(path.index().table());
+    }
+  }
+
+  /**
+   * What the whole statement implies about a scan and its copies. A subquery is planned before the
+   * query around it, so this is set later. It changes only during planning.
+   */
+  final class Implied {
+    private Optional<ScanHomes> homes = Optional.empty();
+    private boolean isShared;
+
+    /** Takes the homes of another scan, to whose rows its own are tied. */
+    public void follow(Implied other) {
+      homes = other.homes;
+      other.isShared = true;
+    }
+
+    /** Whether other scans rely on its rows being in the homes that they have in the snapshot. */
+    boolean isShared() {
+      return isShared;
+    }
+
+    public void set(ScanHomes found) {
+      homes = Optional.of(found);
+    }
+
+    Optional<ScanHomes> get() {
+      return homes;
+    }
   }
 }

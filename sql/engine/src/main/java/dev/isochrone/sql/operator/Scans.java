@@ -54,6 +54,12 @@ public record Scans(List<TableScan> all) {
     Scalars.subqueries(node.scalars()).forEach(subquery -> add(subquery.plan(), seen, all));
   }
 
+  /** The regions that the announced statement asks for rows of all homes. */
+  static Set<Region> askedAnyway(Execution run) {
+    List<TableScan> announced = run.once(Scans.class, () -> new Scans(List.of())).all();
+    return new Scans(announced.stream().filter(TableScan::readsAllRowHomes).toList()).homes(run);
+  }
+
   /** The homes of all transactional rows that they may read. */
   public Set<Region> homes(Execution run) {
     return all.stream()
@@ -68,6 +74,7 @@ public record Scans(List<TableScan> all) {
    * only later. A weak read gets a moment that the copies of all its homes have reached.
    */
   public void announce(Execution run) {
+    Scans unused = run.once(Scans.class, () -> this);
     if (all.size() < 2 && all.stream().noneMatch(Scans::choosesHomes)) {
       return;
     }
@@ -98,7 +105,8 @@ public record Scans(List<TableScan> all) {
   private Map<TableSpec, List<ScanRange>> copiedRanges(Execution run) {
     Map<TableSpec, List<ScanRange>> reads = new HashMap<>();
     for (TableScan scan : all) {
-      boolean needsParents = scan.homeValues().filter(ScanHomes::isOfParents).isPresent();
+      boolean needsParents =
+          scan.knownHomes().filter(ScanHomes.OfRows.class::isInstance).isPresent();
       reads
           .computeIfAbsent(scan.table().spec(), any -> new ArrayList<>())
           .addAll(needsParents ? List.of(ScanRange.ALL) : scan.homeRanges(run));

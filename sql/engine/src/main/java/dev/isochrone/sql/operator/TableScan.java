@@ -16,6 +16,7 @@ import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a table: all of it, or by an index. It may return more rows than its conditions allow, so a
@@ -32,17 +34,39 @@ import java.util.stream.Stream;
  * @param outputs one for each column, and one for the row's key
  * @param trials other ways to its rows, best first, each a union of paths. It takes one if a {@link
  *     Trial} finds few rows there
+ * @param homeValues what its own conditions say about the home column
  */
 public record TableScan(
     Table table,
     List<ValueSlot> outputs,
     Optional<IndexPath> path,
     List<List<IndexPath>> trials,
-    Optional<ScanHomes> homeValues)
+    Optional<ScanHomes> homeValues,
+    ScanHomes.Implied implied)
     implements Node {
 
   public TableScan(Table table, List<ValueSlot> outputs) {
-    this(table, outputs, Optional.empty(), List.of(), Optional.empty());
+    this(table, outputs, Optional.empty(), List.of(), Optional.empty(), new ScanHomes.Implied());
+  }
+
+  /** The same scan by one path, or by none. */
+  public TableScan by(Optional<IndexPath> other) {
+    return new TableScan(table, outputs, other, List.of(), homeValues, implied);
+  }
+
+  /** Its homes, if they follow from values that the statement names. */
+  public Optional<ScanHomes> knownHomes() {
+    return homeValues.or(implied::get);
+  }
+
+  /** Whether its table has homes by row, of which it reads only its {@link #knownHomes}. */
+  public boolean hasKnownRowHomes() {
+    return table.isByRow() && knownHomes().isPresent();
+  }
+
+  /** Whether its table has homes by row, and nothing tells it which of them to ask. */
+  public boolean readsAllRowHomes() {
+    return table.isByRow() && !isConfined();
   }
 
   @Override
@@ -58,19 +82,36 @@ public record TableScan(
   Cursor open(Lookup lookup, Execution run) {
     return lookup.prefixes().isEmpty()
         ? () -> false
-        : Cursors.over(reader(run).find(table, inHomes(lookup, run), Guard.NONE), outputs, run);
+        : Cursors.over(find(lookup, run), outputs, run);
   }
 
-  /**
-   * Confines a lookup by one of its paths. A unique value finds its home sooner than a parent
-   * would.
-   */
+  /** A single row in the near home saves the search for the homes. */
+  private Iterator<@Nullable Object[]> find(Lookup lookup, Execution run) {
+    TableReader reader = reader(run);
+    if (lookup.isUnique()
+        && lookup.prefixes().size() == 1
+        && TableReader.canUse(lookup.index(), run.context().transaction())
+        && knownHomes().orElse(null) instanceof ScanHomes.OfRows rows
+        && !rows.path().index().equals(lookup.index())) {
+      var near = reader.find(table, lookup.in(List.of(reader.homesOf(table).near())), Guard.NONE);
+      if (near.hasNext()) {
+        return near;
+      }
+    }
+    return reader.find(table, inHomes(lookup, run), Guard.NONE);
+  }
+
+  /** Confines a lookup by one of its paths. A unique value finds a far home sooner by itself. */
   Lookup inHomes(Lookup lookup, Execution run) {
-    return homeValues
-        .filter(
-            homes -> table.locality().isPresent() && !(homes.isOfParents() && lookup.isUnique()))
-        .map(homes -> lookup.in(homes.names(table, run)))
-        .orElse(lookup);
+    ScanHomes homes = knownHomes().orElse(null);
+    if (homes == null || table.locality().isEmpty()) {
+      return lookup;
+    }
+    boolean searchesItself =
+        lookup.isUnique()
+            && homes instanceof ScanHomes.OfRows rows
+            && (rows.path().index().equals(lookup.index()) || !rows.isNear(run));
+    return searchesItself ? lookup : lookup.in(homes.names(table, run));
   }
 
   /** Whether it reads by its trials in this run. The first call reads some rows. */
@@ -114,14 +155,14 @@ public record TableScan(
   /** Whether a path reads only the homes that the conditions allow. */
   public boolean namesHomes(IndexPath other) {
     if (table.locality().isPresent()) {
-      return homeValues.isPresent() || table.isGlobal() || other.findsHomes();
+      return knownHomes().isPresent() || table.isGlobal() || other.findsHomes();
     }
     return other.index().prefixMin() > 0 && (homeValues.isPresent() || !other.isSpread());
   }
 
   /** Whether its rows have homes by their values, and it reads only some of these homes. */
   public boolean isConfined() {
-    return homeValues.isPresent()
+    return knownHomes().isPresent()
         || (!table.spec().placement().rule().columns().isEmpty()
             && path.filter(this::namesHomes).isPresent());
   }
@@ -152,7 +193,7 @@ public record TableScan(
 
   /** Ranges that name the homes of its rows, whatever its path. */
   public List<ScanRange> homeRanges(Execution run) {
-    return homeValues
+    return knownHomes()
         .map(homes -> homes.ranges(table, run))
         .orElseGet(() -> TableReader.homeRanges(table, reader(run).homesOf(table).all()));
   }
@@ -192,13 +233,14 @@ public record TableScan(
         trials.stream()
             .map(union -> union.size() == 1 ? List.of(union.get(0).reading(positions)) : union)
             .toList(),
-        homeValues);
+        homeValues,
+        implied);
   }
 
   /** The scan without its range, if that depends on outer rows. */
   Optional<TableScan> withoutOuterRange() {
     return path.filter(own -> !own.boundValues().allMatch(Scalars::isFixed))
-        .map(own -> new TableScan(table, outputs, own.withoutRange(), List.of(), homeValues));
+        .map(own -> by(own.withoutRange()));
   }
 
   /** Its path, and those of its trials. */

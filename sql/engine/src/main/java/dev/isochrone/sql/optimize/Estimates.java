@@ -66,10 +66,12 @@ final class Estimates {
     return Math.max(1, sample(table).rowCount());
   }
 
-  /** The cost of asking the homes of a table once. */
-  double requestCost(Table table) {
+  /** The cost of asking the homes of a scan once. It expects a tenant to be here. */
+  double requestCost(TableScan scan) {
     Store store = context.store();
-    return store.homes(table.spec(), Optional.empty()).equals(Set.of(store.region()))
+    return (scan.table().isGlobal()
+            || scan.hasKnownRowHomes()
+            || store.homes(scan.table().spec(), Optional.empty()).equals(Set.of(store.region())))
         ? Costs.REQUEST
         : Costs.ROUND_TRIP;
   }
@@ -264,8 +266,7 @@ final class Estimates {
     double seen = values.elementSet().size();
     double share = Math.min(1, sampled.size() / tableRows(table));
     // A sample has whole partition keys, so it has all rows of each value of their last column.
-    if (table.primary().columns().indexOf(origin.position())
-        == table.spec().partitionKeyColumns() - 1) {
+    if (table.primary().columns().indexOf(origin.position()) == table.primary().prefixMin() - 1) {
       return seen / share;
     }
     double once = values.entrySet().stream().filter(each -> each.getCount() == 1).count();

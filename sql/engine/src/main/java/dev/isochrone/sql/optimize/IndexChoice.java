@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -58,21 +57,14 @@ final class IndexChoice {
   /** The scan with the best index, and without the homes that the conditions rule out. */
   TableScan apply(TableScan scan, List<Scalar> conditions) {
     Table table = scan.table();
-    Optional<ScanHomes> named =
-        values(scan, table.homeColumn(), conditions)
-            .map(values -> new ScanHomes(values, /* isOfParents= */ false));
-    Optional<ScanHomes> homes =
-        named.or(
-            () ->
-                values(scan, table.parentPosition(), conditions)
-                    .map(values -> new ScanHomes(values, /* isOfParents= */ true)));
+    Optional<ScanHomes> homes = homeValues(scan, conditions).map(ScanHomes.Named::new);
     // With a locality, each index can be read in any homes.
-    boolean hasHomeInKey = named.isPresent() && table.locality().isEmpty();
+    boolean hasHomeInKey = homes.isPresent() && table.locality().isEmpty();
     List<IndexPath> useful = useful(scan, conditions);
     Optional<IndexPath> best = useful.stream().findFirst();
     if (best.filter(path -> reach(path).compareTo(Reach.UNIQUE) >= 0 || !path.isFixed())
         .isPresent()) {
-      return new TableScan(scan.table(), scan.outputs(), best, List.of(), homes);
+      return new TableScan(scan.table(), scan.outputs(), best, List.of(), homes, scan.implied());
     }
     Optional<IndexPath> sure = best.flatMap(path -> sure(path, useful, hasHomeInKey));
     Map<Object, List<IndexPath>> singles = new LinkedHashMap<>();
@@ -86,15 +78,15 @@ final class IndexChoice {
                 union -> !hasHomeInKey || union.stream().allMatch(path -> suitsHomes(path, useful)))
             .limit(TRIALS_MAX)
             .toList();
-    return new TableScan(scan.table(), scan.outputs(), sure, trials, homes);
+    return new TableScan(scan.table(), scan.outputs(), sure, trials, homes, scan.implied());
   }
 
   /**
-   * The values that the conditions allow for a column, if they are known before any row is read.
+   * The values that the conditions allow for the home column, if they are known before any row is
+   * read.
    */
-  private static Optional<IndexPath.Equality> values(
-      TableScan scan, OptionalInt position, List<Scalar> conditions) {
-    return position.stream()
+  private static Optional<IndexPath.Equality> homeValues(TableScan scan, List<Scalar> conditions) {
+    return scan.table().homeColumn().stream()
         .mapToObj(scan.outputs()::get)
         .flatMap(
             column ->

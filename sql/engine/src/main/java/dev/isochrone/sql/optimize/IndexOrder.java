@@ -85,9 +85,7 @@ final class IndexOrder {
       }
       count++;
     }
-    TableScan through =
-        new TableScan(
-            scan.table(), scan.outputs(), Optional.of(path), List.of(), scan.homeValues());
+    TableScan through = scan.by(Optional.of(path));
     return (count == wanted.size() || settled.size() > path.equalities().size())
         ? Optional.of(new OrderedRead(through, direction, wanted.subList(0, count), movesNulls))
         : Optional.empty();

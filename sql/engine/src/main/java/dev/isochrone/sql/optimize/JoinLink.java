@@ -6,6 +6,7 @@ import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.IndexPath;
 import dev.isochrone.sql.operator.JoinConditions;
 import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.Scans;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Node;
@@ -65,6 +66,24 @@ enum JoinLink {
                 .anyMatch(each -> Scalars.readsAny(each.value(), joined))
             : read.outerSlots().stream().anyMatch(joined::contains);
     return isSearched ? DIRECT : joining.isEmpty() ? PRODUCT : LOOP;
+  }
+
+  /** Whether a join is about the rows of known homes, such as those of a tenant. */
+  static boolean hasKnownHomes(List<Node> inputs) {
+    return inputs.stream()
+        .flatMap(Node::allNodes)
+        .anyMatch(node -> node instanceof TableScan scan && scan.hasKnownRowHomes());
+  }
+
+  /** In such a join, the penalty of an input that would ask all homes. Only a loop is worse. */
+  static int homePenalty(Node input, List<Scalar> conditions, IndexChoice indexes) {
+    return Scans.first(input)
+            .filter(
+                scan ->
+                    scan.readsAllRowHomes() && indexes.apply(scan, conditions).readsAllRowHomes())
+            .isPresent()
+        ? LOOP.penalty() - 1
+        : 0;
   }
 
   /** Whether a condition is an equality between these slots and others. */

@@ -37,6 +37,7 @@ final class JoinOrder {
 
   private final IndexChoice indexes;
   private final Environment environment;
+  private final boolean hasKnownHomes;
   private final List<Input> inputs = new ArrayList<>();
   private final List<Condition> conditions = new ArrayList<>();
 
@@ -51,6 +52,7 @@ final class JoinOrder {
   JoinOrder(IndexChoice indexes, Environment environment, List<Node> nodes, List<Scalar> scalars) {
     this.indexes = indexes;
     this.environment = environment;
+    this.hasKnownHomes = JoinLink.hasKnownHomes(nodes);
     nodes.forEach(
         node -> inputs.add(new Input(node, Set.copyOf(node.outputs()), node.outerSlots())));
     scalars.forEach(scalar -> conditions.add(new Condition(scalar, Scalars.slots(scalar))));
@@ -130,9 +132,14 @@ final class JoinOrder {
   }
 
   private int penaltyOf(Input input) {
+    int ofHomes =
+        hasKnownHomes
+            ? JoinLink.homePenalty(input.node(), scalarsOf(readyWith(input)), indexes)
+            : 0;
     return isOneRow
-        ? 0
-        : JoinLink.of(input.node(), scalarsOf(readyWith(input)), joined, indexes).penalty()
+        ? ofHomes
+        : ofHomes
+            + JoinLink.of(input.node(), scalarsOf(readyWith(input)), joined, indexes).penalty()
             + width.penalty(Sets.union(joined, input.outputs()));
   }
 

@@ -81,6 +81,7 @@ final class JoinSearch {
     }
     JoinWidth width =
         JoinWidth.of(inputs, conditions.stream().map(Condition::scalar).toList(), indexes);
+    boolean hasKnownHomes = JoinLink.hasKnownHomes(inputs);
     List<Order> orders = List.of(new Order(List.of(), List.of(), 0, 0, /* isOneRow= */ true));
     for (int step = 0; step < inputs.size(); step++) {
       context.checkCancelled();
@@ -88,7 +89,7 @@ final class JoinSearch {
       for (Order order : orders) {
         BitSet joined = signature(order, inputs);
         for (int i = joined.nextClearBit(0); i < inputs.size(); i = joined.nextClearBit(i + 1)) {
-          Order next = extend(order, inputs.get(i), width);
+          Order next = extend(order, inputs.get(i), width, hasKnownHomes);
           longer.merge(signature(next, inputs), next, BinaryOperator.minBy(BEST_FIRST));
         }
       }
@@ -108,7 +109,7 @@ final class JoinSearch {
     return bits;
   }
 
-  private Order extend(Order order, Node input, JoinWidth width) {
+  private Order extend(Order order, Node input, JoinWidth width, boolean hasKnownHomes) {
     Set<ValueSlot> own = Set.copyOf(input.outputs());
     Set<ValueSlot> all = new HashSet<>(own);
     order.inputs().forEach(each -> all.addAll(each.outputs()));
@@ -146,7 +147,9 @@ final class JoinSearch {
         Cursors.concat(order.inputs(), List.of(input)),
         Cursors.concat(order.rows(), List.of(rows)),
         order.cost() + cost + candidates * Costs.PROBE,
-        order.penalty() + penalty,
+        order.penalty()
+            + penalty
+            + (hasKnownHomes ? JoinLink.homePenalty(input, usable, indexes) : 0),
         order.isOneRow() && JoinLink.isOneRow(input, usable, indexes));
   }
 
@@ -156,7 +159,7 @@ final class JoinSearch {
       return estimates.rows(input) * Costs.HASHED_ROW;
     }
     double whole = estimates.rows(scan) * Costs.ROW;
-    return estimates.requestCost(scan.table())
+    return estimates.requestCost(scan)
         + (indexes.choose(scan, local).isPresent() ? Math.min(whole, filtered * Costs.KEY) : whole);
   }
 
@@ -174,6 +177,6 @@ final class JoinSearch {
         ? outer * Costs.COLOCATED_KEY + found
         : outer * Costs.KEY
             + found * Costs.HASHED_ROW
-            + Math.ceil(outer / 1_000) * estimates.requestCost(scan.table());
+            + Math.ceil(outer / 1_000) * estimates.requestCost(scan);
   }
 }

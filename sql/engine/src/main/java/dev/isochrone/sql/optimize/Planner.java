@@ -52,20 +52,31 @@ public final class Planner {
   private final Context context;
   private final IndexChoice indexes;
   private final Estimates estimates;
+  private final HomeInference homes;
 
   /** If present, joins begin with the table of this column, so that they keep its order. */
   private final Optional<ValueSlot> leading;
 
   /** Values from rows are never sent to the tables with these OIDs. */
   public Planner(Set<Integer> distantTables, Context context) {
-    this(context, new IndexChoice(distantTables), new Estimates(context), Optional.empty());
+    this(
+        context,
+        new IndexChoice(distantTables),
+        new Estimates(context),
+        new HomeInference(context),
+        Optional.empty());
   }
 
   private Planner(
-      Context context, IndexChoice indexes, Estimates estimates, Optional<ValueSlot> leading) {
+      Context context,
+      IndexChoice indexes,
+      Estimates estimates,
+      HomeInference homes,
+      Optional<ValueSlot> leading) {
     this.context = context;
     this.indexes = indexes;
     this.estimates = estimates;
+    this.homes = homes;
     this.leading = leading;
   }
 
@@ -80,10 +91,12 @@ public final class Planner {
   }
 
   private Node plan(Node node, UnaryOperator<Node> adapt) {
-    return context.setting(REWRITE).equals(Optional.of("off"))
-        ? node
-        : new Pruning(indexes)
-            .of(new PushDown(context, indexes, estimates).of(adapt.apply(arrange(node))));
+    if (context.setting(REWRITE).equals(Optional.of("off"))) {
+      return node;
+    }
+    homes.add(node);
+    return new Pruning(indexes)
+        .of(new PushDown(context, indexes, estimates).of(adapt.apply(arrange(node))));
   }
 
   private Node arrange(Node node) {
@@ -127,7 +140,7 @@ public final class Planner {
     return leading.isPresent()
         ? Optional.empty()
         : Optional.of(
-            new Planner(context, indexes, estimates, Optional.of(column)).planInputs(node));
+            new Planner(context, indexes, estimates, homes, Optional.of(column)).planInputs(node));
   }
 
   private Node scan(TableScan scan, List<Scalar> conditions, boolean isRepeated) {

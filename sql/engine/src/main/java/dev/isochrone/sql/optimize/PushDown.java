@@ -16,6 +16,7 @@ import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.operator.ReadAhead;
+import dev.isochrone.sql.operator.Scans;
 import dev.isochrone.sql.operator.Sort;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
@@ -184,6 +185,7 @@ final class PushDown {
           double tableRows = estimates.tableRows(lookup.scan().table());
           return (tableRows <= FEW_ROWS
                   || estimates.rows(top) * Costs.KEY > tableRows * Costs.HASHED_ROW)
+              && !widensHomes(lookup)
               && canRun(lookup.byHash());
         }
       } else if (node instanceof Probe probe) {
@@ -198,6 +200,12 @@ final class PushDown {
       }
       filled.addAll(node.outputs());
       return canEvaluate(node);
+    }
+
+    /** Whether a broadcast would read all homes for a chain that reads only some. */
+    private boolean widensHomes(KeyLookup lookup) {
+      return Scans.first(lookup.byHash()).filter(TableScan::readsAllRowHomes).isPresent()
+          && !Remote.source(top).readsAllRowHomes();
     }
 
     /** Partitions don't spill. */

@@ -123,14 +123,25 @@ record Shortcuts(IndexChoice indexes, Estimates estimates) {
         column = column.flatMap(slot -> Scalars.slots(below(project, slot)).stream().findFirst());
       }
     }
+    List<TableScan> scans = Scans.of(sort).all();
+    boolean asksAllHomes = scans.stream().anyMatch(TableScan::readsAllRowHomes);
     return column.filter(
         slot ->
-            Scans.of(sort).all().stream()
+            scans.stream()
                 .skip(1)
                 .anyMatch(
                     scan ->
                         scan.outputs().contains(slot)
-                            && (scan.homeValues().isPresent() || !scan.isConfined())));
+                            && (asksAllHomes
+                                || scan.homeValues().isPresent()
+                                || scan.hasKnownRowHomes()
+                                || (scan.table().isGlobal()
+                                    && scans.stream().noneMatch(Shortcuts::searchesHomes))
+                                || !scan.isConfined())));
+  }
+
+  private static boolean searchesHomes(TableScan scan) {
+    return scan.table().isByRow() && !scan.hasKnownRowHomes();
   }
 
   private static Scalar below(Project project, Scalar value) {
@@ -178,7 +189,7 @@ record Shortcuts(IndexChoice indexes, Estimates estimates) {
 
   /** Whether a request for each outer row beats passing so many rows that were read in bulk. */
   private boolean isWorthARequest(double rows, TableScan scan) {
-    return rows * Costs.ROW >= estimates.requestCost(scan.table());
+    return rows * Costs.ROW >= estimates.requestCost(scan);
   }
 
   /** Whether a node only tests the conditions that read no row. */

@@ -68,7 +68,7 @@ public record HomeSearch(
     return table.locality().map(own -> own.scannedBy(context.store().region())).orElse(List.of());
   }
 
-  private String near() {
+  public String near() {
     return table.locality().orElseThrow().near(context.store().region());
   }
 
@@ -99,24 +99,47 @@ public record HomeSearch(
    * The homes of the rows that refer to these distinct parents. Under a deferred key, the children
    * of an absent parent can be anywhere.
    */
-  public List<String> ofChildren(List<Object> parents) {
-    Reference reference = Reference.ofHomes(context.schema(), table).orElse(null);
-    if (reference == null
-        || !transaction.hasSnapshotOf(table.spec())
-        || !transaction.hasSnapshotOf(reference.parent().spec())
-        || !context.store().canRead(reference.parent().spec())) {
+  private List<String> ofChildren(List<Object> parents) {
+    return Reference.ofHomes(context.schema(), table)
+        .filter(any -> transaction.hasSnapshotOf(table.spec()))
+        .map(
+            key ->
+                reader
+                    .homesOf(key.parent())
+                    .ofRows(
+                        Lookup.of(key.parentIndex(), Lists.transform(parents, List::of)),
+                        /* mayBeAbsent= */ true))
+        .orElseGet(this::all);
+  }
+
+  /**
+   * The homes of the rows of a unique lookup, or all if the transaction can't find them out.
+   *
+   * @param mayBeAbsent whether an absent row counts as being in all homes
+   */
+  public List<String> ofRows(Lookup lookup, boolean mayBeAbsent) {
+    if (!canLocate(lookup)) {
+
       return all();
     }
     Multiset<String> homes = HashMultiset.create();
-    Lookup lookup = Lookup.of(reference.parentIndex(), Lists.transform(parents, List::of));
-    if (TableReader.canUse(lookup.index(), transaction)) {
-      reader
-          .find(reference.parent(), lookup, Guard.NONE)
-          .forEachRemaining(row -> homes.add(HomeKeys.homeOf(row)));
-    }
-    return all().stream()
-        .filter(home -> homes.contains(home) || homes.size() < parents.size())
-        .toList();
+    reader.find(table, lookup, Guard.NONE).forEachRemaining(row -> homes.add(HomeKeys.homeOf(row)));
+    return (mayBeAbsent && homes.size() < lookup.prefixes().size())
+        ? all()
+        : all().stream().filter(homes::contains).toList();
+  }
+
+  /** Whether the near home has a row for each value of a unique lookup. */
+  public boolean isNear(Lookup lookup) {
+    return canLocate(lookup)
+        && Iterators.size(reader.find(table, lookup.in(List.of(near())), Guard.NONE))
+            == lookup.prefixes().size();
+  }
+
+  private boolean canLocate(Lookup lookup) {
+    return transaction.hasSnapshotOf(table.spec())
+        && context.store().canRead(table.spec())
+        && TableReader.canUse(lookup.index(), transaction);
   }
 
   boolean isLocalFirst(Lookup lookup) {

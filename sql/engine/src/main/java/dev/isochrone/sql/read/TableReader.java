@@ -47,6 +47,9 @@ public final class TableReader {
   /** The keys of one get. */
   private static final int BATCH_KEYS_MAX = 1_000;
 
+  /** Without push-down, each value of the home column costs a scan of its home. */
+  private static final int HOME_VALUES_MAX = 16;
+
   private final StoreTransaction transaction;
   private final Context context;
 
@@ -180,8 +183,11 @@ public final class TableReader {
         : homes.stream().map(home -> HomeKeys.under(home, ScanRange.ALL)).toList();
   }
 
-  /** The ranges of the rows with these values of the {@link Table#homeColumn}. */
+  /** Ranges with at least the rows that have these values of the {@link Table#homeColumn}. */
   public static List<ScanRange> valueRanges(Table table, List<Object> values) {
+    if (values.size() > HOME_VALUES_MAX) {
+      return List.of(ScanRange.ALL);
+    }
     Type type = table.columns().get(table.homeColumn().orElseThrow()).type();
     return values.stream()
         .map(value -> Key.of(KeyValues.encode(type, value)))

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <p>In the first format, all keys ascend, and rows whose first value is null have no entry.
  */
 public final class EntryCodec {
-  private static final int BUCKETS = 16;
+  public static final int BUCKETS = 16;
   private static final int OWN_KEY_COLUMNS = 3;
   private static final String ROW_FIELD = "sql_unique_row";
   private static final String COVERED_FIELD = "sql_covered";

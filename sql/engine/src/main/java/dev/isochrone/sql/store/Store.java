@@ -104,6 +104,11 @@ public interface Store {
    */
   SortedSet<Region> possibleHomes(TableSpec table);
 
+  /** The number of a region's partitions. */
+  default int partitionCount(Region region) {
+    return 1;
+  }
+
   /** Whether this region stores all rows of a table. */
   boolean hasCopy(TableSpec table);
 

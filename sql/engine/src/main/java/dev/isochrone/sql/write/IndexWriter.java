@@ -225,12 +225,18 @@ public final class IndexWriter {
    * Whether a deletion keeps a claim, to stay in its region. Other values than ids may be personal.
    */
   private boolean isLeftBehind(Row entry) {
-    if (!index.isClaims() || index.isDeferrable()) {
+    if (!mayLeaveBehind(index)) {
       return false;
     }
     String arbiter = HomeKeys.homeOf(entry.key());
     return !arbiter.equals(HomeKeys.homeOf(EntryCodec.rowOf(entry)))
-        && !arbiter.equals(context.store().region().name())
+        && !arbiter.equals(context.store().region().name());
+  }
+
+  /** Whether the entries of an index are claims that a deletion need not remove. */
+  public static boolean mayLeaveBehind(Index index) {
+    return index.isClaims()
+        && !index.isDeferrable()
         && index.keys().stream()
             .allMatch(
                 key -> Stream.of(Types.INT4, Types.INT8, Types.UUID).anyMatch(key.type()::is));

@@ -10,6 +10,7 @@ import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
@@ -111,22 +112,45 @@ public final class ReferenceReader {
       return Collections.emptyIterator();
     }
     Set<List<Object>> wanted = parents.stream().map(this::ofParent).collect(Collectors.toSet());
-    Optional<Index> index =
-        reference.child().indexes().stream()
-            .filter(each -> !each.isPartial())
-            .filter(each -> leading(each).size() >= Math.max(1, each.prefixMin()))
-            .max(Comparator.comparing(each -> leading(each).size()));
+    return Iterators.filter(
+        candidates(parents, reader, guard), child -> wanted.contains(ofChild(child)));
+  }
+
+  private Iterator<@Nullable Object[]> candidates(
+      List<@Nullable Object[]> parents, TableReader reader, Guard guard) {
+    Table child = reference.child();
+    Optional<Index> index = childIndex();
+    if (index.isEmpty() && hasHomeColumn()) {
+      List<Object> homes =
+          prefixes(parents, List.of(child.homeColumn().orElseThrow()), childColumns, parentColumns)
+              .stream()
+              .map(prefix -> prefix.get(0))
+              .toList();
+      return reader.scan(child, TableReader.valueRanges(child, homes), guard);
+    }
     Lookup lookup =
         index
             .map(
                 found ->
                     Lookup.of(
                         found, prefixes(parents, leading(found), childColumns, parentColumns)))
-            .orElseGet(() -> Lookup.of(reference.child().primary(), List.of(List.of())));
+            .orElseGet(() -> Lookup.of(child.primary(), List.of(List.of())));
     boolean isConfined = reference.givesHome() && reference.key().isValid();
-    Iterator<@Nullable Object[]> candidates =
-        reader.find(reference.child(), isConfined ? lookup.in(homesOf(parents)) : lookup, guard);
-    return Iterators.filter(candidates, child -> wanted.contains(ofChild(child)));
+    return reader.find(child, isConfined ? lookup.in(homesOf(parents)) : lookup, guard);
+  }
+
+  /** Whether the key includes the home column of children without a locality. */
+  public boolean hasHomeColumn() {
+    return reference.child().locality().isEmpty()
+        && reference.child().homeColumn().stream().anyMatch(childColumns::contains);
+  }
+
+  /** The index that finds the children of a parent. */
+  public Optional<Index> childIndex() {
+    return reference.child().indexes().stream()
+        .filter(each -> !each.isPartial())
+        .filter(each -> leading(each).size() >= Math.max(1, each.prefixMin()))
+        .max(Comparator.comparing(each -> leading(each).size()));
   }
 
   private List<Integer> leading(Index index) {

@@ -172,6 +172,15 @@ final class NodeStore implements Store {
   }
 
   @Override
+  public int partitionCount(Region region) {
+    return context
+        .directory()
+        .region(region)
+        .map(entry -> entry.layout().partitions().size())
+        .orElse(1);
+  }
+
+  @Override
   public boolean hasCopy(TableSpec table) {
     return context.hasCopy(table);
   }

@@ -1,0 +1,138 @@
+package dev.isochrone.sql.dml;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.operator.IndexPath;
+import dev.isochrone.sql.operator.ScanHomes;
+import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.write.Sequences;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The regions of the rows that a statement names, as far as they are known without reading any.
+ *
+ * @param areRowsHere whether a search for a row's home ends in the near one
+ */
+record ExpectedHomes(Execution run, boolean areRowsHere) {
+  Store store() {
+    return run.context().store();
+  }
+
+  /** Whether a value can be computed without a row, and without an effect. */
+  static boolean isKnown(Scalar value) {
+    return !value.isVolatile()
+        && Scalars.parts(value)
+            .noneMatch(part -> part instanceof Subquery || part instanceof ValueSlot);
+  }
+
+  Set<Region> all(Table table) {
+    return table.locality().isPresent()
+        ? named(table, table.homes())
+        : store().homes(table.spec(), Optional.empty());
+  }
+
+  /** The regions that serve some values of the home column. */
+  Set<Region> named(Table table, List<?> values) {
+    return TableReader.valueRanges(table, List.<Object>copyOf(values)).stream()
+        .flatMap(range -> store().homes(table.spec(), range.prefix()).stream())
+        .collect(Collectors.toSet());
+  }
+
+  Set<Region> near(Table table) {
+    return named(table, List.of(table.locality().orElseThrow().near(store().region())));
+  }
+
+  /** The regions in which a row with a unique value is found. */
+  Set<Region> searched(Table table) {
+    return (table.isGlobal() || (table.isByRow() && areRowsHere)) ? near(table) : all(table);
+  }
+
+  /** The regions of the rows that a scan reads. */
+  Set<Region> of(TableScan scan) {
+    Table table = scan.table();
+    if (run.context().transaction().readsCopy(table.spec(), store())) {
+      return Set.of(store().region());
+    }
+    List<IndexPath> paths = firstWay(scan);
+    boolean staysInHomes = paths.stream().allMatch(scan::namesHomes);
+    if (table.isByRow() && !(scan.knownHomes().orElse(null) instanceof ScanHomes.Named)) {
+      return (scan.isConfined() || (staysInHomes && !paths.isEmpty()))
+          ? searched(table)
+          : all(table);
+    } else if (!staysInHomes) {
+      return all(table);
+    }
+    Set<Region> homes =
+        scan.path()
+            .filter(
+                path ->
+                    table.locality().isEmpty()
+                        && !path.isSpread()
+                        && scan.scalars().stream().allMatch(ExpectedHomes::isKnown))
+            .map(path -> TableReader.homes(store(), path.evaluate(run)))
+            .filter(found -> !found.isEmpty())
+            .orElseGet(() -> scan.homes(run));
+    return homes.isEmpty() ? all(table) : homes;
+  }
+
+  /** The paths by which a scan finds a few rows. Empty if it reads whole homes. */
+  List<IndexPath> firstWay(TableScan scan) {
+    return scan.ways(run).stream().findFirst().orElse(List.of());
+  }
+
+  /** The regions of the entries of rows in some regions. */
+  Set<Region> ofEntries(Index index, Set<Region> rows) {
+    if (index.isKey() || index.isLost() || index.table().locality().isPresent()) {
+      return rows;
+    }
+    TableSpec entries = index.entries().spec();
+    return (index.prefixMin() > 0 && store().sharesHomes(entries, index.spec()))
+        ? rows
+        : store().homes(entries, Optional.empty());
+  }
+
+  /** The regions that a call of {@code nextval} asks for a block. Empty for other scalars. */
+  Set<Region> ofSequence(Scalar value) {
+    return (value instanceof Scalar.Call call
+            && call.routine().name().equals("nextval")
+            && isKnown(call.operands().get(0))
+            && call.operands().get(0).evaluate(run) instanceof Long oid)
+        ? Sequences.regions(run.context(), oid)
+        : Set.of();
+  }
+
+  /**
+   * How many partitions of other regions can have so many keys. Locks and plain scans ask them in
+   * turn.
+   */
+  int farPartitions(Set<Region> regions, int keys) {
+    return Math.min(
+        keys,
+        regions.stream()
+            .filter(region -> !region.equals(store().region()))
+            .mapToInt(store()::partitionCount)
+            .sum());
+  }
+
+  /**
+   * The sets of regions that a write asks in turn: each home of a global table, or else the rows'
+   * regions.
+   */
+  List<Set<Region>> replicas(Table table, Set<Region> rows) {
+    return table.isGlobal()
+        ? table.homes().stream().map(home -> named(table, List.of(home))).toList()
+        : List.of(rows);
+  }
+}

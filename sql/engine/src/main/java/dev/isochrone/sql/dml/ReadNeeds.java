@@ -1,0 +1,281 @@
+package dev.isochrone.sql.dml;
+
+import static dev.isochrone.sql.dml.RegionNeeds.MANY;
+
+import com.google.common.collect.Sets;
+import dev.isochrone.model.Region;
+import dev.isochrone.sql.dml.RegionNeeds.Need;
+import dev.isochrone.sql.dml.RegionNeeds.Per;
+import dev.isochrone.sql.fragment.Colocation;
+import dev.isochrone.sql.fragment.Remote;
+import dev.isochrone.sql.operator.CommonTable;
+import dev.isochrone.sql.operator.IndexPath;
+import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.KeyLookup;
+import dev.isochrone.sql.operator.Lock;
+import dev.isochrone.sql.operator.OrderedRead;
+import dev.isochrone.sql.operator.Probe;
+import dev.isochrone.sql.operator.ReadAhead;
+import dev.isochrone.sql.operator.Recursion;
+import dev.isochrone.sql.operator.ScanHomes;
+import dev.isochrone.sql.operator.Scans;
+import dev.isochrone.sql.operator.Shortcut;
+import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Table;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Collects the {@link RegionNeeds} of a statement's reads, locks and sequences. */
+final class ReadNeeds {
+  private final ExpectedHomes homes;
+  private final Execution run;
+  private final List<Need> needs;
+  private final Set<Object> seen = Sets.newIdentityHashSet();
+
+  /** The nodes whose outer rows are read ahead. */
+  private final Set<Node> batched = Sets.newIdentityHashSet();
+
+  /** The regions that have named their times, as a read of several partitions needs first. */
+  private final Set<Region> surveyed = new HashSet<>();
+
+  /** See {@link Scans#announce}. */
+  private boolean isAnnounced;
+
+  ReadNeeds(ExpectedHomes homes, List<Need> needs) {
+    this.homes = homes;
+    this.run = homes.run();
+    this.needs = needs;
+  }
+
+  void addPlan(Node plan) {
+    List<TableScan> scans = Scans.of(plan).all();
+    isAnnounced |= scans.size() > 1 && scans.stream().anyMatch(TableScan::isWhole);
+    add(plan, Per.STATEMENT, Optional.empty());
+  }
+
+  /** Adds a node, which may be a part of a chain that runs at the partitions. */
+  private void add(Node node, Per per, Optional<Node> chain) {
+    if (node instanceof Remote remote) {
+      add(remote.input(), per, Optional.of(remote.input()).filter(any -> remote.canTravel(run)));
+    } else if (node instanceof Shortcut shortcut && !shortcut.canTry(run)) {
+      add(shortcut.fallback(), per, chain);
+    } else if (node instanceof TableScan scan) {
+      addScan(scan, per, /* isAtOnce= */ chain.isPresent());
+    } else if (node instanceof OrderedRead read) {
+      addOrdered(read, per);
+    } else if (node instanceof KeyLookup lookup) {
+      addLookup(lookup, chain);
+    } else if (node instanceof Lock lock) {
+      addLock(lock, per);
+    } else if (node instanceof Probe probe) {
+      add(probe.input(), Per.STATEMENT, Optional.empty());
+    } else if (node instanceof CommonTable.Use use && seen.add(use.table())) {
+      add(use.table().plan(), use.scalars().isEmpty() ? Per.STATEMENT : Per.ROW, Optional.empty());
+    } else {
+      if (node instanceof ReadAhead ahead && per == Per.STATEMENT) {
+        batched.add(ahead.prefetcher());
+      }
+      for (int i = 0; i < node.inputs().size(); i++) {
+        boolean isRepeated = (node instanceof Join || node instanceof Recursion) && i == 1;
+        add(node.inputs().get(i), isRepeated ? Per.ROW : per, chain);
+      }
+    }
+    addScalars(node.scalars(), chain);
+  }
+
+  void addScalars(List<? extends Scalar> scalars, Optional<Node> chain) {
+    for (Scalar part :
+        scalars.stream()
+            .distinct()
+            .flatMap(each -> Scalars.parts(DefaultValue.resolve(each, run.context())))
+            .toList()) {
+      if (part instanceof Subquery subquery && seen.add(subquery)) {
+        boolean isOnce = subquery.outerSlots().isEmpty();
+        add(subquery.plan(), isOnce ? Per.STATEMENT : Per.ROW, chain.filter(any -> !isOnce));
+      }
+      Set<Region> regions = homes.ofSequence(part);
+      if (!regions.isEmpty()) {
+        String call =
+            new ScalarText(run.context(), /* isPretty= */ true, /* isQualified= */ true).of(part);
+        needs.add(new Need(call, regions, 2, Per.SEQUENCE_BLOCK, 0));
+      }
+    }
+  }
+
+  /**
+   * At the partitions, a lookup is local or becomes a broadcast, unless that asks further homes.
+   */
+  private void addLookup(KeyLookup lookup, Optional<Node> chain) {
+    Node top = chain.filter(any -> !run.context().transaction().isValidated()).orElse(null);
+    if (top != null && Colocation.of(top).holdsFor(lookup, homes.store())) {
+      return;
+    }
+    Set<Region> hashed = homes.of(lookup.scan().by(Optional.empty()));
+    if (top != null
+        && !lookup.hashLeavesHomes()
+        && (hashed.size() < 2 || homes.of(Remote.source(top)).containsAll(hashed))) {
+      add(lookup.byHash(), Per.ROW, chain);
+    } else {
+      addScan(lookup.scan(), batched.contains(lookup) ? Per.BATCH : Per.ROW, /* isAtOnce= */ false);
+    }
+  }
+
+  private void addLock(Lock lock, Per per) {
+    TableScan scan = scanOf(lock.input(), lock.scan());
+    Table table = scan.table();
+    boolean isGet = lock.lockingGet().isPresent();
+    boolean isDirect =
+        isGet && lock.hasOnlyKey() && (!table.isByRow() || homes.store().hasCopy(table.spec()));
+    if (!isDirect) {
+      add(lock.input(), per, Optional.empty());
+    }
+    int rows = rowsOf(scan);
+    boolean isEachAlone = rows > 1 && lock.batchRowsMax() == 1;
+    Set<Region> found = homes.of(scan);
+    for (Set<Region> regions :
+        lock.mode().waitsFor(lock.mode()) ? homes.replicas(table, found) : List.of(found)) {
+      // A get gives the lock back if its row fails the other conditions.
+      int trips = (isGet && !isDirect) ? 2 : homes.farPartitions(regions, isEachAlone ? 1 : rows);
+      needs.add(new Need(reasonOf(table), regions, trips, isEachAlone ? Per.ROW : per, rows));
+    }
+  }
+
+  private void addScan(TableScan scan, Per per, boolean isAtOnce) {
+    Set<Region> regions = homes.of(scan);
+    List<IndexPath> paths = homes.firstWay(scan);
+    addHomeSearch(scan, per);
+    if (paths.isEmpty()) {
+      addRead(
+          reasonOf(scan.table()),
+          regions,
+          isAtOnce ? 1 : homes.farPartitions(regions, MANY),
+          per,
+          MANY);
+    }
+    for (IndexPath path : paths) {
+      int keys = per == Per.BATCH ? MANY : prefixes(path);
+      Index index = path.index();
+      if (isUnique(path)) {
+        addGet(index, regions, per, keys);
+      } else if (path.isSpread() || run.context().transaction().canCompute(index.spec())) {
+        addRanges(path, regions, 1, per);
+      } else {
+        int buckets =
+            (index.isKey()
+                    || path.equalities().stream().filter(each -> !each.isNullTest()).count()
+                        > index.prefixMin())
+                ? 1
+                : EntryCodec.BUCKETS;
+        addRanges(
+            path,
+            regions,
+            buckets * regions.size() * (keys == MANY ? 1 : keys),
+            keys == MANY ? Per.ROW : per);
+      }
+    }
+  }
+
+  /** It reads its ranges in turn. */
+  private void addOrdered(OrderedRead read, Per per) {
+    int keys = prefixes(read.path());
+    addHomeSearch(read.scan(), per);
+    for (int i = (keys == MANY ? 1 : keys) * (read.movesNulls() ? 2 : 1); i > 0; i--) {
+      addRanges(read.path(), homes.of(read.scan()), 1, keys == MANY ? Per.ROW : per);
+    }
+  }
+
+  /** Adds the reads of the rows that tell a scan its homes. */
+  private void addHomeSearch(TableScan scan, Per per) {
+    Table table = scan.table();
+    if (!table.isByRow() || run.context().transaction().readsCopy(table.spec(), homes.store())) {
+      return;
+    }
+    boolean findsItself =
+        scan.path().filter(path -> isUnique(path) && path.index().claims().isPresent()).isPresent();
+    if (scan.knownHomes().orElse(null) instanceof ScanHomes.OfRows rows) {
+      Index index = rows.path().index();
+      if ((isAnnounced || !findsItself) && seen.add(rows)) {
+        addGet(index, homes.searched(index.table()), Per.STATEMENT, prefixes(rows.path()));
+      }
+    } else if (scan.knownHomes().isEmpty() && scan.isConfined() && !findsItself) {
+      Reference.ofHomes(run.context().schema(), table)
+          .ifPresent(key -> addGet(key.parentIndex(), homes.searched(key.parent()), per, MANY));
+    }
+  }
+
+  /** Adds a read by unique values. Those that the local copy lacks take a claim, and then a row. */
+  private void addGet(Index index, Set<Region> regions, Per per, int keys) {
+    addEntries(index, regions, 1, per, keys);
+    int searches = index.table().isByRow() ? Math.min(2, keys) : 0;
+    addRead(reasonOf(index.table()), regions, 1 + searches, per, keys);
+  }
+
+  private void addRanges(IndexPath path, Set<Region> regions, int trips, Per per) {
+    addEntries(path.index(), regions, trips, per, MANY);
+    if (!path.isCovered()) {
+      addRead(reasonOf(path.index().table()), regions, path.index().isKey() ? trips : 1, per, MANY);
+    }
+  }
+
+  private void addEntries(Index index, Set<Region> rows, int trips, Per per, int keys) {
+    if (!index.isKey() && !run.context().transaction().readsCopy(index.spec(), homes.store())) {
+      addRead("index " + index.name(), homes.ofEntries(index, rows), trips, per, keys);
+    }
+  }
+
+  private void addRead(String reason, Set<Region> regions, int trips, Per per, int keys) {
+    boolean isWide = keys > 1 && (regions.size() > 1 || homes.farPartitions(regions, keys) > 1);
+    if ((isWide || isAnnounced) && surveyed.addAll(regions)) {
+      needs.add(new Need(reason, regions, 1, Per.STATEMENT, 0));
+    }
+    needs.add(
+        new Need(
+            reason, regions, trips, per, run.context().transaction().isValidated() ? keys : 0));
+  }
+
+  /** The most rows that a scan finds in a run. */
+  int rowsOf(TableScan scan) {
+    return scan.path()
+        .filter(path -> isUnique(path) && path.isFixed())
+        .map(this::prefixes)
+        .orElse(MANY);
+  }
+
+  private static boolean isUnique(IndexPath path) {
+    return path.isWhole() && path.index().isUnique() && !path.index().isDeferrable();
+  }
+
+  private int prefixes(IndexPath path) {
+    if (path.equalities().stream().noneMatch(IndexPath.Equality::isAny)) {
+      return 1;
+    }
+    int count =
+        path.scalars().stream().allMatch(ExpectedHomes::isKnown)
+            ? path.evaluate(run).prefixes().size()
+            : 0;
+    return count == 0 ? MANY : Math.min(count, MANY);
+  }
+
+  /** The scan of a plan that fills the slots of a table. */
+  static TableScan scanOf(Node plan, TableScan table) {
+    return Scans.of(plan).all().stream()
+        .filter(scan -> scan.outputs().equals(table.outputs()))
+        .findFirst()
+        .orElse(table);
+  }
+
+  static String reasonOf(Table table) {
+    return (table.isGlobal() ? "global table " : "rows of ") + table.name();
+  }
+}

@@ -1,0 +1,120 @@
+package dev.isochrone.sql.dml;
+
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import dev.isochrone.model.Region;
+import dev.isochrone.sql.bind.PlannedQuery;
+import dev.isochrone.sql.plan.Command;
+import dev.isochrone.sql.plan.Execution;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The regions that a statement needs, why, and how many round trips they take at most (ADR 0157).
+ * It follows from the plan and the directory, and no row is read for it.
+ */
+public record RegionNeeds(Region here, List<Need> all) {
+  /** Stands for a number of rows or keys that only a run can tell. */
+  static final int MANY = 1 << 16;
+
+  /** How often a need arises. */
+  public enum Per {
+    STATEMENT,
+    BATCH,
+    ROW,
+    SEQUENCE_BLOCK
+  }
+
+  /**
+   * One step of a statement.
+   *
+   * @param reason such as "foreign key lines_product_fkey"
+   * @param regions those that it may ask
+   * @param roundTrips if it asks another region
+   * @param committedKeys how many keys it adds to the commit
+   */
+  public record Need(
+      String reason, Set<Region> regions, int roundTrips, Per per, int committedKeys) {}
+
+  /**
+   * The needs of a query or write. A parameter may be null if its value is unknown.
+   *
+   * @param areRowsHere whether to assume that the rows and parents which it names are in the near
+   *     home
+   */
+  public static RegionNeeds of(Command command, Execution run, boolean areRowsHere) {
+    List<Need> all = new ArrayList<>();
+    List<Command> parts = command instanceof WritesInWith with ? with.parts() : List.of(command);
+    ExpectedHomes near = new ExpectedHomes(run, /* areRowsHere= */ true);
+    // Rows from all homes lead to parents and children in all homes.
+    boolean scansAllHomes =
+        parts.stream()
+            .flatMap(part -> WritesInWith.scansOf(part).all().stream())
+            .anyMatch(scan -> scan.readsAllRowHomes() && near.of(scan).size() > 1);
+    ExpectedHomes homes = new ExpectedHomes(run, areRowsHere && !scansAllHomes);
+    ReadNeeds reads = new ReadNeeds(homes, all);
+    for (Command part : parts) {
+      if (part instanceof PlannedWrite write) {
+        new WriteNeeds(homes, reads, all).add(write);
+      } else {
+        reads.addPlan(((PlannedQuery) part).node());
+      }
+    }
+    return new RegionNeeds(homes.store().region(), List.copyOf(all));
+  }
+
+  public SortedSet<Region> regions() {
+    return all.stream()
+        .flatMap(need -> need.regions().stream())
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** The other regions that it needs, by the reasons. Empty if the statement is local. */
+  public SetMultimap<String, Region> reasons() {
+    SetMultimap<String, Region> reasons = LinkedHashMultimap.create();
+    all.forEach(need -> reasons.putAll(need.reason(), others(need)));
+    return reasons;
+  }
+
+  public int roundTrips(Per per) {
+    return all.stream()
+        .filter(need -> need.per() == per && !others(need).isEmpty())
+        .mapToInt(Need::roundTrips)
+        .sum();
+  }
+
+  /**
+   * The round trips of a commit of only this statement.
+   *
+   * <pre>
+   *   one key                        1  write
+   *   one other region               4  prepare and decide, each at the primary and then at the rest
+   *   this region and others         4  standbys, prepare, deputy, and the rest if it has any
+   *   several regions, not this one  6  also prepare and commit at the primary
+   * </pre>
+   */
+  public int commitRoundTrips() {
+    List<Need> committed = all.stream().filter(need -> need.committedKeys() > 0).toList();
+    List<Need> far = committed.stream().filter(need -> !others(need).isEmpty()).toList();
+    if (far.isEmpty()) {
+      return 0;
+    }
+    boolean isOneKey =
+        far.size() == 1 && far.get(0).committedKeys() == 1 && far.get(0).per() == Per.STATEMENT;
+    if (far.size() < committed.size()) {
+      return isOneKey ? 3 : 4;
+    } else if (isOneKey) {
+      return 1;
+    }
+    return far.stream().flatMap(need -> others(need).stream()).distinct().count() == 1 ? 4 : 6;
+  }
+
+  private Set<Region> others(Need need) {
+    return Sets.difference(need.regions(), Set.of(here));
+  }
+}

@@ -1,0 +1,201 @@
+package dev.isochrone.sql.optimize;
+
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import dev.isochrone.sql.operator.CommonTable;
+import dev.isochrone.sql.operator.IndexPath;
+import dev.isochrone.sql.operator.Lock;
+import dev.isochrone.sql.operator.ScanHomes;
+import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Reference;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Finds the homes of a statement's scans from its {@link Equalities}, before any join is ordered
+ * (ADR 0157). So every way to read a table stays in them.
+ *
+ * <pre>
+ *   a scan whose                                          reads the homes
+ *   home column is constant                               with those names
+ *   home_of column is constant                            of those parents
+ *   unique columns are constant                           of those rows
+ *   rows are parents, children or the same as another's   of the other scan
+ * </pre>
+ */
+final class HomeInference {
+  /**
+   * A column whose value names a row in the same home: its own row, or its parent.
+   *
+   * @param index the OID of the unique index that has the value
+   * @param mayBeAbsent whether the named row may be missing, so that its children have several
+   *     homes
+   */
+  private record Tie(TableScan scan, int index, boolean mayBeAbsent) {
+    boolean sharesHomeWith(Tie other) {
+      return index == other.index && !(mayBeAbsent && other.mayBeAbsent);
+    }
+  }
+
+  private final Context context;
+  private final Equalities equalities = new Equalities();
+  private final SetMultimap<ValueSlot, Tie> ties = LinkedHashMultimap.create();
+  private final Set<CommonTable> seen = new HashSet<>();
+
+  /** The scans of tables whose rows have homes by a column. */
+  private final Set<TableScan> scans = new LinkedHashSet<>();
+
+  HomeInference(Context context) {
+    this.context = context;
+  }
+
+  /** Takes an unplanned query, after its subqueries. It may also find the homes of those. */
+  void add(Node query) {
+    visit(query);
+    if (scans.isEmpty()) {
+      return;
+    }
+    equalities.addQuery(query);
+    spread();
+    seed(value -> !value.isAny());
+    seed(any -> true);
+    if (query instanceof Lock lock
+        && lock.isTarget()) { // RETURNING sees other values in these slots.
+      lock.scan().outputs().forEach(equalities::forget);
+      lock.scan().outputs().forEach(ties::removeAll);
+    }
+  }
+
+  private void visit(Node node) {
+    context.checkCancelled();
+    node.inputs().forEach(this::visit);
+    if (node instanceof CommonTable.Use use && seen.add(use.table())) {
+      visit(use.table().plan());
+    } else if (node instanceof TableScan scan
+        && scan.homeValues().isEmpty()
+        && !scan.table().isGlobal()
+        && scan.table().homeColumn().isPresent()) {
+      scans.add(scan);
+      addTies(scan);
+    }
+    if (!scans.isEmpty()) {
+      equalities.add(node);
+    }
+  }
+
+  private void addTies(TableScan scan) {
+    uniqueIndexes(scan)
+        .filter(index -> index.columns().size() == 1)
+        .forEach(
+            index ->
+                ties.put(
+                    scan.outputs().get(index.columns().get(0)),
+                    new Tie(scan, index.oid(), /* mayBeAbsent= */ false)));
+    parentOf(scan)
+        .ifPresent(
+            key ->
+                ties.put(
+                    scan.outputs().get(key.childColumns().get(0)),
+                    new Tie(scan, key.parentIndex().oid(), key.key().deferral().isDeferrable())));
+  }
+
+  private static Stream<Index> uniqueIndexes(TableScan scan) {
+    return scan.table().indexes().stream()
+        .filter(
+            index ->
+                scan.table().isByRow()
+                    && index.isUnique()
+                    && index.isPlain()
+                    && !index.isDeferrable());
+  }
+
+  private Optional<Reference> parentOf(TableScan scan) {
+    return scan.table().isByRow()
+        ? Reference.ofHomes(context.schema(), scan.table())
+        : Optional.empty();
+  }
+
+  /** Scans that are tied share their homes, so that a run searches for them once. */
+  private void seed(Predicate<IndexPath.Equality> isWanted) {
+    for (TableScan scan : scans) {
+      if (scan.knownHomes().isEmpty()) {
+        byConstants(scan, isWanted)
+            .ifPresent(
+                homes -> {
+                  scan.implied().set(homes);
+                  spread();
+                });
+      }
+    }
+  }
+
+  private Optional<ScanHomes> byConstants(TableScan scan, Predicate<IndexPath.Equality> isWanted) {
+    IntFunction<Optional<IndexPath.Equality>> values =
+        at -> equalities.constant(scan.outputs().get(at)).filter(isWanted);
+    return values
+        .apply(scan.table().homeColumn().orElseThrow())
+        .<ScanHomes>map(ScanHomes.Named::new)
+        .or(
+            () ->
+                parentOf(scan)
+                    .flatMap(key -> path(scan, key.parentIndex(), key.childColumns(), values))
+                    .map(path -> new ScanHomes.OfRows(path, /* mayBeAbsent= */ true)))
+        .or(
+            () ->
+                uniqueIndexes(scan)
+                    .flatMap(index -> path(scan, index, index.columns(), values).stream())
+                    .findFirst()
+                    .map(path -> new ScanHomes.OfRows(path, /* mayBeAbsent= */ false)));
+  }
+
+  /** The path through an index by the values of a scan's columns, if all have one. */
+  private static Optional<IndexPath> path(
+      TableScan scan,
+      Index index,
+      List<Integer> columns,
+      IntFunction<Optional<IndexPath.Equality>> values) {
+    return Optional.of(
+            new IndexPath(
+                index,
+                columns.stream().<Scalar>map(scan.outputs()::get).toList(),
+                columns.stream().flatMap(at -> values.apply(at).stream()).toList(),
+                List.of(),
+                List.of(),
+                /* isCovered= */ false))
+        .filter(IndexPath::isWhole);
+  }
+
+  private void spread() {
+    for (boolean hasChanged = true; hasChanged; ) {
+      context.checkCancelled();
+      hasChanged = false;
+      for (Map.Entry<ValueSlot, Tie> each : ties.entries()) {
+        Tie tie = each.getValue();
+        if (tie.scan().knownHomes().isEmpty()) {
+          Optional<TableScan> known =
+              equalities
+                  .of(each.getKey())
+                  .flatMap(slot -> ties.get(slot).stream())
+                  .filter(tie::sharesHomeWith)
+                  .map(Tie::scan)
+                  .filter(TableScan::hasKnownRowHomes)
+                  .findFirst();
+          known.map(TableScan::implied).ifPresent(tie.scan().implied()::follow);
+          hasChanged |= known.isPresent();
+        }
+      }
+    }
+  }
+}
