@@ -355,6 +355,30 @@ class SqlClusterTest {
   }
 
   @Test
+  void grpc_globalRowWithAGrantForOneHome_isNotWritten() throws Exception {
+    eu.run("CREATE TABLE rates (id int PRIMARY KEY, n int) WITH (locality = 'global')");
+    var unusedCertificate = cluster.issue("clerk", Optional.empty());
+    cluster.administer("grant writer on rates where home in eu-west to cert:clerk");
+    var unused = client.table("rates").put("eu-west/1", Document.of(Map.of("n", 1)));
+
+    try (IsochroneClient clerk =
+        await()
+            .atMost(DEADLINE)
+            .ignoreExceptions()
+            .until(() -> cluster.connect("clerk"), any -> true)) {
+      Table rates = clerk.table("rates");
+      await()
+          .atMost(DEADLINE)
+          .ignoreExceptions()
+          .until(() -> rates.get("eu-west/1").document().isPresent());
+      assertThatThrownBy(() -> rates.put("eu-west/1", Document.EMPTY))
+          .hasMessageContaining("clerk");
+      assertThatThrownBy(() -> rates.delete("eu-west/1")).hasMessageContaining("clerk");
+    }
+    assertThat(us.rows("SELECT n FROM rates")).containsExactly("1");
+  }
+
+  @Test
   void grants_coverTheIndexesAndSequencesOfTheirTable_andNothingElse() throws Exception {
     eu.run(
         "CREATE TABLE visits (region text, id serial, page text, PRIMARY KEY (region, id), UNIQUE (page)) WITH (home_column = 'region')",

@@ -222,6 +222,11 @@ class DirectoryGoldenTest {
     requireGlobal(
         "commit-stage",
         new CommitCommand.Stage("c", 1, 2, List.of(5), List.of(6), List.of(hidden)));
+    Bytes oldToken = Bytes.wrap(HexFormat.of().parseHex("0a".repeat(16)));
+    Bytes newToken = Bytes.wrap(HexFormat.of().parseHex("0b".repeat(16)));
+    requireGlobal(
+        "commit-inherit",
+        new CommitCommand.Inherit("c", 6, new TreeMap<>(Map.of(oldToken, newToken))));
     requireGlobal("commit-decide", new CommitCommand.Decide(4, change));
     requireGlobal("commit-seal", new CommitCommand.Seal("c", 2, at));
     requireGlobal("commit-publish", new CommitCommand.Publish(4, change));

@@ -13,6 +13,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.DroppedColumn;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.SqlColumn;
@@ -223,6 +224,7 @@ public final class ColumnUndrop {
                       .filter(
                           row -> mayLackValue(table.codec().decode(row.key(), row.document())[at]))
                       .map(Row::key)
+                      .filter(key -> HomeKeys.isFirstReplica(table, key))
                       .toList();
               hasNulls |=
                   backfill.write(
@@ -243,7 +245,8 @@ public final class ColumnUndrop {
                 .flatMap(Optional::stream)
                 .filter(row -> mayLackValue(row[at]))
                 .toList();
-    List<Optional<Document>> versions = past.get(Lists.transform(rows, RowCodec::keyOf));
+    List<Optional<Document>> versions =
+        HomeKeys.findInAnyHome(table, Lists.transform(rows, RowCodec::keyOf), past::get);
     List<@Nullable Object[]> before = new ArrayList<>();
     List<@Nullable Object[]> after = new ArrayList<>();
     int nulls = 0;

@@ -228,9 +228,10 @@ public final class RowUndrop {
    * return.
    */
   private List<@Nullable Object[]> missing(Context context, List<Row> batch, Guard guard) {
-    var present =
-        new TableReader(context.transaction(), context)
-            .get(table, Lists.transform(batch, Row::key), guard);
+    TableReader reader = new TableReader(context.transaction(), context);
+    List<Optional<@Nullable Object[]>> present =
+        HomeKeys.findInAnyHome(
+            table, Lists.transform(batch, Row::key), keys -> reader.get(table, keys, guard));
     Defaults defaults = new Defaults(backfill.library(), context);
     List<@Nullable Object[]> rows = new ArrayList<>();
     for (int i = 0; i < batch.size(); i++) {

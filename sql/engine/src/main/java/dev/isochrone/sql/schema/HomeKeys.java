@@ -6,6 +6,8 @@ import dev.isochrone.model.scan.ScanRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The first component of the stored keys of a table with a {@link Locality}. */
@@ -48,6 +50,28 @@ public final class HomeKeys {
     copy[table.homePosition()] = home;
     copy[copy.length - 1] = withHome(RowCodec.keyOf(row), home);
     return copy;
+  }
+
+  /** Reads the rows with keys of another moment, which may be under other homes. */
+  public static <T> List<Optional<T>> findInAnyHome(
+      Table table, List<Key> keys, Function<List<Key>, List<Optional<T>>> get) {
+    if (table.locality().isEmpty()) {
+      return get.apply(keys);
+    }
+    List<Optional<T>> rows = new ArrayList<>(get.apply(keys));
+    for (String home : table.homes()) {
+      List<Integer> absent =
+          IntStream.range(0, keys.size())
+              .filter(i -> rows.get(i).isEmpty() && !homeOf(keys.get(i)).equals(home))
+              .boxed()
+              .toList();
+      List<Optional<T>> found =
+          get.apply(absent.stream().map(i -> withHome(keys.get(i), home)).toList());
+      for (int i = 0; i < absent.size(); i++) {
+        rows.set(absent.get(i), found.get(i));
+      }
+    }
+    return rows;
   }
 
   /** Whether a stored row is the one that stands for all its replicas. */

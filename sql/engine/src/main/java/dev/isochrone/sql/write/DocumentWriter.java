@@ -22,6 +22,7 @@ import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.RowCodec;
@@ -74,20 +75,39 @@ public final class DocumentWriter {
    * defaults.
    */
   public void put(TableSpec spec, Key key, Document document) {
-    putAll(spec, Map.of(key, document));
+    Table table = table(spec);
+    @Nullable Object[] row = toCheckedRow(table, key, document);
+    Optional<@Nullable Object[]> old = reader().get(table, List.of(key), Guard.LOCK).get(0);
+    writer.apply(table, List.of(new RowEdit(old.orElse(null), row)));
   }
 
   /** The same for many rows, with as few round trips as for one. */
   public void putAll(TableSpec spec, Map<Key, Document> documents) {
     Table table = table(spec);
-    List<@Nullable Object[]> rows = new ArrayList<>();
-    documents.forEach((key, document) -> rows.add(toCheckedRow(table, key, document)));
-    List<RowEdit> edits = new ArrayList<>();
-    for (Optional<@Nullable Object[]> old :
-        reader().get(table, List.copyOf(documents.keySet()), Guard.LOCK)) {
-      edits.add(new RowEdit(old.orElse(null), rows.get(edits.size())));
+    List<Key> keys = List.copyOf(documents.keySet());
+    List<Key> replicas = HomeKeys.replicas(table, keys);
+    List<Optional<Document>> stored = context.transaction().get(table.spec(), keys, Guard.LOCK);
+    // A batch can edit each row only once, and must fit the heap.
+    if (Set.copyOf(replicas).size() < replicas.size()
+        || stored.stream()
+            .flatMap(Optional::stream)
+            .anyMatch(row -> !Chunks.references(row).isEmpty())) {
+      documents.forEach((key, document) -> put(spec, key, document));
+      return;
     }
+    List<RowEdit> edits = new ArrayList<>();
+    documents.forEach(
+        (key, document) -> {
+          Optional<@Nullable Object[]> old =
+              stored.get(edits.size()).map(row -> table.codec().decode(key, row));
+          edits.add(new RowEdit(old.orElse(null), toCheckedRow(table, key, document)));
+        });
     writer.apply(table, edits);
+  }
+
+  /** The further keys that a write of this one changes. Only a global table has any. */
+  public List<Key> otherReplicas(TableSpec spec, Key key) {
+    return HomeKeys.replicas(table(spec), key).stream().filter(each -> !each.equals(key)).toList();
   }
 
   private @Nullable Object[] toCheckedRow(Table table, Key key, Document document) {

@@ -69,6 +69,29 @@ class UndropFromHistoryTest {
   }
 
   @Test
+  void column_rowHasMovedSince_getsItsValue() {
+    session.run("ALTER TABLE users SET (locality = 'by-row')");
+    session.run("ALTER TABLE users DROP mail");
+    session.run("UPDATE users SET sql_home = 'us-east' WHERE id = 1");
+
+    undropColumn("mail");
+
+    assertThat(session.run("SELECT mail FROM users ORDER BY id")).containsExactly("a", "b");
+  }
+
+  @Test
+  void rows_oneHasMovedSince_doesNotReturnTwice() {
+    session.run("ALTER TABLE orders SET (locality = 'by-row')");
+    var options =
+        new RowUndrop.Options(store.now(), /* isCascade= */ false, /* skipsConflicts= */ true);
+    session.run("DELETE FROM orders WHERE buyer = 2; UPDATE orders SET sql_home = 'us-east'");
+
+    var unused = RowUndrop.run(backfill, idOf("orders"), options);
+
+    assertThat(session.run("TABLE orders")).containsExactlyInAnyOrder("1", "2");
+  }
+
+  @Test
   void rows_parentsInLaterBatches_returnWithIndexesKeysAndSequence() {
     session.run("INSERT INTO users (boss, mail) SELECT 2100, n FROM generate_series(3, 2100) n");
     List<String> before = session.run(ROWS);

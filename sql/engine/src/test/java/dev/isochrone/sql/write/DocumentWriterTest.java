@@ -8,12 +8,14 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +108,37 @@ class DocumentWriterTest {
     run(writer -> writer.delete(spec(), Key.of(1)));
 
     assertThat(session.run("TABLE t")).isEmpty();
+  }
+
+  @Test
+  void putAll_twoReplicasOfARow_leavesOneEntryInEachHome() {
+    session.run("ALTER TABLE t SET (locality = 'global')");
+    Map<Key, Document> rows =
+        Map.of(
+            Key.of("eu-west", 1), Document.of(Map.of("name", "b")),
+            Key.of("us-east", 1), Document.of(Map.of("name", "c")));
+
+    run(writer -> writer.putAll(spec(), rows));
+
+    var table = Schema.of(store.tables()).table(spec().name()).orElseThrow();
+    var index = table.indexes().stream().filter(each -> !each.isKey()).findAny().orElseThrow();
+    StoreTransaction reader = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+    assertThat(reader.scan(index.entries().spec(), ScanRange.ALL, Guard.NONE))
+        .toIterable()
+        .hasSameSizeAs(table.homes());
+  }
+
+  @Test
+  void putAll_overLargeAndSmallRows_replacesThem() {
+    session.run("UPDATE t SET j = to_jsonb(repeat('x', 1100000))");
+    for (String name : List.of("b", "c")) {
+      Document row = Document.of(Map.of("name", name));
+
+      run(writer -> writer.putAll(spec(), Map.of(Key.of(1), row, Key.of(2), Document.EMPTY)));
+
+      assertThat(session.run("SELECT max(name), count(*) FROM t WHERE j IS NULL"))
+          .containsExactly(name + "|2");
+    }
   }
 
   @Test

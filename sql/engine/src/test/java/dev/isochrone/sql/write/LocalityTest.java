@@ -7,6 +7,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.testing.ForSeeds;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -145,6 +146,25 @@ class LocalityTest {
       assertThat(europe.run("SELECT length(body) FROM " + table)).containsExactly("1500001");
       europe.run("UPDATE tenants SET sql_home = 'us-east'");
     }
+  }
+
+  @Test
+  void template_withLocalitiesAndALargeValue_isCopiedWhole() {
+    europe.run("CREATE DATABASE model");
+    new TestSession(store, TestSession.node(3), Map.of("database", "model"))
+        .run(
+            SCHEMA
+                + ";"
+                + LOCALITIES
+                + "; ALTER TABLE products ADD body text; UPDATE products SET body = repeat('x', 1100000)");
+    europe.run("CREATE DATABASE shop TEMPLATE model");
+    var shop =
+        new TestSession(store.in("us-east"), TestSession.node(4), Map.of("database", "shop"));
+
+    assertThat(shop.stateOf("INSERT INTO tenants VALUES (0)")).isEqualTo("23505");
+    shop.run("UPDATE tenants SET sql_home = 'us-east'");
+    assertThat(shop.run("SELECT l.sql_home, length(body) FROM lines l, products"))
+        .containsExactly("us-east|1100000");
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.isochrone.zone.sql;
 
 import com.google.common.collect.Streams;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.access.Action;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
@@ -36,6 +37,7 @@ final class DocumentStatement {
   private static final String SAVEPOINT = "write with constraints";
 
   private final StoreContext context;
+  private final TableGrants grants;
   private final Transaction transaction;
   private final Waiter waiter;
   private final TimeLimit deadline;
@@ -65,6 +67,7 @@ final class DocumentStatement {
             /* isOneRead= */ false);
     NodeTransaction joined = store.begin(options, checkDeadline);
     this.context = joined.context();
+    this.grants = joined.grants();
     this.transaction = transaction;
     this.waiter = new Waiter(deadline.ticker(), () -> {});
     this.deadline = deadline;
@@ -94,6 +97,7 @@ final class DocumentStatement {
    * transactions from all the others.
    */
   void putBlock(TableSpec table, Map<Key, Document> rows) {
+    rows.keySet().forEach(key -> admitReplicas(table, key, Action.WRITE));
     atomically(
         table,
         () -> {
@@ -103,6 +107,10 @@ final class DocumentStatement {
           }
           writer.putAll(table, rows);
         });
+  }
+
+  private void admitReplicas(TableSpec table, Key key, Action action) {
+    grants.writeReplicas(table, writer.otherReplicas(table, key), action);
   }
 
   private void atomically(TableSpec table, Runnable writes) {
@@ -123,6 +131,7 @@ final class DocumentStatement {
 
   /** A delete gives even a row that is absent a new version, as in any other table. */
   private void writeRow(TableSpec table, Key key, Optional<Document> document) {
+    admitReplicas(table, key, document.isPresent() ? Action.WRITE : Action.DELETE);
     if (document.isPresent()) {
       writer.put(table, key, document.get());
     } else {

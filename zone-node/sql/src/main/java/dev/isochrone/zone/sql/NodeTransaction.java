@@ -147,6 +147,10 @@ final class NodeTransaction implements StoreTransaction {
     this.isFlexible = hasLockModes && options.isReadCommitted();
   }
 
+  TableGrants grants() {
+    return grants;
+  }
+
   StoreContext context() {
     return context;
   }

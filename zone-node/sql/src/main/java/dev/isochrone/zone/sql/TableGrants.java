@@ -103,6 +103,15 @@ record TableGrants(
     }
   }
 
+  /** The check of a request of gRPC covers only the replica of a global row that it names. */
+  void writeReplicas(TableSpec table, List<Key> others, Action action) {
+    if (!others.isEmpty()) {
+      admit(
+          action == Action.DELETE ? "Data/Delete" : "Data/Put",
+          onRows(action, AuditLevel.WRITES, table, others));
+    }
+  }
+
   /** The write of their row is checked and recorded. An update needs no right to delete chunks. */
   private static boolean areChunks(TableSpec table, List<Key> keys) {
     return !keys.isEmpty() && keys.stream().allMatch(key -> Chunks.isChunk(table, key));
