@@ -172,7 +172,14 @@ public final class Backups {
       return found.get();
     }
 
-    var unused = client.schema().createTable(definition);
+    try {
+      var unused = client.schema().createTable(definition);
+    } catch (RefusedException e) {
+      // A client in another region may just have created it, with another home.
+      if (!e.refusal().message().contains("already exists")) {
+        throw e;
+      }
+    }
     client.awaitDirectory(directory -> directory.table(definition.name()).isPresent());
     return client.table(definition.name().toString());
   }
