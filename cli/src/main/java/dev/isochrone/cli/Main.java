@@ -57,6 +57,7 @@ import dev.isochrone.cli.server.DirectoryCommand;
 import dev.isochrone.cli.server.InitCommand;
 import dev.isochrone.cli.server.NodeCommand;
 import dev.isochrone.cli.shell.ShellCommand;
+import dev.isochrone.cli.sql.LocalityCommand;
 import dev.isochrone.cli.sql.SqlCommand;
 import dev.isochrone.cli.status.StatusCommand;
 import dev.isochrone.cli.status.TransactionsCommand;
@@ -115,6 +116,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ResidencyCommand.class,
       RegionCommand.class,
       HomeCommand.class,
+      LocalityCommand.class,
       RelocationCommand.class,
       StatusCommand.class,
       TransactionsCommand.class,

@@ -218,6 +218,26 @@ class ConsoleTest {
   }
 
   @Test
+  void activity_advisesOnLocalities_withinTheGrants() throws Exception {
+    String password = URLEncoder.encode(PASSWORD, StandardCharsets.UTF_8);
+    try (Sql america = cluster.connectSql(US, "root", password);
+        Sql europe = cluster.connectSql(EU, "root", password)) {
+      america.run(
+          "CREATE TABLE firms (id int PRIMARY KEY); CREATE TABLE sites (firm int REFERENCES firms)");
+      europe.run("INSERT INTO firms VALUES (1)");
+      assertThat(europe.rows("SELECT query FROM isochrone_remote_statements WHERE round_trips > 0"))
+          .contains("INSERT INTO firms VALUES ($1)");
+      logIn("root");
+      open("activity", "sites SET (home_of = 'firm')", "needs us-east for rows of firms");
+      browser.saveScreenshot(Pages.repository().resolve("chaos/target/console/locality.png"));
+
+      logIn("reader1");
+      open("activity", "There is no change to propose", "No counted statement crosses regions");
+      america.run("DROP TABLE sites, firms");
+    }
+  }
+
+  @Test
   void login_withAWrongPassword_saysSo() {
     logOut();
     browser.fill("[name=user]", "root");

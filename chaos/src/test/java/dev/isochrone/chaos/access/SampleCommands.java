@@ -117,6 +117,7 @@ final class SampleCommands {
           "feed list",
           "feed reset",
           "feed run",
+          "locality advise",
           "logout",
           "restore",
           "shell",

@@ -2,11 +2,8 @@ package dev.isochrone.cli.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.isochrone.cli.command.EndpointOptions;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
-import dev.isochrone.cli.command.PrintingCommand;
-import dev.isochrone.client.ClientConfig;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;
@@ -18,16 +15,13 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 import org.postgresql.copy.CopyManager;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,29 +37,15 @@ import picocli.CommandLine.Parameters;
       "  isochrone sql 'SELECT count(*) FROM cities'",
       "  isochrone sql --file schema.sql -o json"
     })
-public final class SqlCommand extends PrintingCommand {
+public final class SqlCommand extends SqlPortCommand {
   private static final Pattern COPY =
       Pattern.compile("(?is)copy\\b.*\\b(?:(from)\\s+stdin|to\\s+stdout)\\b.*");
-
-  @Mixin private EndpointOptions endpoints = new EndpointOptions();
-
-  @Option(
-      names = "--port",
-      paramLabel = "PORT",
-      description = "The nodes' port for SQL (default: 4 above that of each endpoint).")
-  private Optional<Integer> port = Optional.empty();
 
   @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
       description = "A file with statements, in UTF-8.")
   private Optional<Path> file = Optional.empty();
-
-  @Option(
-      names = "--timeout",
-      paramLabel = "SECONDS",
-      description = "Cancel a statement that takes longer (default: no limit).")
-  private int timeoutSeconds;
 
   @Parameters(paramLabel = "STATEMENTS", description = "Statements, separated by semicolons.")
   private List<String> arguments = List.of();
@@ -75,7 +55,7 @@ public final class SqlCommand extends PrintingCommand {
     if (file.isPresent() && !arguments.isEmpty()) {
       throw new InputException("give either statements or --file");
     }
-    try (Connection connection = connect(endpoints.clientConfig())) {
+    try (Connection connection = connect(SqlConnections.DEFAULT_DATABASE)) {
       Script input = new Script(new InputStreamReader(System.in, UTF_8.newDecoder()));
       if (file.isPresent()) {
         try (Reader reader = Files.newBufferedReader(file.get())) {
@@ -90,23 +70,8 @@ public final class SqlCommand extends PrintingCommand {
       }
       return ExitCode.DONE;
     } catch (SQLException e) {
-      String state = Objects.requireNonNullElse(e.getSQLState(), "XX000");
-      report(e);
-      err().println("  SQLSTATE: " + state);
-      return exitCode(state);
+      return fail(e);
     }
-  }
-
-  private Connection connect(ClientConfig config) throws SQLException {
-    Properties properties = new Properties();
-    properties.setProperty("ApplicationName", "isochrone sql");
-    properties.setProperty("preferQueryMode", "simple");
-    properties.setProperty("options", "-c statement_timeout=" + timeoutSeconds + "s");
-    Connection connection = SqlConnections.open(config, config.endpoints(), port, properties);
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("SET TIME ZONE 'UTC'"); // The driver has sent the machine's.
-    }
-    return connection;
   }
 
   private void runAll(Connection connection, Script script, Script data)
@@ -141,11 +106,6 @@ public final class SqlCommand extends PrintingCommand {
     }
   }
 
-  /** The driver puts detail, hint and position on lines of their own. */
-  private void report(SQLException message) {
-    String.valueOf(message.getMessage()).lines().forEach(err()::println);
-  }
-
   private static long copyIn(CopyIn copy, Script data) throws IOException, SQLException {
     for (Optional<String> line = data.nextDataLine();
         line.isPresent();
@@ -154,15 +114,5 @@ public final class SqlCommand extends PrintingCommand {
       copy.writeToCopy(bytes, 0, bytes.length);
     }
     return copy.endCopy();
-  }
-
-  private static ExitCode exitCode(String state) {
-    return switch (state.substring(0, 2)) {
-      case "08" -> state.equals("08006") ? ExitCode.UNKNOWN : ExitCode.LATER;
-      case "40" -> state.equals("40003") ? ExitCode.UNKNOWN : ExitCode.LATER;
-      case "53", "57", "58" -> ExitCode.LATER;
-      case "XX" -> ExitCode.DEFECT;
-      default -> ExitCode.INPUT;
-    };
   }
 }

@@ -5,6 +5,8 @@ import dev.isochrone.client.SignIn;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.tls.TlsConfig;
 import dev.isochrone.zone.config.NodeFile;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -15,6 +17,11 @@ import java.util.stream.Collectors;
 
 /** Connects to the port for SQL with the certificates and the token of a command. */
 public final class SqlConnections {
+  /** The property that names the database. */
+  static final String DATABASE = "PGDBNAME";
+
+  static final String DEFAULT_DATABASE = "isochrone";
+
   private SqlConnections() {}
 
   /**
@@ -48,6 +55,8 @@ public final class SqlConnections {
                     new Address(node.host(), port.orElse(node.port() + NodeFile.Sql.PORT_OFFSET))
                         .toString())
             .collect(Collectors.joining(","));
-    return DriverManager.getConnection("jdbc:postgresql://" + hosts + "/isochrone", properties);
+    String database =
+        URLEncoder.encode(settings.getProperty(DATABASE, DEFAULT_DATABASE), StandardCharsets.UTF_8);
+    return DriverManager.getConnection("jdbc:postgresql://" + hosts + "/" + database, properties);
   }
 }

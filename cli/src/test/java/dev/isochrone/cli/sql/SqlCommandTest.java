@@ -77,6 +77,28 @@ class SqlCommandTest {
   }
 
   @Test
+  void localityAdvise_ofADatabase_printsItsProposals() {
+    try (TestServer server = TestServer.start()) {
+      sql(
+          server,
+          "CREATE DATABASE \"a b\"; CREATE TABLE t (k int PRIMARY KEY); CREATE TABLE u (k int REFERENCES t)");
+      String at = "127.0.0.1:" + (server.port() - NodeFile.Sql.PORT_OFFSET);
+      assertThat(Command.at(at, "locality", "advise").out())
+          .containsSubsequence(
+              "this node's",
+              "public.t SET (locality = 'by-row');",
+              "public.u SET (home_of = 'k');",
+              "a row of t",
+              "cross regions");
+      assertThat(Command.at(at, "locality", "advise", "--database", "a b", "-o", "json").out())
+          .containsIgnoringWhitespaces(
+              """
+          "database": "a b", "advice": {"columns": ["statement", "reason"], "rows": []}, "remote_statements": {
+          """);
+    }
+  }
+
+  @Test
   void sql_withATimeout_passesItToTheServer() {
     try (TestServer server = TestServer.start()) {
       assertThat(sql(server, "--timeout", "120", "SHOW statement_timeout").out()).contains("2min");

@@ -5,7 +5,11 @@ import { badge, Change, card, code, failure, findings, loaded, note, table } fro
 const { h } = preact;
 
 const SLOWEST = `SELECT query, usename, calls, mean_exec_time, max_exec_time, round_trips FROM pg_stat_statements
-  WHERE query !~ 'pg_stat_(statements|activity)' ORDER BY total_exec_time DESC LIMIT 20`;
+  WHERE query !~ 'pg_stat_(statements|activity)|isochrone_(locality|remote)_' ORDER BY total_exec_time DESC LIMIT 20`;
+
+const LOCALITY = `SELECT statement, reason, count(*) OVER () FROM isochrone_locality_advice ORDER BY step LIMIT 500;
+  SELECT query, usename, calls, round_trips, reason FROM isochrone_remote_statements
+  ORDER BY round_trips DESC, calls DESC LIMIT 20`;
 
 const WAITS_MAX = 100;
 
@@ -89,6 +93,37 @@ const statements = (answer) =>
         'This node has run no statement that you may see.',
       );
 
+/** @param {SqlAnswer} answer */
+function locality(answer) {
+  if (answer.failure) {
+    return failure({ code: answer.failure.state, message: answer.failure.message });
+  }
+  const [advice, remote] = answer.results.map((result) => result.rows);
+  return [
+    note("This counts this node's recent statements in the default database: of all users if you may monitor, else your own."),
+    table(
+      advice,
+      [
+        ['Proposed changes, in this order', (row) => code(row[0] ?? '')],
+        ['Reason', (row) => row[1]],
+      ],
+      'There is no change to propose.',
+    ),
+    Number(advice[0]?.[2]) > advice.length && note("'isochrone locality advise' lists the rest."),
+    table(
+      remote,
+      [
+        ['Statements that cross regions most', (row) => code(row[0] ?? '')],
+        ['User', (row) => row[1]],
+        ['#Calls', (row) => count(Number(row[2]))],
+        ['#Round trips', (row) => count(Number(row[3]))],
+        ['Reason', (row) => row[4]],
+      ],
+      'No counted statement crosses regions.',
+    ),
+  ];
+}
+
 /** @param {Transactions} open */
 const transactions = (open) => [
   table(
@@ -142,6 +177,7 @@ export function ActivityPage({ visitor }) {
       loaded(blocked, (answer) => waits(answer, blocked.reload)),
     ),
     card(`Slow statements at ${visitor.node}`, loaded(useQuery('sql', { text: SLOWEST }, 10_000), statements)),
+    card(`Locality at ${visitor.node}`, loaded(useQuery('sql', { text: LOCALITY }, 30_000), locality)),
     card('Open transactions', loaded(useQuery('transactions', {}, 3000), transactions)),
     card('Feeds', loaded(useQuery('feeds', {}, 10_000), feeds)),
     card('Backups', loaded(useQuery('backups', {}, 30_000), backups)),

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** The sessions of a node, and the totals of their statements. Thread-safe. */
 public final class NodeActivity {
   /** Beyond this, the statements that have not run for the longest time are forgotten. */
-  private static final int STATEMENTS_MAX = 5_000;
+  static final int STATEMENTS_MAX = 5_000;
 
   /** The statements of a user that differ only in their constants. */
   public record Shape(String user, String shape) {}
@@ -49,6 +49,7 @@ public final class NodeActivity {
   final Set<SessionActivity> sessions = ConcurrentHashMap.newKeySet();
   private final Map<Shape, Counted> statements = new ConcurrentHashMap<>();
 
+  private final ObservedStatements observed = new ObservedStatements();
   private final AtomicLong calls = new AtomicLong();
   private final LongAdder nanos = new LongAdder();
 
@@ -102,11 +103,16 @@ public final class NodeActivity {
     return Maps.transformValues(new HashMap<>(statements), Counted::totals);
   }
 
+  public ObservedStatements observed() {
+    return observed;
+  }
+
   /** Forgets the totals of a user's statements, and returns their number. */
   public long forget(String user) {
     List<Shape> own =
         statements.keySet().stream().filter(each -> each.user().equals(user)).toList();
     own.forEach(statements::remove);
+    observed.forget(user);
     return own.size();
   }
 }

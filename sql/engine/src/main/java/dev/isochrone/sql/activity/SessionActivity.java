@@ -40,6 +40,7 @@ public final class SessionActivity {
   private boolean canSignal;
   private boolean isListed;
   private @Nullable WaitGraph seen;
+  private ObservedStatements.@Nullable Observation running;
 
   /**
    * The node lists the session from its first report until it is closed.
@@ -140,8 +141,19 @@ public final class SessionActivity {
     }
   }
 
+  /** Notes a call of the running statement. Few calls are asked for their footprint. */
+  public void observe(List<String> searchPath, long schemaVersion, Supplier<Footprint> footprint) {
+    running =
+        node.observed().of(new ObservedStatements.Source(user, database, searchPath, now.shape()));
+    running.addCall(schemaVersion, footprint);
+  }
+
   public void count(String shape, NodeActivity.Totals run) {
     node.count(new NodeActivity.Shape(user, shape), run);
+    if (running != null) {
+      running.addRoundTrips(run.roundTrips());
+      running = null;
+    }
   }
 
   public void close() {

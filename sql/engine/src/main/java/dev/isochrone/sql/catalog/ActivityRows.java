@@ -135,7 +135,7 @@ final class ActivityRows {
             });
   }
 
-  private static Predicate<String> users(Context context) {
+  static Predicate<String> users(Context context) {
     return context.store().canMonitor()
         ? any -> true
         : user -> !user.isEmpty() && user.equals(context.user());

@@ -35,6 +35,8 @@ public final class Catalog {
           .put("pg_locks", LockRows::rows)
           .put("pg_stat_activity", ActivityRows::sessions)
           .put("pg_stat_statements", ActivityRows::statements)
+          .put("isochrone_locality_advice", LocalityRows::advice)
+          .put("isochrone_remote_statements", LocalityRows::remoteStatements)
           .put("schemata", StandardRows::schemata)
           .put("tables", StandardRows::tables)
           .put("columns", StandardRows::columns)

@@ -87,6 +87,10 @@ public final class Prepared {
         && (plan.command().isPresent() || plan.columns().isEmpty());
   }
 
+  Basis basis() {
+    return basis;
+  }
+
   boolean isPlannedFor(Schema schema) {
     return basis.schema().equals(schema);
   }

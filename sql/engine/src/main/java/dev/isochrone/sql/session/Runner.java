@@ -6,9 +6,11 @@ import dev.isochrone.sql.bind.Resolver;
 import dev.isochrone.sql.ddl.Databases;
 import dev.isochrone.sql.ddl.Definitions;
 import dev.isochrone.sql.ddl.TemporaryObjects;
+import dev.isochrone.sql.dml.Footprints;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Command;
+import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.syntax.Control;
@@ -72,20 +74,36 @@ record Runner(
     transactions.onQuery(command.isWrite(), command.isOneRead());
     command.tableLevel(context.store()).ifPresent(transactions::allowLevel);
     Memory memory = context.memory();
-    return transactions.attempt(
-        () ->
-            EarlyRows.of(
-                prepared.command().run(context, parameters),
-                // A point read runs to its end, so that it needs no pin.
-                command.isOneRead() ? Long.MAX_VALUE : rowsMax,
-                command.isWrite(),
-                transactions::pinSnapshot,
-                memory),
-        () -> {
-          memory.release();
-          statements.refresh(prepared);
-          lockTables(prepared);
-        });
+    Result result =
+        transactions.attempt(
+            () ->
+                EarlyRows.of(
+                    prepared.command().run(context, parameters),
+                    // A point read runs to its end, so that it needs no pin.
+                    command.isOneRead() ? Long.MAX_VALUE : rowsMax,
+                    command.isWrite(),
+                    transactions::pinSnapshot,
+                    memory),
+            () -> {
+              memory.release();
+              statements.refresh(prepared);
+              lockTables(prepared);
+            });
+    observe(prepared, parameters);
+    return result;
+  }
+
+  private void observe(Prepared prepared, @Nullable Object[] parameters) {
+    Command command = prepared.command();
+    if (Footprints.canAsk(command, transactions.hasUsedStore())) {
+      Prepared.Basis basis = prepared.basis();
+      context
+          .activity()
+          .observe(
+              basis.searchPath(),
+              basis.schema().stored().version(),
+              () -> Footprints.of(command, new Execution(context, parameters, 0)));
+    }
   }
 
   private void lockTables(Prepared prepared) {

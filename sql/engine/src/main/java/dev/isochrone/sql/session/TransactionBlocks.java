@@ -161,6 +161,11 @@ final class TransactionBlocks {
     return attempts.pinSnapshot(homes);
   }
 
+  /** Whether the announced statement has used the store's transaction. */
+  boolean hasUsedStore() {
+    return store != null && !needsSnapshot;
+  }
+
   void onDefinition(String tag) {
     definitions.put(tag, mark);
   }

@@ -150,6 +150,15 @@ CREATE TABLE pg_catalog.pg_stat_statements (
   total_exec_time float8, mean_exec_time float8, max_exec_time float8, round_trips int8
 ) WITH (oid = 12999, view);
 
+-- PostgreSQL lacks these two.
+CREATE TABLE pg_catalog.isochrone_locality_advice (
+  step int4, statement text, reason text
+) WITH (oid = 12997, view);
+
+CREATE TABLE pg_catalog.isochrone_remote_statements (
+  usename name, query text, calls int8, round_trips int8, reason text
+) WITH (oid = 12998, view);
+
 CREATE TABLE pg_catalog.pg_am (
   oid oid NOT NULL, amname name NOT NULL, amhandler regproc NOT NULL, amtype "char" NOT NULL
 ) WITH (oid = 2601);

@@ -1,0 +1,68 @@
+package dev.isochrone.cli.sql;
+
+import dev.isochrone.cli.command.EndpointOptions;
+import dev.isochrone.cli.command.ExitCode;
+import dev.isochrone.cli.command.InputException;
+import dev.isochrone.cli.command.PrintingCommand;
+import dev.isochrone.client.ClientConfig;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** A command that connects to a node's port for SQL. */
+abstract class SqlPortCommand extends PrintingCommand {
+  @Mixin private EndpointOptions endpoints = new EndpointOptions();
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description = "The nodes' port for SQL (default: 4 above that of each endpoint).")
+  private Optional<Integer> port = Optional.empty();
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description = "Cancel a statement that takes longer (default: no limit).")
+  private int timeoutSeconds;
+
+  Connection connect(String database) throws InputException, SQLException {
+    ClientConfig config = endpoints.clientConfig();
+    Properties properties = new Properties();
+    properties.setProperty(SqlConnections.DATABASE, database);
+    properties.setProperty("ApplicationName", "isochrone sql");
+    properties.setProperty("preferQueryMode", "simple");
+    properties.setProperty("options", "-c statement_timeout=" + timeoutSeconds + "s");
+    Connection connection = SqlConnections.open(config, config.endpoints(), port, properties);
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("SET TIME ZONE 'UTC'"); // The driver has sent the machine's.
+    }
+    return connection;
+  }
+
+  ExitCode fail(SQLException e) {
+    String state = Objects.requireNonNullElse(e.getSQLState(), "XX000");
+    report(e);
+    err().println("  SQLSTATE: " + state);
+    return exitCode(state);
+  }
+
+  /** The driver puts detail, hint and position on lines of their own. */
+  void report(SQLException message) {
+    String.valueOf(message.getMessage()).lines().forEach(err()::println);
+  }
+
+  private static ExitCode exitCode(String state) {
+    return switch (state.substring(0, 2)) {
+      case "08" -> state.equals("08006") ? ExitCode.UNKNOWN : ExitCode.LATER;
+      case "40" -> state.equals("40003") ? ExitCode.UNKNOWN : ExitCode.LATER;
+      case "53", "57", "58" -> ExitCode.LATER;
+      case "XX" -> ExitCode.DEFECT;
+      default -> ExitCode.INPUT;
+    };
+  }
+}

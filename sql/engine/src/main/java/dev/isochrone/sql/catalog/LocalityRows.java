@@ -1,0 +1,91 @@
+package dev.isochrone.sql.catalog;
+
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.activity.ObservedStatements.Observation;
+import dev.isochrone.sql.activity.ObservedStatements.Source;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.Store;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Advice on localities, from the tables and the node's statements that the user may see. */
+final class LocalityRows {
+  private LocalityRows() {}
+
+  static void advice(Visible visible, Rows rows) {
+    List<Table> tables =
+        visible.relations(Table.class).stream()
+            .filter(
+                table ->
+                    table.locality().isPresent() || canSpread(table, visible.context().store()))
+            .toList();
+    Set<Integer> oids = tables.stream().map(Table::oid).collect(Collectors.toSet());
+    List<Reference> keys =
+        tables.stream()
+            .flatMap(table -> visible.schema().referencesFrom(table).stream())
+            .filter(key -> oids.contains(key.parent().oid()))
+            .toList();
+    List<Sequence> sequences =
+        visible.relations(Sequence.class).stream().filter(each -> hasOneHome(each.spec())).toList();
+    int step = 0;
+    for (LocalityAdvisor.Advice advice :
+        new LocalityAdvisor(keys, observed(visible).values()).advise(tables, sequences)) {
+      rows.add()
+          .set("step", ++step)
+          .set("statement", advice.statement())
+          .set("reason", advice.reason());
+    }
+  }
+
+  static void remoteStatements(Visible visible, Rows rows) {
+    observed(visible)
+        .forEach(
+            (source, seen) -> {
+              List<String> reasons = seen.footprint().reasons();
+              if (!reasons.isEmpty() || seen.roundTrips() > 0) {
+                rows.add()
+                    .set("usename", source.user())
+                    .set("query", source.shape())
+                    .set("calls", seen.calls())
+                    .set("round_trips", seen.roundTrips())
+                    .set(
+                        "reason",
+                        reasons.isEmpty()
+                            ? "some calls, or their transactions, needed rows that are not in this region"
+                            : String.join("; ", reasons));
+              }
+            });
+  }
+
+  private static Map<Source, Observation> observed(Visible visible) {
+    Context context = visible.context();
+    return context
+        .activity()
+        .node()
+        .observed()
+        .in(visible.schema().database().oid(), ActivityRows.users(context));
+  }
+
+  private static boolean canSpread(Table table, Store store) {
+    TableSpec spec = table.spec();
+    return hasOneHome(spec)
+        && spec.attributes().isTransactional()
+        && spec.attributes().ttl().isNone()
+        && !store.hasSubjects(spec)
+        && table.materialization().isEmpty()
+        && table.columns().stream().noneMatch(column -> column.field().isEmpty());
+  }
+
+  private static boolean hasOneHome(TableSpec spec) {
+    return spec.placement().rule() instanceof HomeRule.Pinned
+        && !spec.placement().isResidentByHome()
+        && !Temporary.has(spec);
+  }
+}

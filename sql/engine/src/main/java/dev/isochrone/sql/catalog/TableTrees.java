@@ -1,0 +1,96 @@
+package dev.isochrone.sql.catalog;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.Multiset;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.Constraint;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Arranges tables in trees: each belongs to the parent of its strongest foreign key. */
+final class TableTrees {
+  private final ListMultimap<Integer, Reference> incoming;
+  private final ListMultimap<Integer, Reference> outgoing;
+  private final Map<Integer, Reference> owners = new HashMap<>();
+  private final Multiset<Integer> treeSizes = HashMultiset.create();
+  private final Set<Integer> sharedRoots = new HashSet<>();
+
+  TableTrees(List<Reference> keys) {
+    incoming = Multimaps.index(keys, key -> key.parent().oid());
+    outgoing = Multimaps.index(keys, key -> key.child().oid());
+    Comparator<Reference> strength =
+        Comparator.comparing(Reference::givesHome)
+            .thenComparing(TableTrees::cascades)
+            .thenComparing(key -> columnOf(key).isNotNull())
+            .thenComparingInt(key -> weight(key.parent()))
+            .thenComparingInt(key -> keysTo(key.parent()).size());
+    for (Reference key : keys.stream().sorted(strength.reversed()).toList()) {
+      if (key.key().isValid()
+          && key.childColumns().size() == 1
+          && rootOf(key.parent()) != key.child().oid()) {
+        owners.putIfAbsent(key.child().oid(), key);
+      }
+    }
+    owners.values().forEach(key -> treeSizes.add(rootOf(key.child())));
+    for (Reference key : keys) {
+      int from = rootOf(key.child());
+      int to = rootOf(key.parent());
+      if (from != to && treeSizes.count(from) >= treeSizes.count(to)) {
+        sharedRoots.add(to);
+      }
+    }
+  }
+
+  Optional<Reference> ownerOf(Table table) {
+    return Optional.ofNullable(owners.get(table.oid()));
+  }
+
+  private List<Reference> keysTo(Table table) {
+    return incoming.get(table.oid());
+  }
+
+  List<Reference> ownedBy(Table table) {
+    return keysTo(table).stream().filter(key -> key.equals(owners.get(key.child().oid()))).toList();
+  }
+
+  /**
+   * Whether a table is reference data. Either a tree that is no smaller refers to its tree, as
+   * orders do to products. Or it only classifies a table that owns several, as countries do with
+   * tenants.
+   */
+  boolean isShared(Table table) {
+    List<Reference> owned = ownedBy(table);
+    return sharedRoots.contains(rootOf(table))
+        || (owned.size() == 1
+            && !cascades(owned.get(0))
+            && ownedBy(owned.get(0).child()).size() > 1);
+  }
+
+  static SqlColumn columnOf(Reference key) {
+    return key.child().columns().get(key.childColumns().get(0));
+  }
+
+  private static boolean cascades(Reference key) {
+    return key.key().onDelete() == Constraint.Action.CASCADE;
+  }
+
+  /** The most keys that lead to a table or to one of its parents. It is highest around tenants. */
+  private int weight(Table table) {
+    return outgoing.get(table.oid()).stream()
+        .mapToInt(key -> keysTo(key.parent()).size())
+        .reduce(keysTo(table).size(), Math::max);
+  }
+
+  private int rootOf(Table table) {
+    return ownerOf(table).map(key -> rootOf(key.parent())).orElse(table.oid());
+  }
+}

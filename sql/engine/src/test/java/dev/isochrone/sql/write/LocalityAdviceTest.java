@@ -1,0 +1,127 @@
+package dev.isochrone.sql.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.sql.store.MemoryStore;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Advice for schemas that are created in Europe, and used in America. */
+class LocalityAdviceTest {
+  private static final String ADVICE =
+      "SELECT statement FROM isochrone_locality_advice ORDER BY step";
+  private static final String REMOTE =
+      "SELECT query, calls, reason FROM isochrone_remote_statements";
+  private static final String ORM =
+      """
+      CREATE TABLE products (id bigint PRIMARY KEY, price int);
+      INSERT INTO products VALUES (1, 10), (2, 20);
+      CREATE SEQUENCE invoices;
+      CREATE TABLE tenants (id bigserial PRIMARY KEY, balance int);
+      CREATE TABLE users (id bigserial PRIMARY KEY, email text UNIQUE, tenant_id bigint NOT NULL REFERENCES tenants ON DELETE CASCADE);
+      CREATE TABLE projects (id bigserial PRIMARY KEY, tenant_id bigint NOT NULL REFERENCES tenants ON DELETE CASCADE);
+      CREATE TABLE counters (id bigserial PRIMARY KEY, tenant_id bigint NOT NULL REFERENCES tenants ON DELETE CASCADE);
+      CREATE TABLE orders (id bigserial PRIMARY KEY, tenant_id bigint NOT NULL REFERENCES tenants ON DELETE CASCADE);
+      CREATE TABLE lines (id bigserial PRIMARY KEY, product_id bigint REFERENCES products,
+        order_id bigint NOT NULL REFERENCES orders ON DELETE CASCADE)""";
+
+  private final MemoryStore store = new MemoryStore();
+  private final TestSession europe = new TestSession(store, TestSession.node(1));
+  private final TestSession america = new TestSession(store.in("us-east"), TestSession.node(2));
+
+  @Test
+  void advice_forAnOrmSchema_makesItsRequestsLocal() {
+    europe.run(ORM);
+    serve();
+    assertThat(america.run(REMOTE))
+        .hasSize(8)
+        .contains("SELECT price FROM products WHERE id = $1|1|needs eu-west for rows of products");
+    assertThat(europe.run(REMOTE)).isEmpty();
+    assertThat(europe.run(ADVICE)).isEqualTo(america.run(ADVICE));
+
+    assertThat(followAdvice())
+        .containsExactlyInAnyOrder(
+            "ALTER TABLE public.products SET (locality = 'global');",
+            "ALTER TABLE public.tenants SET (locality = 'by-row');",
+            "ALTER TABLE public.users SET (home_of = 'tenant_id');",
+            "ALTER TABLE public.projects SET (home_of = 'tenant_id');",
+            "ALTER TABLE public.counters SET (home_of = 'tenant_id');",
+            "ALTER TABLE public.orders SET (home_of = 'tenant_id');",
+            "ALTER TABLE public.lines SET (home_of = 'order_id');",
+            "ALTER SEQUENCE public.invoices SET (locality = 'regional');");
+    serve();
+    assertThat(america.run(REMOTE))
+        .containsExactlyInAnyOrder(
+            "SELECT count(*) FROM counters|2|needs eu-west for rows of counters",
+            "INSERT INTO users (tenant_id, email) VALUES ($1, $2)|2|needs eu-west for uniqueness of users_email_key");
+    assertThat(america.run("SELECT pg_stat_statements_reset();" + REMOTE)).isEmpty();
+  }
+
+  private void serve() {
+    String tenant = america.run("INSERT INTO tenants (balance) VALUES (0) RETURNING id").get(0);
+    String order =
+        america
+            .run("INSERT INTO orders (tenant_id) VALUES (%s) RETURNING id".formatted(tenant))
+            .get(0);
+    america.run(
+        """
+        INSERT INTO users (tenant_id, email) VALUES (%1$s, '%1$s');
+        SELECT price FROM products WHERE id = 1;
+        INSERT INTO lines (order_id, product_id) VALUES (%2$s, 1);
+        UPDATE tenants SET balance = balance + 1 WHERE id = %1$s;
+        SELECT nextval('invoices');
+        SELECT count(*) FROM counters"""
+            .formatted(tenant, order));
+  }
+
+  @Test
+  void advice_withCyclesAndOddNamesButNoCascades_findsTheTenants() {
+    america.run(
+        """
+        CREATE TABLE countries (id int PRIMARY KEY);
+        CREATE TABLE kinds (id int PRIMARY KEY, above int REFERENCES kinds);
+        CREATE TABLE products (id int PRIMARY KEY, kind int NOT NULL REFERENCES kinds);
+        CREATE TABLE "Firm" (id int PRIMARY KEY, country int NOT NULL REFERENCES countries);
+        CREATE TABLE "user" (id int PRIMARY KEY, "Firm's" int NOT NULL REFERENCES "Firm");
+        ALTER TABLE "Firm" ADD boss int REFERENCES "user";
+        CREATE TABLE sites (firm int REFERENCES "Firm");
+        CREATE TABLE orders (id int PRIMARY KEY, buyer int NOT NULL REFERENCES "user", firm int NOT NULL REFERENCES "Firm");
+        CREATE TABLE lines (product int NOT NULL REFERENCES products, o int NOT NULL REFERENCES orders);
+        CREATE MATERIALIZED VIEW sold AS SELECT count(*) FROM lines;
+        CREATE SEQUENCE dice MAXVALUE 6 CYCLE;
+        CREATE TEMP SEQUENCE scratch""");
+    assertThat(followAdvice())
+        .containsExactlyInAnyOrder(
+            "ALTER TABLE public.countries SET (locality = 'global');",
+            "ALTER TABLE public.kinds SET (locality = 'global');",
+            "ALTER TABLE public.products SET (locality = 'global');",
+            "ALTER TABLE public.\"Firm\" SET (locality = 'by-row');",
+            "ALTER TABLE public.\"user\" SET (home_of = 'Firm''s');",
+            "ALTER TABLE public.sites SET (home_of = 'firm');",
+            "ALTER TABLE public.orders SET (home_of = 'firm');",
+            "ALTER TABLE public.lines SET (home_of = 'o');");
+  }
+
+  @Test
+  void advice_withoutForeignKeys_followsTheStatementsOfEachSchema() {
+    europe.run(
+        "CREATE SCHEMA a; CREATE TABLE a.t (n int); CREATE TABLE t (n int); CREATE TABLE idle (n int)");
+    america.run("TABLE t;".repeat(100) + "INSERT INTO t VALUES (1);".repeat(11));
+    america.run("SET search_path = a;" + "TABLE t;".repeat(100));
+    assertThat(followAdvice())
+        .containsExactlyInAnyOrder(
+            "ALTER TABLE public.t SET (locality = 'by-row');",
+            "ALTER TABLE a.t SET (locality = 'global');");
+  }
+
+  /** Runs the proposals. Each must leave the later ones as they were. */
+  private List<String> followAdvice() {
+    List<String> advice = america.run(ADVICE);
+    for (int i = 0; i < advice.size(); i++) {
+      europe.run(advice.get(i));
+      assertThat(america.run(ADVICE))
+          .containsExactlyInAnyOrderElementsOf(advice.subList(i + 1, advice.size()));
+    }
+    return advice;
+  }
+}
