@@ -1,7 +1,6 @@
 package dev.isochrone.model.bytes;
 
-import com.google.common.collect.Lists;
-import com.google.common.primitives.Longs;
+import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -44,12 +43,18 @@ public final class SortBuffer {
     long[] order = new long[size];
     Arrays.setAll(order, age -> age);
     sort(order, 0, size, 0);
-    return Lists.transform(
-        Longs.asList(order),
-        each -> {
-          int index = order.length - 1 - each.intValue();
-          return reader.read(index, copy(2 * index), copy(2 * index + 1));
-        });
+    return new AbstractList<>() {
+      @Override
+      public T get(int position) {
+        int index = order.length - 1 - (int) order[position];
+        return reader.read(index, copy(2 * index), copy(2 * index + 1));
+      }
+
+      @Override
+      public int size() {
+        return order.length;
+      }
+    };
   }
 
   private void append(int part, Bytes bytes) {

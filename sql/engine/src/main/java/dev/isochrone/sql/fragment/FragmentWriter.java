@@ -29,6 +29,7 @@ import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
@@ -134,7 +135,9 @@ final class FragmentWriter {
   }
 
   private void node(Node node) {
-    if (node instanceof TableScan scan) {
+    if (node instanceof TableScan scan && scan.table().isGlobal()) {
+      oneReplica(scan);
+    } else if (node instanceof TableScan scan) {
       tag(OfNode.SCAN).columns(scan);
     } else if (node instanceof KeyLookup lookup) {
       lookup(lookup);
@@ -216,6 +219,20 @@ final class FragmentWriter {
       throw new Unfit();
     }
     node(lookup.byHash());
+  }
+
+  /**
+   * A fragment gets all rows that its region serves. An heir serves several replicas of a global
+   * row.
+   */
+  private void oneReplica(TableScan scan) {
+    ValueSlot home = scan.outputs().get(scan.table().homePosition());
+    String near = scan.table().locality().orElseThrow().near(run.context().store().region());
+    read.add(home);
+    tag(OfNode.FILTER).tag(OfNode.SCAN).columns(scan);
+    scalars(
+        List.of(
+            Form.NOT.test(Form.IS_DISTINCT.test(home, new Scalar.Constant(home.type(), near)))));
   }
 
   private void columns(TableScan scan) {

@@ -13,6 +13,7 @@ import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.fragment.Fragment;
 import dev.isochrone.sql.fragment.Partition;
+import dev.isochrone.sql.schema.Locality;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -34,8 +35,18 @@ final class MemoryPages extends AbstractIterator<Bytes> implements Computation.P
   MemoryPages(StoreTransaction transaction, Computation computation) {
     this.transaction = transaction;
     this.computation = computation;
+    // As at the heir of all regions, the range of one hidden home has the rows of the others, too.
+    boolean isWhole =
+        computation.table().key().get(0).name().equals(Locality.HIDDEN_COLUMN)
+            && computation.ranges().stream()
+                .flatMap(range -> range.prefix().stream())
+                .anyMatch(prefix -> prefix.parts().size() == 1);
     this.rows =
-        Lists.newArrayList(transaction.scan(computation.table(), computation.ranges(), Guard.NONE));
+        Lists.newArrayList(
+            transaction.scan(
+                computation.table(),
+                isWhole ? List.of(ScanRange.ALL) : computation.ranges(),
+                Guard.NONE));
     try {
       this.fragment = Fragment.decode(computation.fragment());
     } catch (FormatException e) {

@@ -567,10 +567,12 @@ final class NodeTransaction implements StoreTransaction {
     if (!isStrong()) {
       // Later statements keep the moment, and may read other homes.
       plain.chooseMoment(
-          Maps.transformEntries(
-              reads,
-              (table, ranges) ->
-                  options.isSingleStatement() ? possible(table, ranges) : List.of(ScanRange.ALL)),
+          Maps.toMap(
+              reads.keySet(),
+              table ->
+                  options.isSingleStatement()
+                      ? possible(table, requireNonNull(reads.get(table)))
+                      : List.of(ScanRange.ALL)),
           options.level());
       return;
     }
