@@ -2,6 +2,7 @@ package dev.isochrone.placement;
 
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyText;
@@ -11,7 +12,6 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;

@@ -42,10 +42,10 @@ class StalledWorkTest {
         Connection second = cluster.connectSql(EU);
         Statement sql = first.createStatement();
         Statement idle = second.createStatement()) {
-      sql.execute("CREATE TABLE t (id int PRIMARY KEY, n text, v int)");
+      sql.execute("CREATE TABLE t (id int PRIMARY KEY, n text)");
       done(run("feed create mailer t"));
       done(run("feed create nightly closed"));
-      sql.execute("ALTER TABLE t ALTER v TYPE text");
+      sql.execute("ALTER TABLE t ALTER id TYPE text");
       sql.execute(
           "CREATE MATERIALIZED VIEW sums WITH (refresh = 'continuous') AS SELECT sum(n::int) FROM t");
       sql.execute("INSERT INTO t VALUES (1, 'secret')");
@@ -66,7 +66,7 @@ class StalledWorkTest {
       awaitStatus(
           5,
           "view default.sums does not advance on eu-west-a (SQLSTATE 22P02",
-          "group mailer has stopped: its table was dropped, truncated",
+          "group mailer has stopped: its table was dropped, or replaced",
           "group nightly does not advance");
 
       cluster.skipAtNodes(Duration.ofSeconds(5)); // Stalls the clock until its bound is saved.

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes documents: docs/formats.md, section 7. */
 public final class DocumentCodec {
+  /** The tag of a value that stands for a large one, which is stored in chunks. */
+  public static final int REFERENCE_TAG = 128;
+
   /** Maximum size of an encoded document. */
   public static final int BYTES_MAX = 1 << 20;
 

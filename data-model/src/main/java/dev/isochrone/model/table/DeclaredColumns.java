@@ -1,6 +1,7 @@
 package dev.isochrone.model.table;
 
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.refusal.Refusal;
@@ -36,7 +37,8 @@ public final class DeclaredColumns {
         declared++;
         if (value != Value.Null.NULL
             && value.tag() != column.type().tag()
-            && !Chunks.isReference(value)) {
+            && !(value instanceof Value.Unknown other
+                && other.tag() == DocumentCodec.REFERENCE_TAG)) {
           return Optional.of(typeMismatch(table, column, value));
         }
       }

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.isochrone.model.document.ControlCharacters;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
-import dev.isochrone.model.table.Chunks;
+import dev.isochrone.model.key.Chunks;
 import java.util.SortedMap;
 
 /**

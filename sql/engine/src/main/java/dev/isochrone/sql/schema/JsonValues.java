@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import dev.isochrone.model.document.InvalidTextException;
 import dev.isochrone.model.document.ScalarText;
 import dev.isochrone.model.document.Value;
-import dev.isochrone.model.table.Chunks;
+import dev.isochrone.model.key.Chunks;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Json;

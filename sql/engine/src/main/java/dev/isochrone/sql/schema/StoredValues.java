@@ -5,7 +5,7 @@ import com.google.common.primitives.Ints;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.document.ValueType;
-import dev.isochrone.model.table.Chunks;
+import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;

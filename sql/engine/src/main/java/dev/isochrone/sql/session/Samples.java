@@ -4,7 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.model.table.Chunks;
+import dev.isochrone.model.key.Chunks;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.schema.Table;

@@ -67,7 +67,7 @@ class PushDownTest {
           SELECT id FROM orders o WHERE (SELECT amount FROM lines WHERE order_id = o.id ORDER BY number DESC LIMIT 1) > 2 | At Filter Scan Subquery, Limit Top Filter Look
           SELECT city, sum(total) FROM shops s JOIN orders ON shop = s.id GROUP BY 1 | At Group Join Scan Hash At Scan
           SELECT id, (SELECT count(*) FROM orders WHERE shop = s.id + 3) FROM shops s | At Scan Subquery, Aggregate Hash At Group Scan
-          SELECT id FROM shops s WHERE EXISTS (SELECT FROM abroad WHERE shop = s.id) | At Filter Scan Subquery, Hash At Distinct Scan
+          SELECT id FROM shops s WHERE EXISTS (SELECT FROM abroad WHERE shop = s.id) | At Filter Scan Subquery, Hash At Distinct Scan Needs
           SELECT id FROM shops WHERE id + 0 IN (SELECT amount FROM lines) | Filter At Scan Subquery, Hash At Scan
           SELECT s.id, o.id FROM shops s FULL JOIN orders o ON shop = s.id | Full At Scan Hash At Scan
           SELECT s.id, count(*) FROM orders a, shops s WHERE (a.shop = s.id AND a.id < 9) OR (a.shop = s.id AND s.id = 2) GROUP BY 1 | At Group Join Scan Filter Hash At Scan

@@ -1,11 +1,11 @@
 package dev.isochrone.zone.routing;
 
+import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.ReadAnswer;
-import dev.isochrone.model.table.Chunks;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;

@@ -1,4 +1,4 @@
-package dev.isochrone.model.table;
+package dev.isochrone.model.key;
 
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -7,14 +7,10 @@ import dev.isochrone.model.bytes.Sha256;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.document.Value;
-import dev.isochrone.model.key.Key;
-import dev.isochrone.model.key.KeyPart;
-import dev.isochrone.model.key.KeyText;
-import dev.isochrone.model.key.KeyTuple;
-import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +28,6 @@ public final class Chunks {
   /** A row with all its values. It must fit an ordinary commit. */
   public static final int ROW_BYTES_MAX = 30 << 20;
 
-  private static final int REFERENCE_TAG = 128;
   private static final int CHUNK_TAG = 129;
   private static final int DIGEST_BYTES = 32;
   private static final String FIELD = "\0";
@@ -48,7 +43,7 @@ public final class Chunks {
 
     private static Optional<Reference> parse(String field, Value value) {
       if (!(value instanceof Value.Unknown stored)
-          || stored.tag() != REFERENCE_TAG
+          || stored.tag() != DocumentCodec.REFERENCE_TAG
           || stored.content().length() != Integer.BYTES + DIGEST_BYTES) {
         return Optional.empty();
       }
@@ -60,7 +55,8 @@ public final class Chunks {
     }
 
     public Value toValue() {
-      return new Value.Unknown(REFERENCE_TAG, new ByteWriter().u32(length).raw(digest).toBytes());
+      return new Value.Unknown(
+          DocumentCodec.REFERENCE_TAG, new ByteWriter().u32(length).raw(digest).toBytes());
     }
 
     /** The keys of its chunks, in the order of their bytes. */
@@ -98,7 +94,7 @@ public final class Chunks {
 
   /** Decodes the document only if it has any. */
   public static List<Reference> references(Document row) {
-    return DocumentCodec.hasTag(row, REFERENCE_TAG)
+    return DocumentCodec.hasTag(row, DocumentCodec.REFERENCE_TAG)
         ? row.fields().entrySet().stream()
             .flatMap(field -> Reference.parse(field.getKey(), field.getValue()).stream())
             .toList()
