@@ -67,9 +67,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Valid and invalid credentials on all four ports of a node. Vault is the OpenID provider: it signs
  * the tokens and publishes its keys.
  */
-@Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("full")
 class CredentialsTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String PASSWORD = "correct horse battery";
@@ -267,7 +267,6 @@ class CredentialsTest {
    */
   @Test
   @Order(Integer.MAX_VALUE)
-  @Tag("full")
   void regionThatIsCutOff_checksPasswordsTokensAndGrants_afterARestart() throws Exception {
     String token = providerToken("valid");
     await().atMost(DEADLINE).until(() -> describes(Optional.empty(), token));

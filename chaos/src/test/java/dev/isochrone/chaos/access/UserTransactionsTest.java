@@ -53,8 +53,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions as users meet them: in Java, over gRPC and in the shell, under access control. */
-@Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class UserTransactionsTest {
   private static final Account ADA = new Account("eu-west", "ada", 100);
   private static final Account BOB = new Account("us-east", "bob", 100);
@@ -219,7 +219,6 @@ class UserTransactionsTest {
 
   /** Only the server's pings can notice it: the transaction could stay for five minutes. */
   @Test
-  @Tag("full")
   void vanishedMachine_leavesNoLockAndNoWrite() throws Exception {
     TransactionRequest request =
         TextFormat.parse(

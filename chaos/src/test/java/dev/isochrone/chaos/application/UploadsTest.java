@@ -9,6 +9,7 @@ import dev.isochrone.zone.disk.DiskWatermarks;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -56,7 +57,11 @@ class UploadsTest {
   void update_diskLacksRoom_isRefusedWithoutEffect(@TempDir Path dir) throws Exception {
     var disk = new AtomicReference<>(ROOMY);
     try (Cluster cluster =
-        new Cluster(dir, Set.of(EU), 3, node -> node.with(draft -> draft.disk = disk.get()))) {
+        new Cluster(
+            dir,
+            Set.of(EU),
+            3,
+            node -> node.with(draft -> draft.disk = Objects.requireNonNull(disk.get())))) {
       try (Sql sql = cluster.connectSql(EU)) {
         sql.run(
             "CREATE TABLE t (id serial PRIMARY KEY, n int, s text); CREATE INDEX ON t (n)",

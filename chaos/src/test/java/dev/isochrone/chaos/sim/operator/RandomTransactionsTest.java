@@ -23,6 +23,7 @@ class RandomTransactionsTest {
   private static final Logger LOG = LoggerFactory.getLogger(RandomTransactionsTest.class);
 
   @Test
+  @Tag("full")
   void run_transactionsAmidOperationsAndFaults_areSerializableAndAllEnd() {
     long from = Long.getLong("transactions.from", OperatorRun.TRANSACTIONS_FROM);
     long seeds = Long.getLong("transactions.seeds", 4);

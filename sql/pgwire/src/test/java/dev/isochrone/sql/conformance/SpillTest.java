@@ -221,6 +221,7 @@ class SpillTest {
   }
 
   @Test
+  @Tag("full")
   void delete_ofRowsBeyondTheLimitOfAStatement_spills() {
     session.run("CREATE TABLE t (id int PRIMARY KEY, s text)");
     session.run("INSERT INTO t SELECT g, repeat('x', 900000) FROM generate_series(1, 20) g");

@@ -60,6 +60,7 @@ class RunEngineTest {
       new MaintenanceBudget(() -> millis, () -> Long.MAX_VALUE, () -> Long.MAX_VALUE);
 
   @ForSeeds(10)
+  @Tag("full")
   void randomBatches_throughConversionMergesAndRestarts_matchTheModel(long seed)
       throws IOException {
     RandomGenerator random = Samples.random(seed);
