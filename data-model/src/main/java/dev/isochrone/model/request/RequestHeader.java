@@ -61,6 +61,10 @@ public record RequestHeader(
           tableId, ruleVersion, homeEpoch, /* repeatsUnknown= */ true, followsMoves, schemaVersion);
     }
 
+    public RoutedBy withSchemaVersion(int version) {
+      return new RoutedBy(tableId, ruleVersion, homeEpoch, repeatsUnknown, followsMoves, version);
+    }
+
     /** The same routing by a caller that sees every move. */
     public RoutedBy followingMoves() {
       return new RoutedBy(
@@ -133,14 +137,12 @@ public record RequestHeader(
 
   /** A copy that nodes refuse if they know a successor or a newer definition of the table. */
   public RequestHeader expecting(TableSpec table) {
-    var by =
-        new RoutedBy(
-            table.id(),
-            table.versions().rule(),
-            0,
-            /* repeatsUnknown= */ false,
-            /* followsMoves= */ false,
-            table.versions().schema());
+    return withRouting(
+        new RoutedBy(table.id(), table.versions().rule(), 0)
+            .withSchemaVersion(table.versions().schema()));
+  }
+
+  public RequestHeader withRouting(RoutedBy by) {
     return new RequestHeader(id, callerRegion, noForward, Optional.of(by), session, sessionToken);
   }
 

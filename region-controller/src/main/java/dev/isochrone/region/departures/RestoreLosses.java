@@ -15,7 +15,10 @@ import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.RaiseFormatLevel;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.tables.CommitChanges;
+import dev.isochrone.region.tables.FreezeSurvey;
+import dev.isochrone.region.tables.LostPublications;
 import dev.isochrone.region.tables.TableCommand.DropTable;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +26,7 @@ import java.util.Set;
 /**
  * What an operator gives up in a restore of the global directory. The first entry of the restored
  * directory already declares the silent regions lost, so that every partition seals them
- * (docs/adr/0062). Pure.
+ * (docs/adr/0062).
  *
  * @param silent the regions of which no node answers. They may have acted on changes that the copy
  *     lacks, so no restored directory may exist in which they are not sealed
@@ -31,6 +34,18 @@ import java.util.Set;
  * @param tables those to drop
  */
 public record RestoreLosses(List<Region> silent, Set<String> named, Set<TableName> tables) {
+  /** Repeats the lost publications first, which remove their hidden tables. Blocks. */
+  public GlobalDirectoryState applyTo(GlobalDirectoryState copy, FreezeSurvey freezes)
+      throws RefusedException {
+    GlobalDirectoryState published =
+        new LostPublications(freezes, silent, named, tables).applyTo(copy);
+    Set<TableName> remaining = new LinkedHashSet<>(tables);
+    copy.sqlTables().inLoads().stream()
+        .filter(table -> table.isHidden() && !published.tables().containsKey(table.name()))
+        .forEach(table -> remaining.remove(table.name()));
+    return new RestoreLosses(silent, named, remaining).applyTo(published);
+  }
+
   /** Returns the copy without the tables, and with the departures of the lost regions begun. */
   public GlobalDirectoryState applyTo(GlobalDirectoryState copy) throws RefusedException {
     GlobalDirectoryState state = copy;

@@ -163,11 +163,19 @@ public final class DirectoryRestore<C, S> {
     } else if (!FormatFeature.DIRECTORY_GENERATIONS.isOn(gathered.known().formatLevel())) {
       restoreInPlace(gathered);
     } else if (haveLeasesEnded(gathered)) {
+      restoreWithoutLosses(gathered);
+    }
+  }
+
+  private void restoreWithoutLosses(Gathered<S> gathered) throws IOException {
+    try {
+      S checked = subject.giveUp(gathered.known().state(), NO_LOSSES);
       Survey now = surveys.get();
       if (isRestorable(now)) {
-        RestoreReport unused =
-            restore(gathered, now, gathered.known().state(), NO_LOSSES, InternalCaller.NONE);
+        RestoreReport unused = restore(gathered, now, checked, NO_LOSSES, InternalCaller.NONE);
       }
+    } catch (RefusedException e) {
+      log("is lost, and may need 'isochrone directory restore': " + e.refusal().message());
     }
   }
 

@@ -13,7 +13,6 @@ import dev.isochrone.region.directory.PublishedRegion;
 import dev.isochrone.region.membership.ControllerRoster;
 import dev.isochrone.region.restore.DirectoryRestore.Known;
 import dev.isochrone.region.tables.FreezeSurvey;
-import dev.isochrone.region.tables.LostPublications;
 import dev.isochrone.region.votes.ControllerReport;
 import dev.isochrone.region.votes.Electorate;
 import dev.isochrone.region.votes.Seat;
@@ -143,8 +142,7 @@ public record GlobalRestore(
   @Override
   public GlobalDirectoryState giveUp(GlobalDirectoryState copy, RestoreLosses losses)
       throws RefusedException {
-    return losses.applyTo(
-        new LostPublications(freezes, losses.silent(), losses.named()).applyTo(copy));
+    return losses.applyTo(copy, freezes);
   }
 
   /** If no controller remembered the lost disks, the new ones have their names. */

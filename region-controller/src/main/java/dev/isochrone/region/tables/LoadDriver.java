@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,8 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
 
   /** When it first saw each. */
   private final Map<Integer, Long> begunNanos = new ConcurrentHashMap<>();
+
+  private final AtomicLong lastRoundNanos = new AtomicLong();
 
   public LoadDriver(ControlPlane controlPlane, FreezeSurvey survey, Ticker ticker) {
     super(controlPlane);
@@ -166,10 +169,13 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
             .toList();
     heardNanos.keySet().retainAll(all.stream().map(Open::hiddenId).toList());
     begunNanos.keySet().retainAll(heardNanos.keySet());
+    long now = ticker.nanos();
+    if (now - lastRoundNanos.getAndSet(now) > CommitDriver.SILENCE_MAX.toNanos()) {
+      heardNanos.clear(); // This leader has paused, and heard no caller meanwhile.
+    }
     for (Open open : all) {
-      begunNanos.putIfAbsent(open.hiddenId(), ticker.nanos());
-      long silentNanos =
-          ticker.nanos() - heardNanos.computeIfAbsent(open.hiddenId(), id -> ticker.nanos());
+      begunNanos.putIfAbsent(open.hiddenId(), now);
+      long silentNanos = now - heardNanos.computeIfAbsent(open.hiddenId(), id -> now);
       if (silentNanos > SILENCE_MAX.toNanos()) {
         rollBack(state, open, "its caller is silent");
       } else if (LoadChanges.mayLackRows(state, open)) {

@@ -6,6 +6,9 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.LoadState.Open;
+import dev.isochrone.model.table.LoadState.Role;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
@@ -25,25 +28,35 @@ import java.util.stream.Stream;
  * passed the fence, so only the others count. The homes have acknowledged all rows before the seal,
  * so that partition lacks them only as it may lack any write.
  *
+ * <p>The copy may even lack the seal, because followers apply freezes and writes whatever their own
+ * directory says. Then the partitions have frozen a home version that the copy does not know.
+ * Another lost change looks the same, so the operator must give up the patches.
+ *
  * @param silent the regions that the restore forgets
  * @param named the names of the nodes and regions that are lost for good
+ * @param dropped the tables that the operator gives up
  */
-public record LostPublications(FreezeSurvey survey, List<Region> silent, Set<String> named) {
+public record LostPublications(
+    FreezeSurvey survey, List<Region> silent, Set<String> named, Set<TableName> dropped) {
 
-  /** Refused if a node that could tell does not answer. */
+  /** Refused if a node that could tell does not answer, or if a patch might undo later writes. */
   public GlobalDirectoryState applyTo(GlobalDirectoryState copy) throws RefusedException {
+    int unknownVersion = copy.homes().versions().next().current();
     GlobalDirectoryState state = copy;
     for (String id : copy.commits().byId().keySet()) {
-      if (!named.isEmpty() && new CommitChanges(state, id).phase() == CommitChanges.Phase.PATCHED) {
-        state = publishIfFenced(state, id);
+      CommitChanges commit = new CommitChanges(state, id);
+      if (commit.needsNode()) {
+        state = publishIfFenced(state, id, unknownVersion);
+      } else if (!named.isEmpty() && commit.phase() == CommitChanges.Phase.PATCHED) {
+        state = publishIfFenced(state, id, state.commits().find(id).orElseThrow().fence());
       }
     }
     return state;
   }
 
-  private GlobalDirectoryState publishIfFenced(GlobalDirectoryState state, String id)
+  private GlobalDirectoryState publishIfFenced(GlobalDirectoryState state, String id, int fence)
       throws RefusedException {
-    int fence = state.commits().find(id).orElseThrow().fence();
+    boolean isSealed = state.commits().find(id).orElseThrow().isSealed();
     Directory directory = state.directory();
     List<RegionEntry> regions =
         new Fences(survey, state)
@@ -51,6 +64,9 @@ public record LostPublications(FreezeSurvey survey, List<Region> silent, Set<Str
                 .map(name -> directory.region(name).orElseThrow())
                 .toList();
     List<Frozen> answers = survey.ask(directory.cluster().id(), regions, fence).join();
+    if (!isSealed && answers.stream().allMatch(answer -> answer.slots().isEmpty())) {
+      return state; // A replica passes the fence before it gets any later write.
+    }
     List<Frozen> possible =
         Stream.concat(answers.stream(), regions.stream().flatMap(this::lostPartitions)).toList();
     List<Region> behind =
@@ -64,10 +80,29 @@ public record LostPublications(FreezeSurvey survey, List<Region> silent, Set<Str
       return state;
     }
     HlcTimestamp at =
-        CommitDriver.timeOfPublication(
-            state,
-            id,
-            answers.stream().map(Frozen::time).reduce(HlcTimestamp.MIN, HlcTimestamp::max));
+        answers.stream().map(Frozen::time).reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+    return publish(isSealed ? state : seal(state, id, at), id, at);
+  }
+
+  private GlobalDirectoryState seal(GlobalDirectoryState state, String id, HlcTimestamp at)
+      throws RefusedException {
+    for (Open part : ClosedTables.parts(state.tables(), id)) {
+      if (part.role() == Role.PATCH && !dropped.contains(part.hiddenName())) {
+        throw Refusal.of(
+                RefusalCode.INVALID_REQUEST,
+                "a migration of %s may have ended, so writing its rows again could undo later writes. Start a missing node or controller, or keep the rows as they are with --drop %s"
+                    .formatted(part.table(), part.hiddenName()))
+            .asException();
+      }
+    }
+    int step = state.commits().find(id).orElseThrow().step();
+    return state.apply(new CommitCommand.Seal(id, step, at)).outcome().orThrow();
+  }
+
+  private static GlobalDirectoryState publish(
+      GlobalDirectoryState state, String id, HlcTimestamp fencedAt) throws RefusedException {
+    int fence = state.commits().find(id).orElseThrow().fence();
+    HlcTimestamp at = CommitDriver.timeOfPublication(state, id, fencedAt);
     var publish =
         new CommitCommand.Publish(
             fence, new DefinitionCommand(id, 0, List.of(), List.of(), List.of(), at));

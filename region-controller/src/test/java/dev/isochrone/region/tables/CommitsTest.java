@@ -295,6 +295,19 @@ class CommitsTest {
   }
 
   @Test
+  void restore_copyMayLackTheSeal_isRefusedUntilThePatchIsGivenUp() throws Exception {
+    hide(new Hidden(directory.table("a"), Role.PATCH));
+    decide(change(ID, List.of(table("c", 1)), List.of()));
+    TableName patch = dropPatchOf("a").table();
+    int known = open().fence();
+
+    assertThat(restoreFrozenAt(known, Set.of())).isEqualTo(Phase.PATCHING);
+    assertThatThrownBy(() -> restoreFrozenAt(known + 1, Set.of()))
+        .hasMessageContaining("--drop " + patch);
+    assertThat(restoreFrozenAt(known + 1, Set.of(patch))).isEqualTo(Phase.PUBLISHED);
+  }
+
+  @Test
   void patch_whoseOnlyRegionIsLost_isNamedByStatus_andCanBeGivenUp() {
     hide(new Hidden(createInDomain(ASIA), Role.PATCH));
     decide(change(ID, List.of(table("c", 1)), List.of()));
@@ -423,6 +436,17 @@ class CommitsTest {
     return directory.table("bound");
   }
 
+  private Phase restoreFrozenAt(int frozen, Set<TableName> dropped) throws RefusedException {
+    FreezeSurvey survey =
+        (cluster, regions, version) -> {
+          List<SlotRange> slots = version <= frozen ? List.of(SlotRange.ALL) : List.of();
+          return CompletableFuture.completedFuture(
+              Lists.transform(regions, region -> new Frozen(region.origin(), slots, PUBLISHED)));
+        };
+    var losses = new RestoreLosses(List.of(), Set.of(), dropped);
+    return new CommitChanges(losses.applyTo(directory.state, survey), ID).phase();
+  }
+
   private Phase restoreWithoutAsia(
       List<Region> answering, List<SlotRange> frozen, String... lostNodes) throws RefusedException {
     List<Frozen> answers = new ArrayList<>();
@@ -435,12 +459,8 @@ class CommitsTest {
     var losses =
         new RestoreLosses(
             List.of(ASIA), Set.copyOf(Lists.asList(ASIA.name(), lostNodes)), Set.of());
-    var publications =
-        new LostPublications(
-            (cluster, regions, version) -> CompletableFuture.completedFuture(answers),
-            losses.silent(),
-            losses.named());
-    return new CommitChanges(losses.applyTo(publications.applyTo(directory.state)), ID).phase();
+    FreezeSurvey survey = (cluster, regions, version) -> CompletableFuture.completedFuture(answers);
+    return new CommitChanges(losses.applyTo(directory.state, survey), ID).phase();
   }
 
   private DefinitionCommand create(TableSpec... tables) {

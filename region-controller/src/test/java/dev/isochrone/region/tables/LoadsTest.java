@@ -219,9 +219,21 @@ class LoadsTest {
     assertThat(stalls.list()).isEmpty();
   }
 
+  @Test
+  void pause_ofTheLeader_isNoSilence() throws Exception {
+    var unused = driver.change(CLUSTER.id(), step(BEGIN)).join().orThrow();
+    pass(Duration.ofSeconds(20));
+    nanos += Duration.ofSeconds(50).toNanos();
+    pass(SECOND);
+
+    assertThat(directory.table("users").isClosed()).isTrue();
+  }
+
   private void pass(Duration time) {
-    nanos += time.toNanos();
-    driver.advance(/* isLeader= */ true);
+    for (long i = 0; i < time.toSeconds(); i++) {
+      nanos += SECOND.toNanos();
+      driver.advance(/* isLeader= */ true);
+    }
   }
 
   private void freeze(Region region, SlotRange slots, long millis) {

@@ -6,10 +6,12 @@ import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.request.RequestHeader.RoutedBy;
 import dev.isochrone.model.request.RequestId;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
@@ -26,6 +28,7 @@ import dev.isochrone.placement.RowPlace;
 import dev.isochrone.placement.Succession;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -38,6 +41,12 @@ import java.util.function.Supplier;
  * nodes. Thread-safe; never blocks.
  */
 public final class RowRouter {
+  private static final Refusal BEHIND_LEADER =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "this node does not know the table's last change yet; try again",
+          Duration.ofMillis(50));
+
   private final RegionEntry localRegion;
   private final Supplier<Directory> directory;
   private final LocalReplicas replicas;
@@ -68,8 +77,7 @@ public final class RowRouter {
    * Locates a row; refused if the table does not exist, or is another one than the caller knows, or
    * if the key does not match it.
    */
-  public Outcome<LocatedRow> locate(
-      TableName name, KeyForm form, Optional<RequestHeader.RoutedBy> routedBy) {
+  public Outcome<LocatedRow> locate(TableName name, KeyForm form, Optional<RoutedBy> routedBy) {
     Directory current = directory.get();
     return TableLookup.find(current, localRegion.region(), name, routedBy)
         .fold(table -> locate(current, table, form), Outcome::<LocatedRow>refused);
@@ -142,10 +150,28 @@ public final class RowRouter {
     return forwarder.write(target(row, region), request, deadline);
   }
 
-  /** The same for a read. */
+  /**
+   * The same for a read. This node names the columns of the answer, so the leader must not have a
+   * newer definition.
+   */
   public CompletableFuture<Outcome<ReadAnswer>> forward(
       LocatedRow row, Region region, ReadRequest request, TimeLimit deadline) {
-    return forwarder.read(target(row, region), request, deadline);
+    TableSpec named = row.directory().table(request.table()).orElseThrow();
+    RoutedBy by =
+        request.header().routedBy().orElseGet(() -> new RoutedBy(0, row.home().ruleVersion(), 0));
+    if (!named.attributes().hasDefinition() || by.schemaVersion() > 0) {
+      return forwarder.read(target(row, region), request, deadline);
+    }
+    RequestHeader header =
+        request.header().withRouting(by.withSchemaVersion(named.versions().schema()));
+    return forwarder
+        .read(target(row, region), request.withHeader(header), deadline)
+        .thenApply(
+            outcome ->
+                (outcome instanceof Outcome.Refused<ReadAnswer> refused
+                        && refused.refusal().code() == RefusalCode.RULE_CHANGED)
+                    ? Outcome.refused(BEHIND_LEADER)
+                    : outcome);
   }
 
   private RequestForwarder.Target target(LocatedRow row, Region region) {

@@ -354,6 +354,9 @@ public final class GatewayFixture implements AutoCloseable {
     final List<Target> targets = new ArrayList<>();
     final List<Duration> remainingTimes = new ArrayList<>();
 
+    /** If present, it answers the reads. */
+    Optional<Gateway> leader = Optional.empty();
+
     @Override
     public CompletableFuture<Outcome<WriteAnswer>> write(
         Target target, WriteRequest request, TimeLimit deadline) {
@@ -368,6 +371,9 @@ public final class GatewayFixture implements AutoCloseable {
         Target target, ReadRequest request, TimeLimit deadline) {
       targets.add(target);
       remainingTimes.add(deadline.remaining());
+      if (leader.isPresent()) {
+        return leader.get().read(request, deadline);
+      }
       return CompletableFuture.completedFuture(
           Outcome.done(new ReadAnswer(header(target, request.header()), Optional.empty())));
     }
