@@ -62,6 +62,31 @@ class SqlCommandTest {
     }
   }
 
+  /** The recipe of docs/import-export.md. */
+  @Test
+  void sql_copyThroughATemporaryTable_replacesRows(@TempDir Path dir) throws IOException {
+    String script =
+        """
+        CREATE TABLE users (id serial PRIMARY KEY, email text UNIQUE);
+        INSERT INTO users (email) VALUES ('kept'), ('old');
+        CREATE TEMP TABLE incoming (id int, email text);
+        COPY incoming FROM STDIN CSV HEADER;
+        id,email
+        2,replaced
+        3,added
+        \\.
+        INSERT INTO users (id, email) SELECT * FROM incoming
+          ON CONFLICT (id) DO UPDATE SET email = excluded.email;
+        COPY (SELECT * FROM users ORDER BY id) TO STDOUT CSV;
+        """;
+    try (TestServer server = TestServer.start()) {
+      Command command =
+          sql(server, "-f", Files.writeString(dir.resolve("a.sql"), script).toString());
+
+      assertThat(command.out()).endsWith("rows\n1,kept\n2,replaced\n3,added\n");
+    }
+  }
+
   @Test
   void sql_asJson_keepsTypes() {
     try (TestServer server = TestServer.start()) {
