@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *     instead of commas and braces
  */
 record ArrayCodec(Type element, boolean isVector) implements Codec<SqlArray> {
-  private static final CharMatcher SPECIAL = CharMatcher.anyOf("\"\\{},").or(Input.SPACE);
+  private static final CharMatcher SPECIAL =
+      CharMatcher.anyOf("\"\\{},").or(Input.SPACE).precomputed();
 
   static SqlException severalDimensions() {
     return SqlException.notSupported("arrays of several dimensions");

@@ -157,7 +157,16 @@ public final class JsonParser {
   }
 
   private String string() {
-    StringBuilder value = new StringBuilder();
+    int start = position;
+    while (position < text.length() && isPlain(text.charAt(position))) {
+      position++;
+    }
+    String plain = text.substring(start, position);
+    if (text.startsWith("\"", position)) {
+      position++;
+      return plain;
+    }
+    StringBuilder value = new StringBuilder(plain);
     for (char c = next(); c != '"'; c = next()) {
       if (c < ' ') {
         throw invalid(
@@ -172,6 +181,10 @@ public final class JsonParser {
       throw invalid("Unicode surrogates must come in pairs.");
     }
     return value.toString();
+  }
+
+  private static boolean isPlain(char c) {
+    return c >= ' ' && c != '"' && c != '\\' && !Character.isSurrogate(c);
   }
 
   private char escape() {

@@ -27,19 +27,23 @@ public final class JsonWriter {
 
   /** The text as a JSON string. */
   public static String quote(String text) {
-    StringBuilder quoted = new StringBuilder("\"");
+    StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
+    int copied = 0;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
+      if (c >= ' ' && c != '"' && c != '\\') {
+        continue;
+      }
+      quoted.append(text, copied, i).append('\\');
+      copied = i + 1;
       int escape = JsonParser.ESCAPED.indexOf(c);
-      if (escape >= 0 && c != '/') {
-        quoted.append('\\').append(JsonParser.ESCAPES.charAt(escape));
-      } else if (c < ' ') {
-        quoted.append("\\u").append(HexFormat.of().toHexDigits(c));
+      if (escape >= 0) {
+        quoted.append(JsonParser.ESCAPES.charAt(escape));
       } else {
-        quoted.append(c);
+        quoted.append('u').append(HexFormat.of().toHexDigits(c));
       }
     }
-    return quoted.append('"').toString();
+    return quoted.append(text.substring(copied)).append('"').toString();
   }
 
   private void value(Json value, int depth) {

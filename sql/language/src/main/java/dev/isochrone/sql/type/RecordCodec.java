@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Anonymous records. As in PostgreSQL, they have no input. */
 record RecordCodec(List<Type.Field> fields) implements Codec<List<@Nullable Object>> {
-  private static final CharMatcher SPECIAL = CharMatcher.anyOf("\"\\(),").or(Input.SPACE);
+  private static final CharMatcher SPECIAL =
+      CharMatcher.anyOf("\"\\(),").or(Input.SPACE).precomputed();
 
   @Override
   public List<@Nullable Object> parse(String text, Environment environment) {
