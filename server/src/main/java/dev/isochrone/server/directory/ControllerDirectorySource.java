@@ -90,31 +90,31 @@ public final class ControllerDirectorySource implements DirectorySource {
 
   private Optional<FetchedDirectory> read(Received known, TableSet tables, FetchAnswer answer)
       throws RefusedException {
-    FetchAnswer core =
+    ReceivedDirectory encodedCore =
         complete(known.core(), answer.toBuilder().clearTables().clearAnnex().build());
+    FetchAnswer core = encodedCore.parse();
     if (!core.hasDirectory()) {
       return Optional.empty();
     }
     ReceivedDirectory encodedAnnex = known.encodedAnnex();
     DirectoryAnnex annex = known.annex();
     if (answer.hasAnnex()) {
-      FetchAnswer whole = complete(encodedAnnex, answer.getAnnex());
-      encodedAnnex = ReceivedDirectory.of(whole);
-      annex = DirectoryAnnex.read(whole);
+      encodedAnnex = complete(encodedAnnex, answer.getAnnex());
+      annex = DirectoryAnnex.read(encodedAnnex.parse());
     }
     if (!answer.hasTables()) { // The controller runs an earlier release.
-      received = new Received(ReceivedDirectory.of(core), encodedAnnex, annex);
+      received = new Received(encodedCore, encodedAnnex, annex);
       return FetchedDirectoryWire.fromProto(core).orThrow();
     }
     FetchedDirectory copy =
         FetchedDirectoryWire.read(core, TableSetWire.apply(tables, answer.getTables()), annex);
-    received = new Received(ReceivedDirectory.of(core), encodedAnnex, copy.annex());
+    received = new Received(encodedCore, encodedAnnex, copy.annex());
     return Optional.of(copy);
   }
 
-  private FetchAnswer complete(ReceivedDirectory known, FetchAnswer answer)
+  private ReceivedDirectory complete(ReceivedDirectory known, FetchAnswer answer)
       throws RefusedException {
-    Optional<FetchAnswer> whole = known.complete(answer);
+    Optional<ReceivedDirectory> whole = known.next(answer);
     if (whole.isEmpty()) {
       received = Received.NONE;
       throw Refusal.later(

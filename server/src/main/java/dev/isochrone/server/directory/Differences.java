@@ -27,7 +27,8 @@ final class Differences {
   /**
    * Finds blocks of the earlier bytes at any position of the later ones, and extends each match.
    */
-  static Difference between(ByteString earlier, ByteString later) {
+  static Difference between(ByteString earlier, ReceivedDirectory whole) {
+    ByteString later = whole.bytes();
     ByteBuffer from = earlier.asReadOnlyByteBuffer().slice();
     ByteBuffer to = later.asReadOnlyByteBuffer().slice();
     Map<ByteBuffer, Integer> blocks = new HashMap<>();
@@ -35,7 +36,7 @@ final class Differences {
       blocks.putIfAbsent(from.slice(offset, BLOCK_BYTES), offset);
     }
 
-    Difference.Builder difference = Difference.newBuilder().setDigest(digest(later));
+    Difference.Builder difference = Difference.newBuilder().setDigest(whole.digest());
     int described = 0;
     int position = 0;
     while (position + BLOCK_BYTES <= to.limit()) {

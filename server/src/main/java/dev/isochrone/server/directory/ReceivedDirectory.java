@@ -2,7 +2,11 @@ package dev.isochrone.server.directory;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.isochrone.api.internal.v1.Difference;
 import dev.isochrone.api.internal.v1.FetchAnswer;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import java.util.Optional;
 
 /**
@@ -13,20 +17,28 @@ record ReceivedDirectory(ByteString bytes, ByteString digest) {
   static final ReceivedDirectory NONE = new ReceivedDirectory(ByteString.EMPTY, ByteString.EMPTY);
 
   static ReceivedDirectory of(FetchAnswer whole) {
-    ByteString bytes = whole.toByteString();
+    return of(whole.toByteString());
+  }
+
+  static ReceivedDirectory of(ByteString bytes) {
     return new ReceivedDirectory(bytes, Differences.digest(bytes));
   }
 
   /** The whole answer; empty if it is a difference from other bytes. */
-  Optional<FetchAnswer> complete(FetchAnswer answer) {
-    if (!answer.hasDifference()) {
-      return Optional.of(answer);
-    }
-    Optional<ByteString> whole = Differences.apply(bytes, answer.getDifference());
+  Optional<ReceivedDirectory> next(FetchAnswer answer) {
+    Difference difference = answer.getDifference();
+    return answer.hasDifference()
+        ? Differences.apply(bytes, difference)
+            .map(whole -> new ReceivedDirectory(whole, difference.getDigest()))
+        : Optional.of(of(answer));
+  }
+
+  FetchAnswer parse() throws RefusedException {
     try {
-      return whole.isEmpty() ? Optional.empty() : Optional.of(FetchAnswer.parseFrom(whole.get()));
+      return FetchAnswer.parseFrom(bytes);
     } catch (InvalidProtocolBufferException e) {
-      return Optional.empty();
+      throw Refusal.of(RefusalCode.NOT_READY, "the controller's directory is unreadable")
+          .asException();
     }
   }
 }

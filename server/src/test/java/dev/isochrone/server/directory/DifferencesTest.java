@@ -32,14 +32,17 @@ class DifferencesTest {
                 .concat(later.substring(to));
       }
 
-      assertThat(Differences.apply(earlier, Differences.between(earlier, later))).contains(later);
+      assertThat(
+              Differences.apply(earlier, Differences.between(earlier, ReceivedDirectory.of(later))))
+          .contains(later);
     }
   }
 
   @Test
   void apply_toOtherBytes_givesNothing() {
     ByteString earlier = bytes(1_000, 256);
-    Difference difference = Differences.between(earlier, earlier.substring(100));
+    Difference difference =
+        Differences.between(earlier, ReceivedDirectory.of(earlier.substring(100)));
 
     assertThat(Differences.apply(bytes(1_000, 256), difference)).isEmpty();
     assertThat(Differences.apply(earlier.substring(0, 500), difference)).isEmpty();
@@ -59,8 +62,9 @@ class DifferencesTest {
     FetchAnswer difference = sent.shorten(second, received.digest());
 
     assertThat(difference.getSerializedSize()).isLessThan(500);
-    assertThat(received.complete(difference).equals(Optional.of(second))).isTrue();
-    assertThat(ReceivedDirectory.NONE.complete(difference)).isEmpty();
+    assertThat(received.next(difference).equals(Optional.of(ReceivedDirectory.of(second))))
+        .isTrue();
+    assertThat(ReceivedDirectory.NONE.next(difference)).isEmpty();
     assertThat(new SentDirectories().shorten(second, received.digest())).isSameAs(second);
   }
 
