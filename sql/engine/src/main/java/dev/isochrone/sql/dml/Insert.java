@@ -89,7 +89,7 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
     RowSpool all = new RowSpool(run.memory());
     rows.forEachRemaining(all::add);
     StoreTransaction transaction = run.context().transaction();
-    if (all.size() > transaction.room(table.spec()).orElse(Long.MAX_VALUE)) {
+    if (all.size() * table.keysPerRow() > transaction.room(table.spec()).orElse(Long.MAX_VALUE)) {
       transaction.enlarge(List.of(table.spec()));
     }
     return all;

@@ -229,6 +229,13 @@ public final class Table implements Relation {
     return locality().filter(Locality::isGlobal).isPresent();
   }
 
+  /** How many keys each new row adds to a transaction, with its index entries and replicas. */
+  public long keysPerRow() {
+    long entries =
+        allIndexes().stream().filter(index -> !index.isKey() && !index.isPartial()).count();
+    return (1 + entries) * (isGlobal() ? homes().size() : 1);
+  }
+
   /** Whether it has a locality that gives each row one home. */
   public boolean isByRow() {
     return locality().isPresent() && !isGlobal();

@@ -131,7 +131,7 @@ final class CopyIn {
     } else {
       batch.forEach(ahead::add);
       aheadBytes += batchBytes;
-      if (rows > room.orElse(0)) {
+      if (rows * table.keysPerRow() > room.orElse(0)) {
         context.transaction().enlarge(List.of(table.spec()));
         insertAhead();
       } else if (aheadBytes > TransactionLimits.BYTES_BEFORE_CLOSING_MAX) {
