@@ -54,6 +54,7 @@ public final class LoadWire {
               .setRuleHome(rows.path().ruleHome().map(Region::name).orElse(""))
               .setHome(rows.home().name())
               .setHomeEpoch(rows.epoch())
+              .setTenant(rows.isTenant())
               .setCallerRegion(writes.caller().map(Region::name).orElse(""))
               .setObserved(writes.observed())
               .setEstimated(writes.estimated());
@@ -122,7 +123,11 @@ public final class LoadWire {
             region(rows.getRuleHome()));
     return new NodeWriters.Writes(
         new NodeWriters.Rows(
-            rows.getTableId(), path, new Region(rows.getHome()), rows.getHomeEpoch()),
+            rows.getTableId(),
+            path,
+            new Region(rows.getHome()),
+            rows.getHomeEpoch(),
+            rows.getTenant()),
         region(rows.getCallerRegion()),
         rows.getObserved(),
         rows.getEstimated());

@@ -15,8 +15,13 @@ import java.util.Optional;
  *     pause writes for long
  */
 public record NodeWriters(long until, boolean isComplete, List<Writes> writes, boolean isLagging) {
-  /** Rows that move together, as they were when they were written. */
-  public record Rows(int tableId, ScopePath path, Region home, int epoch) {}
+  /**
+   * Rows that move together, as they were when they were written.
+   *
+   * @param isTenant whether they are a row of SQL with those that inherit its home. Only a node can
+   *     move these
+   */
+  public record Rows(int tableId, ScopePath path, Region home, int epoch, boolean isTenant) {}
 
   /**
    * The writes of some rows from one region.

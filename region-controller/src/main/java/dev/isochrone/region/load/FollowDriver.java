@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -143,10 +144,23 @@ public final class FollowDriver {
     FollowPolicy.Decision decision =
         rounds.decide(state.directory(), round, ticker.nanos(), move -> check(state, move));
     latest = decision.candidates();
-    decision.move().ifPresent(move -> propose(move, command(state, move)));
+    decision
+        .move()
+        .ifPresent(
+            move ->
+                pending =
+                    move.rows().isTenant()
+                        ? order(state.directory(), move)
+                        : propose(move, command(state, move)));
   }
 
   private Optional<Refusal> check(GlobalDirectoryState state, Move move) {
+    if (move.rows().isTenant()) {
+      return state.directory().homes(move.table()).contains(move.to())
+          ? Optional.empty()
+          : Optional.of(
+              Refusal.of(RefusalCode.NO_HOME, move.to() + " can't be a home of this table"));
+    }
     CommandResult<GlobalDirectoryState> tried = state.apply(command(state, move));
     return tried.state().homes().all().size() > Math.max(SCOPES_MAX, state.homes().all().size())
         ? Optional.of(
@@ -171,15 +185,34 @@ public final class FollowDriver {
         MoveReason.FOLLOWS_USERS);
   }
 
-  private void propose(Move move, MoveHome command) {
-    pending =
-        controlPlane
-            .submit(command)
-            .thenApply(
-                outcome -> {
-                  log(command, outcome);
-                  return Optional.of(() -> policy.onProposed(move));
-                });
+  /** The statements of a tenant run in its home, or in the region of their user. */
+  private CompletableFuture<Optional<Runnable>> order(Directory directory, Move move) {
+    List<NodeEntry> nodes =
+        Stream.of(move.rows().home(), move.to())
+            .flatMap(region -> directory.region(region).stream())
+            .flatMap(region -> LoadCalls.serving(region).stream())
+            .toList();
+    return calls
+        .moveTenant(nodes, move)
+        .thenApply(
+            hasBegun -> {
+              LOG.info(
+                  "a tenant of {} {} its users to {}",
+                  move.table().name(),
+                  hasBegun ? "begins to follow" : "could not follow",
+                  move.to());
+              return Optional.of(() -> policy.onProposed(move, ticker.nanos()));
+            });
+  }
+
+  private CompletableFuture<Optional<Runnable>> propose(Move move, MoveHome command) {
+    return controlPlane
+        .submit(command)
+        .thenApply(
+            outcome -> {
+              log(command, outcome);
+              return Optional.of(() -> policy.onProposed(move, ticker.nanos()));
+            });
   }
 
   /** Names no rows: a home value is user data. */

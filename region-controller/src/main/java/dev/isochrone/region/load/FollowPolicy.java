@@ -50,6 +50,7 @@ public final class FollowPolicy {
   private static final int CHECKS_MAX = 20;
 
   private final HomeAges ages = new HomeAges();
+  private final TenantPauses tenants = new TenantPauses();
   private final SortedMap<Integer, Majorities> byTable = new TreeMap<>();
   private int homeVersion;
 
@@ -107,7 +108,10 @@ public final class FollowPolicy {
   }
 
   /** Lets rows wait for another period, in case their move has failed. */
-  public void onProposed(Move move) {
+  public void onProposed(Move move, long nanos) {
+    if (move.rows().isTenant()) {
+      tenants.onMoved(move, nanos);
+    }
     Optional.ofNullable(byTable.get(move.table().id()))
         .ifPresent(majorities -> majorities.restart(move.rows()));
   }
@@ -195,7 +199,8 @@ public final class FollowPolicy {
     int last =
         movedHomes(directory, table).values().stream().mapToInt(MovedHome::epoch).max().orElse(0);
     int perHour = table.placement().followUsers().movesPerHourMax();
-    return ages.untilOlder(last, Duration.ofHours(1).dividedBy(perHour), nanos);
+    return ages.untilOlder(last, Duration.ofHours(1).dividedBy(perHour), nanos)
+        .or(() -> tenants.ofTable(table, nanos));
   }
 
   private Optional<Judgement> findReasonToWait(
@@ -209,6 +214,7 @@ public final class FollowPolicy {
       return Optional.of(waits("the latest writes have no such majority"));
     }
     return ages.untilOlder(majority.rows().epoch(), settings.coolDown(), nanos)
+        .or(() -> tenants.ofTenant(majority.rows(), nanos))
         .map(coolDown -> waits("the cool-down after their last move ends in " + seconds(coolDown)));
   }
 

@@ -34,6 +34,9 @@ public interface LoadCalls {
   /** Asks how much of their machines the nodes have used since the last call. */
   CompletableFuture<Map<NodeId, NodeUsage>> usage(ClusterId cluster, Collection<NodeEntry> nodes);
 
+  /** Asks the nodes in turn to begin the move of a tenant, and returns whether one did. */
+  CompletableFuture<Boolean> moveTenant(Collection<NodeEntry> nodes, FollowPolicy.Move move);
+
   /** Asks a leader to hand over, and returns whether it did. */
   CompletableFuture<Boolean> transfer(NodeEntry leader, LeaderOrder order);
 

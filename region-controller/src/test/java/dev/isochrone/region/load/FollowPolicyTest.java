@@ -175,6 +175,24 @@ class FollowPolicyTest {
   }
 
   @Test
+  void decide_tenants_keepTheRateAndTheirCoolDown() {
+    create(placement(SETTINGS));
+
+    play(40, () -> List.of(ofTenant(1, US, EU), ofTenant(2, US, EU)));
+    play(60, () -> List.of(ofTenant(1, EU, ASIA)));
+
+    assertThat(moves).extracting(Moved::to).containsExactly(EU, EU, ASIA);
+    assertThat(moves)
+        .extracting(move -> move.second() - moves.get(0).second())
+        .containsExactly(0, 10, COOL_DOWN);
+  }
+
+  private Writes ofTenant(int id, Region home, Region user) {
+    var tenant = new NodeWriters.Rows(table().id(), rows(id).path(), home, 0, /* isTenant= */ true);
+    return new Writes(tenant, Optional.of(user), 20 - id, 20 - id);
+  }
+
+  @Test
   void decide_duringAFailover_movesNothing() {
     create(placement(SETTINGS.withCoolDown(Duration.ZERO)));
     apply(new HomeCommand.FailOver(request(0), ASIA, Optional.of(EU)));
@@ -309,8 +327,10 @@ class FollowPolicyTest {
         .move()
         .ifPresent(
             move -> {
-              apply(command(move));
-              policy.onProposed(move);
+              if (!move.rows().isTenant()) {
+                apply(command(move));
+              }
+              policy.onProposed(move, now);
               moves.add(new Moved(second, move.rows().path(), move.to()));
             });
   }
@@ -326,7 +346,11 @@ class FollowPolicyTest {
   private NodeWriters.Rows rows(int id) {
     Home home = home(id);
     return new NodeWriters.Rows(
-        table().id(), path(HomeScope.key(key(id))), home.region(), home.epoch());
+        table().id(),
+        path(HomeScope.key(key(id))),
+        home.region(),
+        home.epoch(),
+        /* isTenant= */ false);
   }
 
   private Home home(int id) {

@@ -1,6 +1,7 @@
 package dev.isochrone.region.load.grpc;
 
 import dev.isochrone.api.internal.v1.LoadGrpc;
+import dev.isochrone.api.internal.v1.MoveTenantRequest;
 import dev.isochrone.api.internal.v1.PartitionLoadRequest;
 import dev.isochrone.api.internal.v1.WritersRequest;
 import dev.isochrone.api.v1.LeadersGrpc;
@@ -8,8 +9,10 @@ import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.region.load.FollowPolicy;
 import dev.isochrone.region.load.LoadCalls;
 import dev.isochrone.server.directory.ControllerClient;
+import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.cluster.LeaderOrder;
 import dev.isochrone.wire.cluster.LeaderWire;
 import dev.isochrone.wire.grpc.Address;
@@ -57,6 +60,28 @@ public record GrpcLoadCalls(Channels channels) implements LoadCalls {
         PartitionLoadRequest.newBuilder().setClusterId(cluster.hex()).build();
     return askEach(
         nodes, node -> call(node, LoadGrpc.getUsageMethod(), request, LoadWire::fromProto));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> moveTenant(
+      Collection<NodeEntry> nodes, FollowPolicy.Move move) {
+    MoveTenantRequest request =
+        MoveTenantRequest.newBuilder()
+            .setTableId(move.table().id())
+            .setToken(ProtoBytes.toProto(move.rows().path().scope().token()))
+            .setTo(move.to().name())
+            .build();
+    CompletableFuture<Boolean> begun = CompletableFuture.completedFuture(false);
+    for (NodeEntry node : nodes) {
+      begun =
+          begun.thenCompose(
+              hasBegun ->
+                  hasBegun
+                      ? CompletableFuture.completedFuture(true)
+                      : call(node, LoadGrpc.getMoveTenantMethod(), request, Outcome::done)
+                          .thenApply(answer -> answer.toOptional().isPresent()));
+    }
+    return begun;
   }
 
   @Override

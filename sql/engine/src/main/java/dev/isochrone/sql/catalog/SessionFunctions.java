@@ -1,16 +1,21 @@
 package dev.isochrone.sql.catalog;
 
 import com.google.common.base.Ascii;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Keywords;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.SqlArray;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The functions that tell about the session and the server. */
 final class SessionFunctions {
@@ -25,6 +30,7 @@ final class SessionFunctions {
     functions.scalar("current_database() name", call -> context(call).schema().database().name());
     functions.scalar("current_catalog() name", call -> context(call).schema().database().name());
     functions.scalar("current_region() text", call -> context(call).store().region().toString());
+    functions.scalar("home_region(regclass, text) text", SessionFunctions::homeRegion);
     functions.scalar(
         "current_schema() name",
         call -> Visible.of(call).path(/* withImplicit= */ false).stream().findFirst().orElse(null));
@@ -65,6 +71,18 @@ final class SessionFunctions {
   }
 
   /** Clients look for the word PostgreSQL, and the number after it. */
+  /** The region that serves a home of a table now. Null if the table has no such home. */
+  private static @Nullable String homeRegion(FunctionCall call) {
+    return (Visible.of(call).entry(call.<Long>get(0)).flatMap(RelationEntry::relation).orElse(null)
+                instanceof Table table
+            && table.homes().contains(call.text(1)))
+        ? context(call).store().homes(table.spec(), Optional.of(Key.of(call.text(1)))).stream()
+            .map(Region::name)
+            .findFirst()
+            .orElse(null)
+        : null;
+  }
+
   private static String version(FunctionCall call) {
     return "PostgreSQL " + setting(call, "server_version") + " on Isochrone";
   }

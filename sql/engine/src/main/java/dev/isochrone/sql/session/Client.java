@@ -7,22 +7,27 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The other end of a session. Its calls block while the client is slow. */
+/**
+ * The other end of a session. Its calls block while the client is slow. By default it takes only
+ * rows.
+ */
 public interface Client {
   /** Sends a row, which may have further elements after its columns. */
   void row(
       @Nullable Object[] row, List<ResultColumn> columns, Formats formats, Environment environment);
 
-  void notice(SqlException notice, boolean isWarning);
+  default void notice(SqlException notice, boolean isWarning) {}
 
-  void beginCopyIn(boolean isBinary, int columns);
+  default void beginCopyIn(boolean isBinary, int columns) {}
 
   /** The next bytes of a {@code COPY FROM}; empty at their end. */
-  Optional<byte[]> readCopyData();
+  default Optional<byte[]> readCopyData() {
+    return Optional.empty();
+  }
 
-  void beginCopyOut(boolean isBinary, int columns);
+  default void beginCopyOut(boolean isBinary, int columns) {}
 
-  void writeCopyData(byte[] data);
+  default void writeCopyData(byte[] data) {}
 
-  void endCopyOut();
+  default void endCopyOut() {}
 }

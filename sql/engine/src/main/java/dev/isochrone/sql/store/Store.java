@@ -68,6 +68,14 @@ public interface Store {
   /** The region of this node. */
   Region region();
 
+  /** The region in which the user has connected. */
+  default Region userRegion() {
+    return region();
+  }
+
+  /** Counts a statement that writes rows of a tenant which follows its users. */
+  default void onTenantWrite(TableSpec tenants, Key tenant) {}
+
   /** The time of this node's hybrid clock. */
   HlcTimestamp now();
 

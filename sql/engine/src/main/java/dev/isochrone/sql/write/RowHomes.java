@@ -7,12 +7,14 @@ import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Locality;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Tenant;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.LockMode;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Sets the home column in the rows that one statement writes to tables with a {@link Locality}. */
@@ -21,6 +23,7 @@ public final class RowHomes {
 
   private final Context context;
   private final Guard guard;
+  private boolean hasCounted;
 
   /** The homes of the parents that it has read, by {@link ReferenceReader#ofParent}. */
   private final Map<Reference, Map<List<Object>, String>> parents = new HashMap<>();
@@ -104,6 +107,10 @@ public final class RowHomes {
 
   /** Checks edits that are about to be written. */
   void onEdits(Table table, List<RowEdit> edits) {
+    if (table.isByRow() && !hasCounted && !edits.isEmpty()) {
+      hasCounted = true;
+      count(table, edits.get(0));
+    }
     for (RowEdit edit : table.locality().isPresent() ? edits : List.<RowEdit>of()) {
       if (edit.before() != null) {
         parents.keySet().removeIf(reference -> reference.parent().oid() == table.oid());
@@ -111,6 +118,17 @@ public final class RowHomes {
       if (edit.after() != null && mayMove(table, edit)) {
         check(table, edit.after());
       }
+    }
+  }
+
+  /** A statement counts as one write of the tenant of its first row. */
+  private void count(Table table, RowEdit first) {
+    if (!first.isMove()) {
+      Tenant.ofFollowing(
+              context.schema(),
+              table,
+              Objects.requireNonNull(first.after() == null ? first.before() : first.after()))
+          .ifPresent(tenant -> context.store().onTenantWrite(tenant.table().spec(), tenant.key()));
     }
   }
 

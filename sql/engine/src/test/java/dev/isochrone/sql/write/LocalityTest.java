@@ -80,6 +80,14 @@ class LocalityTest {
     europe.run(SCHEMA + ";" + LOCALITIES + "; UPDATE tenants SET sql_home = 'us-east'");
   }
 
+  @Test
+  void homeRegion_ofHomesAndOtherNames_isNullForTheLatter() {
+    assertThat(
+            europe.run(
+                "SELECT home_region('users', sql_home), home_region('users', 'mars'), home_region('pg_class', sql_home) FROM users"))
+        .containsExactly("us-east|NULL|NULL");
+  }
+
   @ForSeeds(10)
   void statements_whileTenantsMove_answerAsWithoutLocalities(long seed) {
     Random random = new Random(seed);

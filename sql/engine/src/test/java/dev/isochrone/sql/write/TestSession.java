@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -98,21 +97,4 @@ public final class TestSession implements Client {
   public void notice(SqlException notice, boolean isWarning) {
     notices.add(notice.getMessage());
   }
-
-  @Override
-  public void beginCopyIn(boolean isBinary, int columns) {}
-
-  @Override
-  public Optional<byte[]> readCopyData() {
-    return Optional.empty();
-  }
-
-  @Override
-  public void beginCopyOut(boolean isBinary, int columns) {}
-
-  @Override
-  public void writeCopyData(byte[] data) {}
-
-  @Override
-  public void endCopyOut() {}
 }

@@ -152,6 +152,15 @@ final class NodeStore implements Store {
   }
 
   @Override
+  public void onTenantWrite(TableSpec tenants, Key tenant) {
+    context
+        .place(tenants, tenant)
+        .toOptional()
+        .ifPresent(
+            placed -> context.gateway().traffic().onTenantWrite(placed.place(), userRegion()));
+  }
+
+  @Override
   public HlcTimestamp now() {
     return context.node().clock().now();
   }
@@ -297,6 +306,11 @@ final class NodeStore implements Store {
   @Override
   public NodeCommit stage(Runnable checkCancelled) {
     return new NodeCommit(schema, closed, changes, room, waiter(checkCancelled), seen);
+  }
+
+  /** Runs a change if the caller may make it, once the audit log has it. */
+  void audited(String call, Demand demand, Runnable change) {
+    schema.audited(List.of(new SchemaGrants.Need(call, demand)), waiter(() -> {}), change);
   }
 
   private Waiter waiter(Runnable checkCancelled) {

@@ -1,7 +1,11 @@
 package dev.isochrone.zone.health.traffic;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -15,9 +19,11 @@ import java.util.OptionalLong;
 /**
  * Samples the reads and writes of single rows that this node serves from its replicas. A request
  * that it only forwards is counted by the node that serves it. Thread-safe; its memory is bounded
- * by three {@link Sampler}s.
+ * by three {@link Sampler}s and a cache.
  */
 public final class TrafficMeter {
+  private static final int TENANTS_MAX = 10_000;
+
   private final Ticker ticker;
   private final long startNanos;
 
@@ -25,6 +31,9 @@ public final class TrafficMeter {
   private final Sampler<StoredKey> reads;
   private final Sampler<StoredKey> writes;
   private final Sampler<WriterCounts.Write> followed;
+
+  /** The keys of the reported tenants, by their tokens. */
+  private final Cache<Bytes, Key> tenants = Caffeine.newBuilder().maximumSize(TENANTS_MAX).build();
 
   public TrafficMeter(Ticker ticker) {
     this.ticker = ticker;
@@ -44,8 +53,18 @@ public final class TrafficMeter {
       writes.offer(row.key());
     }
     if (table.placement().followUsers().isObserved()) {
-      followed.offer(new WriterCounts.Write(rows.get(0), caller));
+      followed.offer(new WriterCounts.Write(rows.get(0), caller, /* isTenant= */ false));
     }
+  }
+
+  /** Counts a statement that writes rows of a tenant which follows its users. */
+  public void onTenantWrite(RowPlace tenant, Region user) {
+    followed.offer(new WriterCounts.Write(tenant, Optional.of(user), /* isTenant= */ true));
+  }
+
+  /** The stored key that a tenant had in this node's last report of it. */
+  public Optional<Key> findTenant(Bytes token) {
+    return Optional.ofNullable(tenants.getIfPresent(token));
   }
 
   /** The requests of the last ten seconds, or since the node started. */
@@ -72,7 +91,7 @@ public final class TrafficMeter {
         ? new NodeWriters(
             now,
             true,
-            WriterCounts.of(directory, followed.between(now - age, now)),
+            WriterCounts.of(directory, followed.between(now - age, now), tenants::put),
             /* isLagging= */ false)
         : new NodeWriters(now, false, List.of(), /* isLagging= */ false);
   }

@@ -3,14 +3,17 @@ package dev.isochrone.zone.health.traffic;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.HomeScope;
+import dev.isochrone.model.home.ScopeId;
 import dev.isochrone.model.home.ScopePath;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
+import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.wire.home.ScopePaths;
 import dev.isochrone.wire.traffic.NodeWriters.Rows;
@@ -20,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** Counts the sampled writes of a table by the rows that would move together, without keys. */
@@ -27,27 +31,31 @@ final class WriterCounts {
   private final Directory directory;
   private final TableSpec table;
   private final ScopePaths paths;
+  private final BiConsumer<Bytes, Key> onTenant;
   private final Map<HomeScope, Outcome<ScopePath>> known = new HashMap<>();
 
   /** A write, by its first row. */
-  record Write(RowPlace row, Optional<Region> caller) {}
+  record Write(RowPlace row, Optional<Region> caller, boolean isTenant) {}
 
   private record Source(Rows rows, Optional<Region> caller) {}
 
-  private WriterCounts(Directory directory, TableSpec table) {
+  private WriterCounts(Directory directory, TableSpec table, BiConsumer<Bytes, Key> onTenant) {
+    this.onTenant = onTenant;
     this.directory = directory;
     this.table = table;
     this.paths = new ScopePaths(directory, table);
   }
 
-  static List<Writes> of(Directory directory, List<Sampler.Sample<Write>> samples) {
+  /** It passes on the token and the key of each tenant. */
+  static List<Writes> of(
+      Directory directory, List<Sampler.Sample<Write>> samples, BiConsumer<Bytes, Key> onTenant) {
     Map<Integer, List<Sampler.Sample<Write>>> byTable =
         samples.stream().collect(Collectors.groupingBy(each -> each.event().row().key().tableId()));
     return directory.tables().values().stream()
         .filter(table -> byTable.containsKey(table.id()))
         .flatMap(
             table ->
-                new WriterCounts(directory, table)
+                new WriterCounts(directory, table, onTenant)
                     .count(byTable.getOrDefault(table.id(), List.of())).stream())
         .toList();
   }
@@ -56,10 +64,15 @@ final class WriterCounts {
     Map<Source, Writes> counts = new LinkedHashMap<>();
     for (Sampler.Sample<Write> sample : samples) {
       RowPlace row = sample.event().row();
-      HomeScope scope = scope(RecentRequests.decode(row.key()));
-      if (known.computeIfAbsent(scope, paths::find) instanceof Outcome.Done<ScopePath> path) {
+      Key key = RecentRequests.decode(row.key());
+      boolean isTenant = sample.event().isTenant();
+      Outcome<ScopePath> found =
+          isTenant
+              ? Outcome.done(pathOfTenant(key))
+              : known.computeIfAbsent(scope(key), paths::find);
+      if (found instanceof Outcome.Done<ScopePath> path) {
         Home home = row.home();
-        Rows rows = new Rows(table.id(), path.value(), home.region(), home.epoch());
+        Rows rows = new Rows(table.id(), path.value(), home.region(), home.epoch(), isTenant);
         Optional<Region> caller =
             sample.event().caller().filter(region -> directory.region(region).isPresent());
         counts.merge(
@@ -70,6 +83,16 @@ final class WriterCounts {
       }
     }
     return List.copyOf(counts.values());
+  }
+
+  /** The token leaves out the home, so that it outlasts a move. */
+  private ScopePath pathOfTenant(Key key) {
+    Bytes token =
+        HomeOverrides.of(directory.cluster().id())
+            .tokenOfPartitionKey(table, key.with(0, new KeyPart.Text("")));
+    onTenant.accept(token, key);
+    return new ScopePath(
+        new ScopeId(ScopeId.Kind.KEY, token, Optional.empty()), Optional.empty(), Optional.empty());
   }
 
   private HomeScope scope(Key key) {

@@ -4,6 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.isochrone.api.internal.v1.CancelStatementAnswer;
 import dev.isochrone.api.internal.v1.CancelStatementRequest;
+import dev.isochrone.api.internal.v1.LoadGrpc;
+import dev.isochrone.api.internal.v1.MoveTenantAnswer;
 import dev.isochrone.api.internal.v1.SqlSessionsGrpc;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.placement.NodeEntry;
@@ -21,10 +23,13 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.session.Client;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.session.Session;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.sql.SqlLogins;
+import dev.isochrone.zone.sql.TenantMoves;
 import io.grpc.StatusRuntimeException;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
@@ -45,6 +50,7 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
   private final Engine engine;
   private final SqlLogins logins;
   private final IntSupplier pids;
+  private final TenantMoves moves;
   private volatile Optional<SqlServer> server = Optional.empty();
 
   SqlFeature(NodeParts node, AccessControl access, StoreFeature stores) {
@@ -52,6 +58,7 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
     this.engine = stores.engine();
     this.logins = new SqlLogins(access, stores::storeOf);
     this.pids = CancelKey.pidsOf(node.self().id().name(), node.random().getAsLong());
+    this.moves = new TenantMoves(stores.nodeStores(), engine, access, this::nextPid);
   }
 
   /** Opens a session without a connection to the port. */
@@ -88,6 +95,15 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
               Outcome.done(server.isPresent() && server.get().cancel(key, request.getAddress())));
         },
         isFound -> CancelStatementAnswer.getDefaultInstance());
+    servers.add(
+        LoadGrpc.getMoveTenantMethod(),
+        request ->
+            completedFuture(
+                moves.begin(
+                    request.getTableId(),
+                    ProtoBytes.fromProto(request.getToken()),
+                    FieldPath.of("to").region(request.getTo()))),
+        move -> MoveTenantAnswer.getDefaultInstance());
   }
 
   @Override
@@ -139,11 +155,13 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
   /** The transactions of the connections roll back while the other features still run. */
   @Override
   public void closeReaders() {
+    moves.close();
     server.ifPresent(SqlServer::close);
   }
 
   /** Ends the connections as a crash would. */
   void cancelAll() {
+    moves.close();
     server.ifPresent(SqlServer::kill);
   }
 }

@@ -104,6 +104,10 @@ final class StoreFeature implements NodeFeature {
                 (calls, reads) -> new Fragments(calls, reads, fragmentThreads, keptBytesMax));
   }
 
+  NodeStores nodeStores() {
+    return stores;
+  }
+
   Engine engine() {
     return engine;
   }

@@ -1,0 +1,91 @@
+#!/usr/bin/env bash
+# Measures a schema as an ORM makes it, before and after its conversion (docs/tenants.md).
+#
+#   measure-locality.sh DIR rate   local transactions on both forms in turn, in one region of three nodes
+#   measure-locality.sh DIR size   converts ORDERS=1000000 rows, and moves tenants, from the second of two regions
+#
+# DIR must not exist. ISOCHRONE is the command to measure; by default that of this checkout.
+set -euo pipefail
+[[ ${2:-} =~ ^(rate|size)$ ]] || { echo 'usage: measure-locality.sh DIR rate|size' >&2 && exit 2; }
+chaos=$(cd "$(dirname "$0")/.." && pwd)
+isochrone=${ISOCHRONE:-$chaos/../isochrone}
+PATH=$(dirname "$(readlink -f "$("$chaos/tools/install-postgres.sh")")"):$PATH
+mkdir "$1"
+cd "$1"
+trap '"$isochrone" local down --dir cluster >>log' EXIT
+
+up() {
+  _JAVA_OPTIONS=-Xmx1g "$isochrone" local up --dir cluster --timeout 300 "$@" >log 2>&1
+  # shellcheck source=/dev/null
+  . cluster/env
+}
+
+# timed TITLE STATEMENTS
+timed() {
+  TIMEFORMAT="$1: %1R s"
+  time psql -XAtq -c 'SET client_min_messages = warning' -c "$2"
+}
+
+# create SCHEMA ORDERS: tenant 1 has a tenth of the orders.
+create() {
+  export PGOPTIONS="-c search_path=$1"
+  timed "creating $1" "CREATE SCHEMA $1;
+    CREATE TABLE products (id bigserial PRIMARY KEY, price int);
+    CREATE TABLE tenants (id bigserial PRIMARY KEY, balance int);
+    CREATE TABLE orders (id bigserial PRIMARY KEY, tenant_id bigint NOT NULL REFERENCES tenants, note text);
+    CREATE TABLE lines (id bigserial PRIMARY KEY, order_id bigint NOT NULL REFERENCES orders, product_id bigint REFERENCES products);
+    CREATE INDEX ON orders (tenant_id);
+    CREATE INDEX ON lines (order_id);
+    INSERT INTO products (price) SELECT generate_series(1, 100);
+    INSERT INTO tenants (balance) SELECT 0 FROM generate_series(1, 1000);
+    INSERT INTO orders (tenant_id, note) SELECT CASE WHEN g % 10 = 0 THEN 1 ELSE 1 + g % 1000 END, g FROM generate_series(1, $2) g"
+}
+
+convert() {
+  timed conversion "ALTER TABLE products SET (locality = 'global'); ALTER TABLE tenants SET (locality = 'by-row');
+    ALTER TABLE orders SET (home_of = 'tenant_id'); ALTER TABLE lines SET (home_of = 'order_id')"
+}
+
+cat >order.sql <<'SQL'
+\set tenant random(1, :tenants)
+\set product random(1, 99)
+BEGIN;
+SELECT price FROM products WHERE id = :product;
+INSERT INTO orders (tenant_id) VALUES (:tenant) RETURNING id \gset
+INSERT INTO lines (order_id, product_id) VALUES (:id, :product), (:id, :product + 1);
+UPDATE tenants SET balance = balance + 1 WHERE id = :tenant;
+COMMIT;
+SQL
+
+rate() {
+  up --regions eu-west --zones 3
+  create plain 1000
+  create converted 1000
+  convert
+  for round in warm-up 1 2 3; do
+    for schema in plain converted; do
+      PGOPTIONS="-c search_path=$schema" pgbench -n -M prepared -c 8 -T 15 -D tenants=1000 -f order.sql |
+        awk -v title="$round $schema" '$1 == "tps" { printf "%s: %.0f transactions a second\n", title, $3 }'
+    done
+  done
+}
+
+size() {
+  up --regions eu-west,us-east --zones 1
+  create shop "${ORDERS:=1000000}"
+  PGHOST=$("$isochrone" local status --dir cluster | awk '$1 == "us-east-a" { sub(/:.*/, "", $5); print $5 }')
+  convert
+  for tenant in 2 1; do
+    timed "moving tenant $tenant" "UPDATE tenants SET sql_home = 'us-east' WHERE id = $tenant" &
+    while kill -0 $! 2>/dev/null; do
+      pgbench -n -t 1 -D tenants=3 -f order.sql >>log
+      ORDERS=$((ORDERS + 1))
+      sleep 1
+    done
+    wait $!
+    timed 'counting its orders locally' "SET isochrone.regions = 'local'; SELECT count(*) FROM orders WHERE tenant_id = $tenant"
+  done
+  [ "$(timed 'counting all orders' 'SELECT count(*) FROM orders')" = "$ORDERS" ]
+}
+
+"$2"

@@ -1,0 +1,67 @@
+package dev.isochrone.sql.schema;
+
+import dev.isochrone.model.key.Key;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A row that has a home of its own, and a primary key of one other column (ADR 0158).
+ *
+ * @param key the stored one: the home and the id
+ */
+public record Tenant(Table table, Key key) {
+  /** A row itself, or else the parent that gives it its home, if that follows its users. */
+  public static Optional<Tenant> ofFollowing(Schema schema, Table table, @Nullable Object[] row) {
+    if (table.parentPosition().isEmpty()) {
+      return followsUsers(table)
+          ? Optional.of(new Tenant(table, RowCodec.keyOf(row)))
+          : Optional.empty();
+    }
+    Object id = row[table.parentPosition().getAsInt()];
+    return id == null
+        ? Optional.empty()
+        : Reference.ofHomes(schema, table)
+            .filter(
+                key ->
+                    followsUsers(key.parent())
+                        && key.parentColumns().equals(key.parent().primary().columns()))
+            .map(key -> of(key.parent(), HomeKeys.homeOf(row), id));
+  }
+
+  public static boolean followsUsers(Table table) {
+    return table.spec().placement().followUsers().isObserved()
+        && table.isByRow()
+        && table.parentPosition().isEmpty()
+        && !table.codec().hasHiddenKey()
+        && table.primary().columns().size() == 1
+        && idPosition(table) != table.homePosition();
+  }
+
+  private static Tenant of(Table table, String home, Object id) {
+    @Nullable Object[] row = new Object[table.columns().size()];
+    row[table.homePosition()] = home;
+    row[idPosition(table)] = id;
+    return new Tenant(
+        table,
+        RowCodec.keyOf(
+            table
+                .codec()
+                .withKey(
+                    row,
+                    () -> {
+                      throw new AssertionError("a hidden key");
+                    })));
+  }
+
+  private static int idPosition(Table table) {
+    return table.primary().columns().get(0);
+  }
+
+  public SqlColumn idColumn() {
+    return table.columns().get(idPosition(table));
+  }
+
+  public @Nullable Object id() {
+    return StoredValues.decode(idColumn().type(), KeyValues.last(key).toValue());
+  }
+}

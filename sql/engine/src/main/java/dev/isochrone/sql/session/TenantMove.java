@@ -1,0 +1,44 @@
+package dev.isochrone.sql.session;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Tenant;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.Map;
+
+/** Moves a tenant with the statement that an operator would send. */
+public record TenantMove(Tenant tenant, Region to) {
+  /** Blocks. Its session waits for locks, and can be seen and cancelled, like any other. */
+  public void run(Store store, Engine engine, int pid) {
+    Table table = tenant.table();
+    String database = engine.schemaOf(store.tables()).around(table.spec().name()).database().name();
+    String text =
+        "UPDATE %s.%s SET %s = $1 WHERE %s = $2 AND %3$s <> $1"
+            .formatted(
+                Names.quote(table.schema()), Names.quote(table.name()),
+                Names.quote(table.columns().get(table.homePosition()).name()),
+                    Names.quote(tenant.idColumn().name()));
+    Map<String, String> settings = Map.of("database", database, "application_name", "follow-users");
+    try (Session session =
+        new Session(store, engine, pid, "", settings, (row, columns, formats, environment) -> {})) {
+      session.beginRequest();
+      while (true) {
+        try {
+          session.prepare("", text, List.of(Types.TEXT.oid(), tenant.idColumn().type().oid()));
+          session.bind(
+              "", session.statement(""), new Object[] {to.name(), tenant.id()}, Formats.TEXT, 0);
+          session.execute(session.portal(""), Long.MAX_VALUE, /* isLast= */ true);
+          return;
+        } catch (SqlException e) {
+          if (!session.prepareRepeat(e)) {
+            throw e;
+          }
+        }
+      }
+    }
+  }
+}
