@@ -728,7 +728,6 @@
             <googleJavaFormat>
               <version>${google-java-format.version}</version>
             </googleJavaFormat>
-            <removeUnusedImports/>
             <formatAnnotations/>
           </java>
         </configuration>

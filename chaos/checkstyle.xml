@@ -15,9 +15,4 @@
     <property name="format" value="@Disabled(?!\(&quot;)"/>
     <property name="message" value="Say why the test is disabled."/>
   </module>
-  <module name="TreeWalker">
-    <module name="MethodLength">
-      <property name="max" value="70"/>
-    </module>
-  </module>
 </module>

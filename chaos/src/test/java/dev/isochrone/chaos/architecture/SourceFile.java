@@ -1,6 +1,9 @@
 package dev.isochrone.chaos.architecture;
 
+import java.net.URI;
 import java.util.regex.Pattern;
+import javax.tools.JavaFileObject;
+import javax.tools.SimpleJavaFileObject;
 
 /**
  * A source file as text.
@@ -16,6 +19,15 @@ record SourceFile(String path, String text) {
 
   String directory() {
     return path.substring(0, path.lastIndexOf('/'));
+  }
+
+  JavaFileObject forCompiler() {
+    return new SimpleJavaFileObject(URI.create(path), JavaFileObject.Kind.SOURCE) {
+      @Override
+      public String getCharContent(boolean ignoreEncodingErrors) {
+        return text;
+      }
+    };
   }
 
   int lines() {
