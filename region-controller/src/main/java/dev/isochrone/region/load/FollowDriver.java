@@ -201,7 +201,9 @@ public final class FollowDriver {
                   move.table().name(),
                   hasBegun ? "begins to follow" : "could not follow",
                   move.to());
-              return Optional.of(() -> policy.onProposed(move, ticker.nanos()));
+              return hasBegun
+                  ? Optional.of(() -> policy.onProposed(move, ticker.nanos()))
+                  : Optional.of(() -> policy.postpone(move));
             });
   }
 

@@ -107,11 +107,16 @@ public final class FollowPolicy {
     byTable.clear();
   }
 
-  /** Lets rows wait for another period, in case their move has failed. */
+  /** Begins the pauses after a move. */
   public void onProposed(Move move, long nanos) {
     if (move.rows().isTenant()) {
       tenants.onMoved(move, nanos);
     }
+    postpone(move); // It may fail.
+  }
+
+  /** Lets rows wait for another period. */
+  void postpone(Move move) {
     Optional.ofNullable(byTable.get(move.table().id()))
         .ifPresent(majorities -> majorities.restart(move.rows()));
   }

@@ -69,6 +69,7 @@ public record GrpcLoadCalls(Channels channels) implements LoadCalls {
         MoveTenantRequest.newBuilder()
             .setTableId(move.table().id())
             .setToken(ProtoBytes.toProto(move.rows().path().scope().token()))
+            .setFrom(move.rows().home().name())
             .setTo(move.to().name())
             .build();
     CompletableFuture<Boolean> begun = CompletableFuture.completedFuture(false);

@@ -70,7 +70,6 @@ final class SessionFunctions {
     return (Context) call.environment();
   }
 
-  /** Clients look for the word PostgreSQL, and the number after it. */
   /** The region that serves a home of a table now. Null if the table has no such home. */
   private static @Nullable String homeRegion(FunctionCall call) {
     return (Visible.of(call).entry(call.<Long>get(0)).flatMap(RelationEntry::relation).orElse(null)
@@ -83,6 +82,7 @@ final class SessionFunctions {
         : null;
   }
 
+  /** Clients look for the word PostgreSQL, and the number after it. */
   private static String version(FunctionCall call) {
     return "PostgreSQL " + setting(call, "server_version") + " on Isochrone";
   }

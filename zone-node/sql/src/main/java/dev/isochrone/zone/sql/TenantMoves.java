@@ -4,19 +4,23 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.Threads;
 import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Tenant;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.session.TenantMove;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -49,27 +53,38 @@ public final class TenantMoves implements AutoCloseable {
   }
 
   /** Begins a move. Refused if this node does not know the token, or has too many moves. */
-  public Outcome<TenantMove> begin(int tableId, Bytes token, Region to) {
-    Optional<Key> key = stores.context().gateway().traffic().findTenant(token);
-    Optional<Table> table =
+  public Outcome<Bytes> begin(int tableId, Bytes token, Region from, Region to) {
+    Optional<Key> key =
         stores
             .context()
-            .directory()
-            .table(tableId)
-            .flatMap(spec -> engine.schemaOf(stores.tables()).table(spec.name()))
-            .filter(Tenant::followsUsers);
-    if (key.isEmpty() || table.isEmpty()) {
+            .gateway()
+            .traffic()
+            .findTenant(token)
+            .map(known -> HomeKeys.withHome(known, from.name()));
+    if (key.isEmpty()) {
       return Outcome.refused(
           Refusal.of(RefusalCode.INVALID_REQUEST, "this node knows no such tenant"));
     }
-    TenantMove move = new TenantMove(new Tenant(table.get(), key.get()), to);
     try {
-      thread.execute(() -> run(move));
-      return Outcome.done(move);
+      thread.execute(
+          () ->
+              findFollowing(tableId)
+                  .ifPresent(table -> run(new TenantMove(new Tenant(table, key.get()), to))));
+      return Outcome.done(token);
     } catch (RejectedExecutionException e) {
       return Outcome.refused(
           Refusal.of(RefusalCode.OVERLOADED, "this node is busy with other moves"));
     }
+  }
+
+  private Optional<Table> findFollowing(int tableId) {
+    return stores
+        .context()
+        .directory()
+        .table(tableId)
+        .filter(spec -> spec.placement().followUsers().mode() == FollowUsers.Mode.ON)
+        .flatMap(spec -> engine.schemaOf(stores.tables()).table(spec.name()))
+        .filter(Tenant::followsUsers);
   }
 
   /** The log gets no message of an error, which may quote values. */
@@ -83,7 +98,8 @@ public final class TenantMoves implements AutoCloseable {
     NodeStore store = stores.storeOf(grants);
     Demand demand =
         Demand.toChange(Action.OPERATE, "follow-users", "to", move.to())
-            .on(grants.demands().table(table));
+            .on(grants.demands().table(table))
+            .withKeys(max -> List.of(KeyTuple.encode(move.tenant().key())));
     try {
       store.audited("Homes/MoveHome", demand, () -> move.run(store, engine, runningPid));
     } catch (SqlException e) {

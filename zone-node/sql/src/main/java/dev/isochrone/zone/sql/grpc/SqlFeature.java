@@ -102,6 +102,7 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
                 moves.begin(
                     request.getTableId(),
                     ProtoBytes.fromProto(request.getToken()),
+                    FieldPath.of("from").region(request.getFrom()),
                     FieldPath.of("to").region(request.getTo()))),
         move -> MoveTenantAnswer.getDefaultInstance());
   }
