@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.TableAttributes;
@@ -212,10 +213,21 @@ final class Indexes {
     TableSpec spec =
         EntryCodec.newSpec(edit.draft().newTableId(stored), stored, placement, attributes);
     SqlObject entries =
-        edit.create(spec, stored.table(), new ObjectDefinition.Entries(table.id(), isFilled));
+        edit.create(
+            spec,
+            stored.table(),
+            entriesOf(edit, table, Optional.of(HlcTimestamp.MIN).filter(any -> isFilled)));
     return part.withEntries(
         entries.definition().id(),
         Optional.of(part.shape()).filter(any -> edit.store().isOn(FormatFeature.INDEX_SHAPES)));
+  }
+
+  static ObjectDefinition.Entries entriesOf(
+      Edit edit, Table table, Optional<HlcTimestamp> filledAt) {
+    return new ObjectDefinition.Entries(
+        table.id(),
+        filledAt.isPresent(),
+        filledAt.filter(any -> edit.store().isOn(FormatFeature.WEAK_READS)));
   }
 
   /**

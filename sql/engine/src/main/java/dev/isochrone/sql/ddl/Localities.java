@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.HomeRule;
@@ -156,7 +157,8 @@ record Localities(TableOptions options) {
             options.parentColumn(table).map(SqlColumn::number).orElse(0),
             homes,
             homes.contains(anchor) ? anchor : homes.get(0),
-            options.flag("random_ids").orElse(false));
+            options.flag("random_ids").orElse(false),
+            HlcTimestamp.MIN);
     if (table.locality().filter(old -> keepsHomes(old, locality)).isEmpty()) {
       checkNoChildren(edit, table);
     }

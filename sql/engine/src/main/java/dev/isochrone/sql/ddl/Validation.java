@@ -9,8 +9,8 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Index;
-import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
@@ -214,7 +214,13 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
       // The store keeps older snapshots from reading a table that has changed.
       edit.put(
           edit.schema().object(index.entries()).orElseThrow(this::gone),
-          new ObjectDefinition.Entries(table.id(), /* isFilled= */ true));
+          Indexes.entriesOf(edit, table, Optional.of(edit.store().now())));
+    } else if (Reference.ofHomes(edit.schema(), edit.current(table))
+        .filter(homes -> homes.key().number() == stored.number())
+        .isPresent()) {
+      edit.change(
+          table,
+          each -> each.withLocality(each.locality().map(own -> own.withTie(edit.store().now()))));
     }
   }
 

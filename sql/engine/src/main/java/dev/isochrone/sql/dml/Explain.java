@@ -3,6 +3,7 @@ package dev.isochrone.sql.dml;
 import com.google.common.collect.Iterators;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
@@ -51,6 +52,12 @@ record Explain(Command command, boolean isAnalyze) implements Command {
 
   @Override
   public Result run(Context context, @Nullable Object[] parameters) {
+    if (command instanceof PlannedQuery query
+        && !query.scans().all().isEmpty()
+        && !context.transaction().isStrong()) {
+      // The moment decides which indexes it can use.
+      query.scans().announce(new Execution(context, parameters, query.slotCount()));
+    }
     PlanText text = new PlanText(new Execution(context, parameters, 0));
     List<String> lines = new ArrayList<>(text.of(command));
     if (isAnalyze) {

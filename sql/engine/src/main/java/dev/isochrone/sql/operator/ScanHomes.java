@@ -55,7 +55,11 @@ public sealed interface ScanHomes {
 
     /** Whether the near home has all these rows. It asks no other home. */
     boolean isNear(Execution run) {
-      return run.once(path, () -> search(run).isNear(path.evaluate(run)));
+      return run.once(path, () -> isIn(List.of(search(run).near()), run));
+    }
+
+    boolean isIn(List<String> homes, Execution run) {
+      return search(run).isIn(homes, path.evaluate(run));
     }
 
     private HomeSearch search(Execution run) {

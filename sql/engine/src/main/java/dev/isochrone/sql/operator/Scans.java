@@ -21,12 +21,26 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** All scans of a plan, also those of its subqueries and {@code WITH} queries. */
-public record Scans(List<TableScan> all) {
+/**
+ * All scans of a plan, also those of its subqueries and {@code WITH} queries.
+ *
+ * @param ordered the paths by which some of them may be read in order instead
+ */
+public record Scans(List<TableScan> all, List<IndexPath> ordered) {
+  public Scans(List<TableScan> all) {
+    this(all, List.of());
+  }
+
   public static Scans of(Node plan) {
     List<TableScan> all = new ArrayList<>();
-    add(plan, Sets.newIdentityHashSet(), all);
-    return new Scans(all);
+    Set<Node> seen = Sets.newIdentityHashSet();
+    add(plan, seen, all);
+    return new Scans(
+        all,
+        seen.stream()
+            .filter(OrderedRead.class::isInstance)
+            .map(node -> ((OrderedRead) node).path())
+            .toList());
   }
 
   /** The scan with which a plan begins, unless its first rows are not those of a table. */
@@ -75,12 +89,12 @@ public record Scans(List<TableScan> all) {
    */
   public void announce(Execution run) {
     Scans unused = run.once(Scans.class, () -> this);
-    if (all.size() < 2 && all.stream().noneMatch(Scans::choosesHomes)) {
+    if (all.size() < 2 && all.stream().allMatch(Scans::isPlainGet)) {
       return;
     }
     StoreTransaction transaction = run.context().transaction();
     if (!transaction.isStrong()) {
-      transaction.announce(copiedRanges(run));
+      new CopyReads(all, ordered, run).announce();
       return;
     } else if (all.size() < 2 || all.stream().noneMatch(TableScan::isWhole)) {
       return;
@@ -96,27 +110,14 @@ public record Scans(List<TableScan> all) {
     transaction.announce(reads);
   }
 
-  private static boolean choosesHomes(TableScan scan) {
-    return scan.table().locality().isPresent()
-        || (scan.homeValues().isPresent() && !scan.isOneRow());
-  }
-
-  /** What a weak read may need. It can't read parents before it has a moment. */
-  private Map<TableSpec, List<ScanRange>> copiedRanges(Execution run) {
-    Map<TableSpec, List<ScanRange>> reads = new HashMap<>();
-    for (TableScan scan : all) {
-      boolean needsParents =
-          scan.knownHomes().filter(ScanHomes.OfRows.class::isInstance).isPresent();
-      reads
-          .computeIfAbsent(scan.table().spec(), any -> new ArrayList<>())
-          .addAll(needsParents ? List.of(ScanRange.ALL) : scan.homeRanges(run));
-    }
-    return reads;
+  private static boolean isPlainGet(TableScan scan) {
+    return scan.table().locality().isEmpty()
+        && (scan.isOneRow() || (scan.isGet() && scan.homeValues().isEmpty()));
   }
 
   /**
    * The strictest default level of their tables, if all allow reads of local copies. Empty if a
-   * scan has a secondary index, which only strong reads use.
+   * scan has a secondary index: such a lookup is expected to find a row just written.
    */
   public Optional<ReadLevel> tableLevel(Store store) {
     for (TableScan scan : all) {

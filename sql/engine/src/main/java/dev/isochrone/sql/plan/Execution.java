@@ -28,6 +28,11 @@ public final class Execution {
     this.slots = new Object[slotCount];
   }
 
+  /** Another run with the same parameters. */
+  public Execution fresh() {
+    return new Execution(environment, memory, parameters, slots.length);
+  }
+
   public Environment environment() {
     return environment;
   }

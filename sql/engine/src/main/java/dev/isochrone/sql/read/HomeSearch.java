@@ -129,10 +129,10 @@ public record HomeSearch(
         : all().stream().filter(homes::contains).toList();
   }
 
-  /** Whether the near home has a row for each value of a unique lookup. */
-  public boolean isNear(Lookup lookup) {
+  /** Whether some homes have a row for each value of a unique lookup. */
+  public boolean isIn(List<String> homes, Lookup lookup) {
     return canLocate(lookup)
-        && Iterators.size(reader.find(table, lookup.in(List.of(near())), Guard.NONE))
+        && Iterators.size(reader.find(table, lookup.in(homes), Guard.NONE))
             == lookup.prefixes().size();
   }
 

@@ -134,9 +134,9 @@ public final class TableReader {
             : transaction.scanInOrder(spec(lookup.index()), ranges, order, Guard.NONE));
   }
 
-  /** Entries agree with their rows only in a strong snapshot from after their build. */
+  /** Entries agree with their rows only in a snapshot from after their build. */
   public static boolean canUse(Index index, StoreTransaction transaction) {
-    return index.isKey() || (transaction.isStrong() && !transaction.isBeforeIndex(spec(index)));
+    return index.isKey() || !transaction.isBeforeIndex(spec(index));
   }
 
   /** Returns the rows in the order of the keys. Each access decodes its row, which may be large. */

@@ -76,11 +76,18 @@ final class DefinitionCodec {
 
   /** The id by which definitions refer to a table; 0 if it has no definition, or a copied one. */
   static long idOf(TableSpec table) {
+    return peek(table)
+        .filter(found -> found.storedName().equals(table.name()))
+        .map(ObjectDefinition::id)
+        .orElse(0L);
+  }
+
+  /** A table's definition, with text in the place of enums; empty if it can't be read. */
+  static Optional<ObjectDefinition> peek(TableSpec table) {
     try {
-      ObjectDefinition definition = decode(table.attributes().definition(), id -> Types.TEXT);
-      return definition.storedName().equals(table.name()) ? definition.id() : 0;
+      return Optional.of(decode(table.attributes().definition(), id -> Types.TEXT));
     } catch (FormatException | IllegalArgumentException unreadable) {
-      return 0;
+      return Optional.empty();
     }
   }
 
@@ -109,6 +116,7 @@ final class DefinitionCodec {
         && definition.body() instanceof SequenceDefinition sequence) {
       body.counters(sequence);
     }
+    definition.filledAt().ifPresent(body.out()::hlc);
     ByteWriter out = new ByteWriter().u8(format).u8(kind).u64(ids.applyAsLong(definition.id()));
     out.string(definition.storedName().toString()).string(definition.name());
     out.varint(definition.comments().size());
@@ -118,7 +126,7 @@ final class DefinitionCodec {
 
   /** The oldest format that loses nothing. */
   private static int formatOf(ObjectDefinition definition) {
-    if (definition.needsLocalities()) {
+    if (definition.needsLocalities() || definition.filledAt().isPresent()) {
       return FORMAT_WITH_LOCALITY;
     } else if (!definition.droppedColumns().isEmpty()) {
       return FORMAT_WITH_DROPPED_COLUMNS;
@@ -158,6 +166,12 @@ final class DefinitionCodec {
     } else if (format >= FORMAT_WITH_LOCALITY
         && definition.body() instanceof SequenceDefinition sequence) {
       definition = definition.with(sequence.with(in.u64(), reader.homes()));
+    } else if (format >= FORMAT_WITH_LOCALITY
+        && definition.body() instanceof ObjectDefinition.Entries entries) {
+      definition =
+          definition.with(
+              new ObjectDefinition.Entries(
+                  entries.owner(), entries.isFilled(), Optional.of(in.hlc())));
     }
     in.checkEnd("SQL definition");
     return definition;
@@ -222,6 +236,7 @@ final class DefinitionCodec {
       list(locality.homes(), out::string);
       out.string(locality.anchor());
       flag(locality.trustsUuids());
+      out.hlc(locality.tiedAt());
     }
 
     void counters(SequenceDefinition sequence) {
@@ -335,7 +350,7 @@ final class DefinitionCodec {
     ObjectDefinition.Body body(int kind) throws FormatException {
       return switch (kind) {
         case TABLE -> table();
-        case ENTRIES -> new ObjectDefinition.Entries(in.u64(), oneOf(FLAGS));
+        case ENTRIES -> new ObjectDefinition.Entries(in.u64(), oneOf(FLAGS), Optional.empty());
         case SEQUENCE -> sequence();
         case VIEW -> view();
         case MATERIALIZED ->
@@ -378,7 +393,8 @@ final class DefinitionCodec {
               in.u16(),
               in.list(1, ByteReader::string),
               in.string(),
-              oneOf(FLAGS));
+              oneOf(FLAGS),
+              in.hlc());
       if (table.column(locality.column()).isEmpty()
           || (locality.isInherited() && table.column(locality.parentColumn()).isEmpty())) {
         throw FormatException.malformed("a locality has an unknown column");

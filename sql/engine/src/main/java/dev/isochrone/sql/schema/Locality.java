@@ -1,6 +1,7 @@
 package dev.isochrone.sql.schema;
 
 import com.google.common.base.Preconditions;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param anchor the home that stands in for all other regions, and arbitrates values that are no
  *     ids
  * @param trustsUuids whether two homes never get the same UUID, so that it needs no claim
+ * @param tiedAt when the foreign key of the parent column became valid again; MIN if it always was
  */
 public record Locality(
     boolean isGlobal,
@@ -27,12 +29,17 @@ public record Locality(
     int parentColumn,
     List<String> homes,
     String anchor,
-    boolean trustsUuids) {
+    boolean trustsUuids,
+    HlcTimestamp tiedAt) {
   public static final String HIDDEN_COLUMN = "sql_home";
 
   public Locality {
     homes = List.copyOf(homes);
     Preconditions.checkArgument(homes.contains(anchor), "the anchor is no home");
+  }
+
+  public Locality withTie(HlcTimestamp at) {
+    return new Locality(isGlobal, column, isHidden, parentColumn, homes, anchor, trustsUuids, at);
   }
 
   public boolean isInherited() {

@@ -1,8 +1,10 @@
 package dev.isochrone.sql.schema;
 
 import com.google.common.collect.ImmutableSortedMap;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
@@ -60,8 +62,15 @@ public record ObjectDefinition(
    *
    * @param owner the id of the indexed table
    * @param isFilled whether it has the entries of all rows
+   * @param filledAt since when, by the clock of the node that filled it. Empty before level 4
    */
-  public record Entries(long owner, boolean isFilled) implements Body {}
+  public record Entries(long owner, boolean isFilled, Optional<HlcTimestamp> filledAt)
+      implements Body {
+    /** The {@link #filledAt} of a stored table; empty unless that is a filled index. */
+    public static Optional<HlcTimestamp> fillOf(TableSpec table) {
+      return DefinitionCodec.peek(table).flatMap(ObjectDefinition::filledAt);
+    }
+  }
 
   /**
    * A view.
@@ -147,6 +156,17 @@ public record ObjectDefinition(
     return body instanceof TableDefinition table ? table.locality() : Optional.empty();
   }
 
+  /** The locality of a stored table with homes by row. */
+  public static Optional<Locality> rowHomesOf(TableSpec table) {
+    return DefinitionCodec.peek(table)
+        .flatMap(ObjectDefinition::locality)
+        .filter(own -> !own.isGlobal());
+  }
+
+  Optional<HlcTimestamp> filledAt() {
+    return body instanceof Entries entries ? entries.filledAt() : Optional.empty();
+  }
+
   boolean needsLocalities() {
     return body instanceof SequenceDefinition sequence
         ? (sequence.setbacks() != 0 || sequence.homes().isPresent())
@@ -157,6 +177,8 @@ public record ObjectDefinition(
   public int formatLevel() {
     if (body instanceof DatabaseState) {
       return FormatFeature.DATABASES.level();
+    } else if (filledAt().isPresent()) {
+      return FormatFeature.WEAK_READS.level();
     } else if (needsLocalities()) {
       return FormatFeature.LOCALITIES.level();
     } else if (body instanceof TableDefinition table

@@ -135,7 +135,7 @@ final class TransactionBlocks {
 
   /** Announces that the statement may use tables. */
   void onQuery(boolean isWrite, boolean isOneRead) {
-    if (isWrite || isReadCommitted()) {
+    if (isWrite || isReadCommitted() || level(isWrite).equals(ReadLevel.EVENTUAL)) {
       portals.drain(); // They must see neither this statement's writes nor its snapshot.
     }
     this.isWrite = isWrite;

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -91,7 +92,7 @@ public interface StoreTransaction {
     }
   }
 
-  /** Whether reads see the present. Only then is an index known to agree with its table. */
+  /** Whether reads see the present. */
   default boolean isStrong() {
     return true;
   }
@@ -101,7 +102,7 @@ public interface StoreTransaction {
     return isStrong();
   }
 
-  /** Whether reads should avoid an index, because it is newer than the snapshot. */
+  /** Whether reads should avoid an index, because it may disagree with the rows that they see. */
   default boolean isBeforeIndex(TableSpec entries) {
     return false;
   }
@@ -231,8 +232,21 @@ public interface StoreTransaction {
   /** Whether the commit validates all reads. */
   boolean isValidated();
 
-  /** Lets the statement's snapshot suit all these rows. Call it before its first read. */
+  /**
+   * Lets the statement's snapshot suit all these rows. Call it before its first read. A weak read
+   * also names its indexes, without ranges.
+   */
   void announce(Map<TableSpec, List<ScanRange>> reads);
+
+  /** Announces weak reads, and takes their moment back unless a check, which may read, holds. */
+  default boolean announceIf(Map<TableSpec, List<ScanRange>> reads, BooleanSupplier check) {
+    return false;
+  }
+
+  /** Whether the local copy of a range would make the moment of a weak read old. */
+  default boolean isLagging(TableSpec table, ScanRange range) {
+    return false;
+  }
 
   /**
    * Keeps the snapshot of a statement that could still run again from moving later, in the regions

@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -324,13 +325,15 @@ public final class Workspace {
       edit(sequences::saveTo);
     }
     PrivateSchema last = requireRebased();
-    List<Upload> uploads =
+    List<Upload> all =
         last.schema().stored().withIds(Sets.union(used, overlays.keySet())).stream()
             .filter(table -> !Temporary.has(table))
             .map(table -> uploadOf(table, () -> transaction.written(last.stored(table))))
-            .filter(
-                upload -> upload.role() == Role.REPLACEMENT || !Iterables.isEmpty(upload.writes()))
             .toList();
+    boolean isPatching =
+        all.stream()
+            .anyMatch(each -> each.role() == Role.PATCH && !Iterables.isEmpty(each.writes()));
+    List<Upload> uploads = all.stream().filter(each -> isNeeded(each, isPatching)).toList();
     if (!uploads.isEmpty()) {
       staged().upload(uploads).stream()
           .map(TableSpec::visibleName)
@@ -350,6 +353,14 @@ public final class Workspace {
         .commit(TemporaryTables.permanentPart(requireRebased().toChange(), temporary.cluster()))) {
       checkCancelled.run();
     }
+  }
+
+  /** A new index may be empty only because of a patch. Its upload hides the moments before that. */
+  private static boolean isNeeded(Upload upload, boolean isPatching) {
+    boolean isIndex = upload.table().attributes().links().kind() == Links.Kind.INDEX;
+    return upload.role() == Role.REPLACEMENT
+        || (isPatching && isIndex && upload.role() == Role.NEW)
+        || !Iterables.isEmpty(upload.writes());
   }
 
   private void warnOfLostMoves(TableName table) {

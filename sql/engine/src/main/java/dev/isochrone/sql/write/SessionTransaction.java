@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -492,11 +493,24 @@ public final class SessionTransaction implements StoreTransaction {
   @Override
   public void announce(Map<TableSpec, List<ScanRange>> reads) {
     reads.forEach(this::checkLocal);
-    inner.announce(
-        reads.entrySet().stream()
-            .filter(read -> !workspace.hasAllRows(read.getKey()))
-            .collect(
-                ImmutableMap.toImmutableMap(read -> stored(read.getKey()), Map.Entry::getValue)));
+    inner.announce(inStore(reads));
+  }
+
+  @Override
+  public boolean announceIf(Map<TableSpec, List<ScanRange>> reads, BooleanSupplier check) {
+    reads.forEach(this::checkLocal);
+    return inner.announceIf(inStore(reads), check);
+  }
+
+  private Map<TableSpec, List<ScanRange>> inStore(Map<TableSpec, List<ScanRange>> reads) {
+    return reads.entrySet().stream()
+        .filter(read -> !workspace.hasAllRows(read.getKey()))
+        .collect(ImmutableMap.toImmutableMap(read -> stored(read.getKey()), Map.Entry::getValue));
+  }
+
+  @Override
+  public boolean isLagging(TableSpec table, ScanRange range) {
+    return inner.isLagging(table, range);
   }
 
   @Override

@@ -67,7 +67,7 @@ class DefinitionCodecTest {
                           Action.SET_DEFAULT,
                           Deferral.NOT_DEFERRABLE)),
                   4),
-              new ObjectDefinition.Entries(8, true),
+              new ObjectDefinition.Entries(8, true, Optional.empty()),
               new SequenceDefinition(
                   Types.INT2,
                   1,

@@ -18,6 +18,7 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.ObjectDefinition.Entries;
 import dev.isochrone.sql.store.MemoryStore.RowId;
 import dev.isochrone.sql.store.MemoryStore.Version;
 import java.util.ArrayDeque;
@@ -181,7 +182,18 @@ final class MemoryTransaction implements StoreTransaction {
 
   @Override
   public boolean canCompute(TableSpec table) {
-    return isStrong() && writes(table).isEmpty();
+    return writes(table).isEmpty();
+  }
+
+  @Override
+  public boolean hasSnapshotOf(TableSpec table) {
+    return true;
+  }
+
+  @Override
+  public boolean isBeforeIndex(TableSpec entries) {
+    HlcTimestamp filledAt = Entries.fillOf(entries).orElse(HlcTimestamp.MAX);
+    return !isStrong() && filledAt.isAfter(options.level().moment().orElseGet(store::now));
   }
 
   @Override

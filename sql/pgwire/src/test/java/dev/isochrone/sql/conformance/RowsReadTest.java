@@ -133,15 +133,29 @@ class RowsReadTest {
   }
 
   @Test
-  void query_ofACopyByAPrefixOfKeyAndIndex_followsTheKey() {
+  void query_ofACopyByAPrefixOfKeyAndIndex_followsTheIndex() {
     session.run("SET isochrone.consistency = 'snapshot'");
     try {
       long before = store.rowsRead();
       assertThat(session.run("SELECT n FROM line WHERE doc = 1 AND at > 18")).containsExactly("19");
-      assertThat(store.rowsRead() - before).isEqualTo(10);
+      assertThat(store.rowsRead() - before).isEqualTo(2);
     } finally {
       session.run("RESET isochrone.consistency");
     }
+  }
+
+  @Test
+  void query_ofThePast_usesAnIndexOnlyAfterItsBuild() {
+    session.run("CREATE TABLE past (id int PRIMARY KEY, n int)");
+    session.run("INSERT INTO past SELECT i, i FROM generate_series(1, 50) i");
+    String query = "SELECT id FROM past AS OF SYSTEM TIME '000000000000%s' WHERE n = 7";
+    String early = query.formatted(store.now());
+    session.run("CREATE INDEX ON past (n)");
+
+    assertThat(session.run(early)).containsExactly("7");
+    long before = store.rowsRead();
+    assertThat(session.run(query.formatted(store.now()))).containsExactly("7");
+    assertThat(store.rowsRead() - before).isLessThan(3);
   }
 
   @Test

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.model.LastResult;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.Summary;
 import dev.isochrone.model.refusal.Refusal;
@@ -15,6 +16,7 @@ import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
+import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.store.history.RowHistory;
 import java.time.Duration;
@@ -70,6 +72,16 @@ public final class Moments {
 
   /** Rows of a table by their homes, which were found in the directory. */
   public record Rows(Directory directory, TableSpec table, List<Home> homes) {
+    /** The rows that are at home in some regions. */
+    public static Rows in(Directory directory, TableSpec table, Set<Region> regions) {
+      return new Rows(
+          directory,
+          table,
+          TableHomes.of(directory, table).stream()
+              .filter(home -> regions.contains(home.region()))
+              .toList());
+    }
+
     /** The cuts that may have changed the rows. */
     public List<Cut> cuts() {
       return table.attributes().isTransactional()
@@ -96,6 +108,12 @@ public final class Moments {
           safe.min(other.safe),
           isCopying || other.isCopying,
           Sets.union(cuts, other.cuts).immutableCopy());
+    }
+
+    /** Whether it has a moment. MAX stands for the newest versions of a whole copy. */
+    public boolean canServe(HlcTimestamp moment) {
+      return safe.isAfter(HlcTimestamp.MIN)
+          && (moment.equals(HlcTimestamp.MAX) || check(moment).isEmpty());
     }
 
     /** Refuses a moment outside the span. */

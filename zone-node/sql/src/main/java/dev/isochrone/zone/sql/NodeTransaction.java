@@ -59,6 +59,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -70,7 +71,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   read                                      by
- *   below strong                              plain requests, at that level
+ *   below strong                              plain requests and fragments, on copies
  *   of a table that is not transactional      plain requests, at the table's level
  *   the only row that the transaction reads   a plain strong get
  *   any other, and writes                     a transaction of the node, begun on first use
@@ -93,6 +94,7 @@ final class NodeTransaction implements StoreTransaction {
   private final Waiter waiter;
   private final AtomicReference<SessionToken> seen;
   private final PlainRows plain;
+  private final LocalCopies copies;
 
   private final OwnerLocks namedLocks;
   private final TableWaits closed;
@@ -143,6 +145,7 @@ final class NodeTransaction implements StoreTransaction {
     this.namedLocks = namedLocks;
     this.closed = closed;
     this.plain = new PlainRows(context, waiter, seen);
+    this.copies = new LocalCopies(context, plain, options);
     this.hasLockModes = FormatFeature.LOCK_MODES.isOn(context.node().formatLevel());
     this.isFlexible = hasLockModes && options.isReadCommitted();
   }
@@ -190,7 +193,7 @@ final class NodeTransaction implements StoreTransaction {
               options.isReadCommitted(),
               /* failsAlone= */ true);
       use(transactions.begin(wanted, waiter));
-      isHeld = !options.isReadCommitted();
+      isHeld = isValidated();
       requireNonNull(begun).transaction().liftAgeLimit();
       requireNonNull(begun).transaction().measure(traffic.map(TrafficCounter::new));
     }
@@ -204,11 +207,12 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public boolean hasSnapshotOf(TableSpec table) {
-    return isStrong() || plain.hasMomentFor(table);
+    return isStrong() || copies.hasSnapshotOf(table);
   }
 
   @Override
   public void nextStatement() {
+    copies.nextStatement();
     if (begun != null && !isHeld && !begun.transaction().isOpen()) {
       begun = null;
     } else if (begun != null) {
@@ -455,6 +459,9 @@ final class NodeTransaction implements StoreTransaction {
    */
   @Override
   public boolean isBeforeIndex(TableSpec entries) {
+    if (!isStrong()) {
+      return !copies.canUse(entries);
+    }
     return isValidated()
         && moment().isPresent()
         && begun().transaction().rowCount() == 0
@@ -565,15 +572,7 @@ final class NodeTransaction implements StoreTransaction {
   @Override
   public void announce(Map<TableSpec, List<ScanRange>> reads) {
     if (!isStrong()) {
-      // Later statements keep the moment, and may read other homes.
-      plain.chooseMoment(
-          Maps.toMap(
-              reads.keySet(),
-              table ->
-                  options.isSingleStatement()
-                      ? possible(table, requireNonNull(reads.get(table)))
-                      : List.of(ScanRange.ALL)),
-          options.level());
+      boolean unused = announceIf(reads, () -> true);
       return;
     }
     Set<TableSpec> transactional =
@@ -594,8 +593,20 @@ final class NodeTransaction implements StoreTransaction {
   }
 
   @Override
+  public boolean announceIf(Map<TableSpec, List<ScanRange>> reads, BooleanSupplier check) {
+    return copies.announce(
+        Maps.toMap(reads.keySet(), table -> possible(table, requireNonNull(reads.get(table)))),
+        check);
+  }
+
+  @Override
+  public boolean isLagging(TableSpec table, ScanRange range) {
+    return copies.isLagging(table, range);
+  }
+
+  @Override
   public boolean pinSnapshot(Supplier<Set<Region>> homes) {
-    if (!isAttempt || begun == null) {
+    if (!isStrong() || !isAttempt || begun == null) {
       return true;
     }
     pin(Set.of());
@@ -617,7 +628,7 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public boolean canCompute(TableSpec table) {
-    return isStrong()
+    return (isStrong() || copies.canCompute(table))
         && table.attributes().isTransactional()
         && (begun == null || !begun.transaction().hasWritten(table));
   }
@@ -630,13 +641,19 @@ final class NodeTransaction implements StoreTransaction {
   private Computation.Pages compute(Computation wanted, Guard guard) {
     grants.scan(wanted.table(), wanted.ranges(), guard, options.level());
     List<ScanRange> ranges = possible(wanted.table(), wanted.ranges());
-    wanted.colocated().forEach(table -> grants.scanBeside(table, wanted.table(), ranges));
+    wanted
+        .colocated()
+        .forEach(table -> grants.scanBeside(table, wanted.table(), ranges, options.level()));
     var computation =
         new Computation(
             wanted.table(), ranges, wanted.colocated(), wanted.fragment(), wanted.rowsMax());
     try {
       Transaction.View view = view(wanted.table(), guard);
-      Gather gather = new Gather(begun().transaction().beginFragment(view), computation);
+      Gather gather =
+          new Gather(
+              begun().transaction().beginFragment(view),
+              computation,
+              isStrong() ? Optional.empty() : Optional.of(copies.readAt()));
       return new FragmentPages(
           gather, () -> SqlErrors.valueOf(awaitRead(wanted.table(), view, gather::next)));
     } catch (RefusedException e) {
@@ -648,7 +665,7 @@ final class NodeTransaction implements StoreTransaction {
   public Optional<HlcTimestamp> moment() {
     return isStrong()
         ? Optional.ofNullable(begun).map(Begun::view).flatMap(Transaction.View::snapshot)
-        : options.level().moment().or(plain::moment);
+        : copies.moment();
   }
 
   @Override

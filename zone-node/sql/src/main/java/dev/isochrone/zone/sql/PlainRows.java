@@ -103,41 +103,12 @@ final class PlainRows {
     traffic = figures;
   }
 
-  /** Whether it has chosen a moment, and the local copy of the table reaches back to it. */
-  boolean hasMomentFor(TableSpec table) {
-    return moment.isPresent()
-        && context.hasCopy(table)
-        && context.gateway().moments().check(table, moment).isEmpty();
+  void setMoment(Optional<HlcTimestamp> chosen) {
+    moment = chosen;
   }
 
-  /** Chooses a moment that the local copies of all these ranges have reached. */
-  void chooseMoment(Map<TableSpec, List<ScanRange>> reads, ReadLevel level) {
-    List<TableSpec> copied =
-        reads.keySet().stream()
-            .filter(table -> context.hasCopy(table) && Moments.check(table).isEmpty())
-            .toList();
-    if (!copied.isEmpty()) {
-      ReadLevel unused =
-          atOneMoment(
-              copied.get(0),
-              level,
-              () ->
-                  copied.stream()
-                      .flatMap(
-                          table ->
-                              reads.getOrDefault(table, List.of()).stream()
-                                  .distinct()
-                                  .map(range -> safeTime(table, range)))
-                      .reduce(HlcTimestamp::min)
-                      .orElseGet(context.node().clock()::now)
-                      .max(
-                          reads.keySet().stream()
-                              .map(table -> table.load().loadedAt())
-                              .reduce(HlcTimestamp.MIN, HlcTimestamp::max)));
-    }
-  }
-
-  private HlcTimestamp safeTime(TableSpec table, ScanRange range) {
+  /** The moment of a snapshot of a range, from whichever replica serves it. */
+  HlcTimestamp safeTime(TableSpec table, ScanRange range) {
     return page(table, range, ReadLevel.SNAPSHOT, Optional.empty(), Bytes.EMPTY, 1).header().at();
   }
 
@@ -374,11 +345,13 @@ final class PlainRows {
 
   /**
    * Gives snapshots and bounded staleness the moment of the first read, or the present if that is
-   * too stale.
+   * too stale. Eventual reads take a moment only if {@link LocalCopies} has chosen one.
    */
   private ReadLevel atOneMoment(TableSpec table, ReadLevel level, Supplier<HlcTimestamp> snapshot) {
     boolean isBounded = level.stalenessMax().isPresent() && Moments.check(table).isEmpty();
-    if (!isBounded && level.consistency() != Consistency.SNAPSHOT) {
+    if (level.equals(ReadLevel.EVENTUAL)) {
+      return moment.map(ReadLevel::asOf).orElse(level);
+    } else if (!isBounded && level.consistency() != Consistency.SNAPSHOT) {
       return level;
     } else if (moment.isEmpty()) {
       HlcTimestamp safe = snapshot.get();

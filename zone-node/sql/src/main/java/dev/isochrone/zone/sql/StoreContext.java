@@ -25,6 +25,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.ScannedHomes;
 import dev.isochrone.zone.transaction.coordinator.Coordinator;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
@@ -48,6 +49,7 @@ import java.util.stream.Collectors;
 public record StoreContext(
     NodeParts node,
     Gateway gateway,
+    LocalReplicas replicas,
     Coordinator coordinator,
     BackendCalls backends,
     GatewayLocks locks,

@@ -68,8 +68,8 @@ record TableGrants(
   }
 
   /** The same for the rows of a table that are at the homes of another one's ranges. */
-  void scanBeside(TableSpec table, TableSpec scanned, List<ScanRange> ranges) {
-    admit("Data/Scan", toScan(table, scanned, ranges));
+  void scanBeside(TableSpec table, TableSpec scanned, List<ScanRange> ranges, ReadLevel level) {
+    admit("Data/Scan", at(level, toScan(table, scanned, ranges)));
   }
 
   boolean canGet(TableSpec table, Key key) {

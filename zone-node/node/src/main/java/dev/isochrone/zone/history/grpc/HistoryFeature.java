@@ -14,6 +14,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.VersionPage;
 import dev.isochrone.model.request.VersionsRequest;
 import dev.isochrone.model.table.ColumnView;
+import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableIdentity;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -32,7 +33,9 @@ import dev.isochrone.zone.replicas.ReplicaManager;
 import dev.isochrone.zone.routing.RowViews;
 import dev.isochrone.zone.routing.ShownRows;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -112,7 +115,10 @@ public record HistoryFeature(
       throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name + " with id " + id)
           .asException();
     }
-    List<Integer> ids = withPredecessors(gateway.directory(), id);
+    List<Integer> ids = new ArrayList<>(withPredecessors(gateway.directory(), id));
+    gateway.directory().tables().values().stream()
+        .filter(table -> isIndexOf(table, name))
+        .forEach(index -> ids.add(index.id()));
     replicas.requireReplayed(); // Replaying a log after the purge would bring versions back.
     try {
       return CompletableFuture.supplyAsync(
@@ -140,6 +146,11 @@ public record HistoryFeature(
             table -> table.id() == id || (identity.matches(table) && table.dropped().isPresent()))
         .map(TableSpec::id)
         .toList();
+  }
+
+  private static boolean isIndexOf(TableSpec table, TableName owner) {
+    Links links = table.attributes().links();
+    return links.kind() == Links.Kind.INDEX && links.owner().equals(Optional.of(owner));
   }
 
   @Override

@@ -87,9 +87,15 @@ public final class FragmentCalls {
     OriginPartition first = new OriginPartition(region, pieces.get(0).partition());
     Call.Compute.Scope scope =
         calls().isLocal(region) ? Call.Compute.Scope.ROUND : Call.Compute.Scope.ROUNDS;
-    boolean needsDigests = job.colocated().isEmpty() && reads.count() <= TransactionLimits.ROWS_MAX;
-    Call call =
-        new Call.Compute(job, fragment, pieces, reads.moment(first, at), needsDigests, scope);
+    boolean needsDigests =
+        !job.readsCopies()
+            && job.colocated().isEmpty()
+            && reads.count() <= TransactionLimits.ROWS_MAX;
+    Call.Moment moment =
+        job.readsCopies()
+            ? new Call.Moment(at, Call.Moment.Covers.PARTITION)
+            : reads.moment(first, at);
+    Call call = new Call.Compute(job, fragment, pieces, moment, needsDigests, scope);
     return trips.send(first, call, deadline);
   }
 

@@ -8,24 +8,29 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
 import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.routing.ScannedHomes;
 import dev.isochrone.zone.scan.RowCursor;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** Tells the rows that are at home in a region from its copies of other rows. */
+/** Tells the rows that are at home in some regions from the other rows of a replica. */
 final class HomeFilter {
   private HomeFilter() {}
 
-  static RowCursor.Filter of(Routes routes, int tableId, Region region) throws RefusedException {
+  static RowCursor.Filter of(Routes routes, int tableId, Set<Region> regions)
+      throws RefusedException {
     TableSpec table = routes.table(tableId);
-    if (TableHomes.of(routes.directory(), table).size() == 1) {
+    List<Home> all = TableHomes.of(routes.directory(), table);
+    if (all.size() == 1 || all.stream().map(Home::region).allMatch(regions::contains)) {
       return key -> true;
     }
-    RowCursor.Filter exact = key -> routes.locate(key).home().region().equals(region);
+    RowCursor.Filter exact = key -> regions.contains(routes.locate(key).home().region());
     if (!dependsOnlyOnFirstName(routes.directory(), table)) {
       return exact;
     }

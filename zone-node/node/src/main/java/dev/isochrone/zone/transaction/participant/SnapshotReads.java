@@ -252,7 +252,7 @@ public record SnapshotReads(
   }
 
   /** By the id of a table, the time as of which the store has its rows of a moment. */
-  private IntFunction<HlcTimestamp> storedAt(HlcTimestamp moment) {
+  IntFunction<HlcTimestamp> storedAt(HlcTimestamp moment) {
     return id ->
         homes
             .gateway()
@@ -385,7 +385,8 @@ public record SnapshotReads(
       throws RefusedException {
     Routes routes = homes.admit(ranges.get(0), leader);
     RowCursor.Filter atHome =
-        HomeFilter.of(routes, ranges.get(0).keys().tableId(), homes.gateway().localRegion());
+        HomeFilter.of(
+            routes, ranges.get(0).keys().tableId(), Set.of(homes.gateway().localRegion()));
     try (StoreSnapshot snapshot = leader.store().snapshot()) {
       for (Call.Range range : ranges) {
         Step.require(

@@ -81,8 +81,19 @@ public sealed interface Call {
    *
    * @param colocated the ids of the tables in which it looks up rows
    * @param rowsMax an output may end after so many rows
+   * @param copied the homes whose local copies it reads, on any replica; their newest versions at
+   *     the moment {@code MAX}. Empty if it runs at the rows' home
    */
-  record Job(FragmentId id, HomesVersion homes, List<Integer> colocated, long rowsMax) {}
+  record Job(
+      FragmentId id,
+      HomesVersion homes,
+      List<Integer> colocated,
+      long rowsMax,
+      List<Origin> copied) {
+    public boolean readsCopies() {
+      return !copied.isEmpty();
+    }
+  }
 
   /**
    * Runs a fragment over the first rows of some pieces. Answers with {@link Reply.Computed}, or

@@ -10,6 +10,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
@@ -85,7 +86,7 @@ public final class Calls {
   }
 
   public Step<Reply> toLeader(OriginPartition to, Call call, TimeLimit deadline) {
-    if (isLocal(to.origin()) && replicas.findLeader(to.partition()).isPresent()) {
+    if (isLocal(to.origin()) && findServer(to.partition(), call).isPresent()) {
       return local.serve(to.partition(), call, deadline);
     }
     return gateway
@@ -94,6 +95,13 @@ public final class Calls {
         .filter(region -> region.layout().contains(to.partition()))
         .map(region -> new Step<>(environment.toLeader(region, to.partition(), call, deadline)))
         .orElseGet(() -> Step.refused(Refusals.OTHER_DIRECTORY));
+  }
+
+  /** The replica of this node that may serve a call. Only reads of copies need no leader. */
+  public Optional<PartitionReplica> findServer(int partition, Call call) {
+    return (call instanceof Call.Compute compute && compute.job().readsCopies())
+        ? replicas.findReadable(partition)
+        : replicas.findLeader(partition);
   }
 
   /** Sends a call that recovery makes up for if it gets lost. */

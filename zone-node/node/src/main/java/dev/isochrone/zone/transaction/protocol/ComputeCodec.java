@@ -1,7 +1,9 @@
 package dev.isochrone.zone.transaction.protocol;
 
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKeyRange;
@@ -9,6 +11,7 @@ import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.store.record.Digest;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Encodes the calls and replies of fragments: docs/formats.md, section 25. */
@@ -35,16 +38,29 @@ final class ComputeCodec {
     pieces(out, call.pieces());
     CallCodec.write(out, call.moment());
     out.u8(call.needsDigests() ? 1 : 0).u8(SCOPES.indexOf(call.scope()));
+    if (job.readsCopies()) {
+      list(out, job.copied(), out::origin);
+    }
   }
 
   static Call readCall(ByteReader in) throws FormatException {
+    Call.FragmentId id = readId(in);
+    HomesVersion homes = HomesVersion.read(in);
+    List<Integer> colocated = in.list(4, ByteReader::u32);
+    long rowsMax = in.varint();
+    Optional<Bytes> fragment = in.list(1, ByteReader::bytes).stream().findAny();
+    List<Piece> pieces = in.list(1, ComputeCodec::piece);
+    Call.Moment moment = CallCodec.moment(in);
+    boolean needsDigests = in.u8() != 0;
+    Call.Compute.Scope scope = scope(in.u8());
+    List<Origin> copied = in.remaining() == 0 ? List.of() : in.list(1, ByteReader::origin);
     return new Call.Compute(
-        new Call.Job(readId(in), HomesVersion.read(in), in.list(4, ByteReader::u32), in.varint()),
-        in.list(1, ByteReader::bytes).stream().findAny(),
-        in.list(1, ComputeCodec::piece),
-        CallCodec.moment(in),
-        in.u8() != 0,
-        scope(in.u8()));
+        new Call.Job(id, homes, colocated, rowsMax, copied),
+        fragment,
+        pieces,
+        moment,
+        needsDigests,
+        scope);
   }
 
   private static Call.Compute.Scope scope(int number) throws FormatException {

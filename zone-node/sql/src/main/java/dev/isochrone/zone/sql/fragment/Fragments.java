@@ -2,6 +2,7 @@ package dev.isochrone.zone.sql.fragment;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -13,9 +14,11 @@ import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.transaction.participant.FragmentServer;
 import dev.isochrone.zone.transaction.participant.Homes;
+import dev.isochrone.zone.transaction.participant.ReplicaReads;
 import dev.isochrone.zone.transaction.participant.SnapshotReads;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.Confirmed;
 import dev.isochrone.zone.transaction.protocol.Piece;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Step;
@@ -28,7 +31,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs fragments on the leaders of this node, page by page. It keeps a fragment between its pages
+ * Runs fragments on the replicas of this node, page by page. It keeps a fragment between its pages
  * only to save the decoding. Thread-safe; never blocks.
  */
 public final class Fragments implements FragmentServer {
@@ -107,8 +110,8 @@ public final class Fragments implements FragmentServer {
 
   @Override
   public Step<Reply> compute(int partition, Call.Compute call, TimeLimit deadline) {
-    Optional<PartitionReplica> leader = replicas.findLeader(partition);
-    if (leader.isEmpty()) {
+    Optional<PartitionReplica> replica = calls.findServer(partition, call);
+    if (replica.isEmpty()) {
       return Step.refused(homes.gateway().notLeader(partition));
     }
     Call.FragmentId id = call.job().id();
@@ -122,7 +125,7 @@ public final class Fragments implements FragmentServer {
       return Step.refused(CANCELLED);
     }
     return call.scope() == Call.Compute.Scope.PAGE
-        ? Step.run(() -> page(leader.get(), fragment, call, deadline))
+        ? Step.run(() -> page(replica.get(), fragment, call, deadline))
         : new RegionMerge(calls, threads, fragment, call, deadline).run();
   }
 
@@ -146,7 +149,25 @@ public final class Fragments implements FragmentServer {
   }
 
   private Step<Reply> page(
-      PartitionReplica leader, Kept fragment, Call.Compute call, TimeLimit deadline) {
+      PartitionReplica replica, Kept fragment, Call.Compute call, TimeLimit deadline) {
+    Supplier<Optional<Refusal>> checkWanted =
+        () ->
+            fragment.isCancelled
+                ? Optional.of(CANCELLED)
+                : deadline.isExpired() ? Optional.of(TOO_SLOW) : Optional.empty();
+    return open(replica, call)
+        .then(
+            view ->
+                Step.on(
+                    threads,
+                    () -> Step.done(read(replica, view, fragment.decoded(), call, checkWanted))));
+  }
+
+  private Step<SnapshotReads.View> open(PartitionReplica replica, Call.Compute call) {
+    if (call.job().readsCopies()) {
+      return Step.done(
+          new SnapshotReads.View(call.moment().at(), HlcTimestamp.MIN, Confirmed.NONE));
+    }
     List<Call.Range> ranges = new ArrayList<>();
     for (Piece piece : call.pieces()) {
       ranges.add(new Call.Range(piece.keys(), call.job().homes()));
@@ -157,22 +178,11 @@ public final class Fragments implements FragmentServer {
                   ranges.add(
                       new Call.Range(Piece.keysOf(table, piece.slots()), call.job().homes())));
     }
-    Supplier<Optional<Refusal>> checkWanted =
-        () ->
-            fragment.isCancelled
-                ? Optional.of(CANCELLED)
-                : deadline.isExpired() ? Optional.of(TOO_SLOW) : Optional.empty();
-    return reads
-        .open(leader, call.moment(), List.of(), ranges)
-        .then(
-            view ->
-                Step.on(
-                    threads,
-                    () -> Step.done(read(leader, view, fragment.decoded(), call, checkWanted))));
+    return reads.open(replica, call.moment(), List.of(), ranges);
   }
 
   private Reply read(
-      PartitionReplica leader,
+      PartitionReplica replica,
       SnapshotReads.View view,
       Fragment fragment,
       Call.Compute call,
@@ -180,10 +190,7 @@ public final class Fragments implements FragmentServer {
       throws RefusedException {
     Step.require(checkWanted.get());
     Call.Job job = call.job();
-    return reads.read(
-        leader,
-        call.pieces().stream().map(piece -> new Call.Range(piece.keys(), job.homes())).toList(),
-        view.at(),
+    SnapshotReads.RangeReader<Reply> reader =
         (stored, atHome) -> {
           var source = new PageRows.Source(stored, view, atHome, homes.self().sealer());
           PageRows rows = new PageRows(source, call, calls.in(PAGE_TIME), checkWanted);
@@ -192,6 +199,13 @@ public final class Fragments implements FragmentServer {
           } catch (PageRows.Stopped e) {
             throw e.refusal().asException();
           }
-        });
+        };
+    return job.readsCopies()
+        ? new ReplicaReads(reads, replica, call).read(reader)
+        : reads.read(
+            replica,
+            call.pieces().stream().map(piece -> new Call.Range(piece.keys(), job.homes())).toList(),
+            view.at(),
+            reader);
   }
 }

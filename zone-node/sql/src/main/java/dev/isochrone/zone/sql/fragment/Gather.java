@@ -78,11 +78,20 @@ public final class Gather {
   private final HomesVersion begun;
 
   private final List<AtHome> homes = new ArrayList<>();
+  private final Optional<HlcTimestamp> copiesAt;
+  private final Set<Origin> copied = new TreeSet<>();
   private int turn;
   private volatile boolean isClosed;
 
-  /** Sends nothing yet. The caller must close it. */
-  public Gather(FragmentCalls view, Computation computation) throws RefusedException {
+  /**
+   * Sends nothing yet. The caller must close it.
+   *
+   * @param copiesAt the moment at which this region stands in for all homes; empty for a strong
+   *     read
+   */
+  public Gather(FragmentCalls view, Computation computation, Optional<HlcTimestamp> copiesAt)
+      throws RefusedException {
+    this.copiesAt = copiesAt;
     this.calls = view.calls();
     this.view = view;
     this.computation = computation;
@@ -102,11 +111,11 @@ public final class Gather {
       for (TableSpec each : tables()) {
         view.requireResident(each, range, regions);
       }
-      regions.forEach(
-          region ->
-              pieces
-                  .computeIfAbsent(region.origin(), any -> new LinkedHashSet<>())
-                  .add(Piece.of(location)));
+      for (RegionEntry region : regions) {
+        copiesAt.ifPresent(any -> copied.add(region.origin()));
+        Origin server = copiesAt.isPresent() ? calls.origin() : region.origin();
+        pieces.computeIfAbsent(server, any -> new LinkedHashSet<>()).add(Piece.of(location));
+      }
     }
     pieces.forEach(
         (origin, all) -> {
@@ -168,8 +177,11 @@ public final class Gather {
             id,
             routes.homes(),
             computation.colocated().stream().map(TableSpec::id).toList(),
-            computation.rowsMax());
-    return view.survey(partitions, deadline)
+            computation.rowsMax(),
+            List.copyOf(copied));
+    return copiesAt
+        .map(Step::done)
+        .orElseGet(() -> view.survey(partitions, deadline))
         .map(
             at -> {
               idle.stream()
@@ -220,13 +232,16 @@ public final class Gather {
 
   private Step<List<Bytes>> accept(AtHome home, Reply reply, TimeLimit deadline) {
     home.hasFragment = !(reply instanceof Reply.Unknown);
-    if (!(reply instanceof Reply.Computed computed) || view.isOutdated(computed)) {
+    if (!(reply instanceof Reply.Computed computed)
+        || (copiesAt.isEmpty() && view.isOutdated(computed))) {
       return Step.refused(Refusals.OTHER_DIRECTORY);
     }
     home.rest =
         Lists.newArrayList(
             Iterables.concat(computed.rest(), home.rest.subList(home.sent, home.rest.size())));
-    return view.remember(home.origin, begun, computed, deadline).map(any -> computed.outputs());
+    return copiesAt.isPresent()
+        ? Step.done(computed.outputs())
+        : view.remember(home.origin, begun, computed, deadline).map(any -> computed.outputs());
   }
 
   /** Stops the pages that are under way, and frees a large fragment. Any thread may call it. */

@@ -82,6 +82,7 @@ final class StoreFeature implements NodeFeature {
         new StoreContext(
             node,
             gateway,
+            scans.context().replicas(),
             parts.transactions().coordinator(),
             backends,
             locks,

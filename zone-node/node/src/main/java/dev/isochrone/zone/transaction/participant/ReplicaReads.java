@@ -1,0 +1,81 @@
+package dev.isochrone.zone.transaction.participant;
+
+import com.google.common.collect.Iterables;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.zone.partition.DroppedTable;
+import dev.isochrone.zone.partition.OwnSlots;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.routing.DepartingHomes;
+import dev.isochrone.zone.routing.Moments;
+import dev.isochrone.zone.scan.RowCursor;
+import dev.isochrone.zone.scan.Scan;
+import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Piece;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+
+/** Reads the copies of some homes for a fragment, on any replica. Thread-safe. */
+public record ReplicaReads(SnapshotReads reads, PartitionReplica replica, Call.Compute call) {
+  /** Refused unless the replica has all rows of the call's moment. Blocks. */
+  public <T> T read(SnapshotReads.RangeReader<T> reader) throws RefusedException {
+    Routes routes = reads.homes().routes();
+    if (!routes.homes().equals(call.job().homes())) {
+      throw Refusals.OTHER_DIRECTORY.asException();
+    }
+    Set<Region> homes =
+        call.job().copied().stream()
+            .flatMap(origin -> routes.directory().regionName(origin).stream())
+            .collect(Collectors.toSet());
+    Step.require(OwnSlots.checkBegun(replica));
+    // The safe time must hold before the snapshot, and the floor after it.
+    check(routes, homes, replica.metadata());
+    try (StoreSnapshot snapshot = replica.store().snapshot()) {
+      check(routes, homes, snapshot.metadata());
+      HlcTimestamp at = call.moment().at();
+      IntFunction<HlcTimestamp> times =
+          at.equals(HlcTimestamp.MAX) ? any -> at : reads.storedAt(at);
+      return reader.read(
+          new RowCursor.Source(
+              snapshot, replica.store().history(), times, /* showsTombstones= */ false),
+          HomeFilter.of(routes, scannedId(), homes));
+    }
+  }
+
+  private int scannedId() {
+    return call.pieces().get(0).keys().tableId();
+  }
+
+  private void check(Routes routes, Set<Region> homes, PartitionMetadata metadata)
+      throws RefusedException {
+    for (Piece piece : call.pieces()) {
+      Step.require(OwnSlots.check(metadata, piece.keys()));
+    }
+    for (int id : Iterables.concat(List.of(scannedId()), call.job().colocated())) {
+      TableSpec table = routes.table(id);
+      Step.require(DroppedTable.check(metadata, id));
+      Moments.Span span =
+          reads
+              .homes()
+              .gateway()
+              .moments()
+              .span(Moments.Rows.in(routes.directory(), table, homes), replica);
+      if (!span.canServe(HlcTimestamp.MAX)
+          || DepartingHomes.mayLackRows(table, routes.directory(), replica)
+          || DepartingHomes.isAtAnotherStage(table, routes.directory(), metadata)) {
+        throw Scan.tooStale().asException();
+      } else if (!span.canServe(call.moment().at())) {
+        Step.require(span.check(call.moment().at()));
+      }
+    }
+  }
+}

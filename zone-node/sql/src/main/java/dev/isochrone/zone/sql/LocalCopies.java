@@ -1,0 +1,269 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.Sets;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.sql.schema.Locality;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.ObjectDefinition.Entries;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.routing.Moments;
+import dev.isochrone.zone.routing.ScannedHomes;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the moment of a weak transaction, and tells what its statement can use then:
+ * docs/adr/0161. It judges by the replicas of this node; each read checks again. Not thread-safe.
+ */
+final class LocalCopies {
+  /** A statement avoids an older copy if it can. */
+  private static final Duration LAG_MAX = Duration.ofSeconds(5);
+
+  private final StoreContext context;
+  private final Moments moments;
+  private final PlainRows plain;
+  private final ReadLevel level;
+  private final boolean isSingleStatement;
+
+  /** The rows that the statement has announced, by the ids of their tables. */
+  private final Map<Integer, List<ScanRange>> announced = new HashMap<>();
+
+  /** By the id of an index. A statement must get the same answer each time. */
+  private final Map<Integer, Boolean> usable = new HashMap<>();
+
+  /** The latest {@link Locality#tiedAt} of the announced tables. */
+  private HlcTimestamp tiedAt = HlcTimestamp.MIN;
+
+  LocalCopies(StoreContext context, PlainRows plain, StoreTransaction.Options options) {
+    this.context = context;
+    this.moments = context.gateway().moments();
+    this.plain = plain;
+    this.level = options.level();
+    this.isSingleStatement = options.isSingleStatement();
+  }
+
+  Optional<HlcTimestamp> moment() {
+    return level.moment().or(plain::moment);
+  }
+
+  /** The moment of fragments; MAX for the newest versions. */
+  HlcTimestamp readAt() {
+    return moment().orElse(HlcTimestamp.MAX);
+  }
+
+  void nextStatement() {
+    if (level.equals(ReadLevel.EVENTUAL)) {
+      usable.clear();
+      plain.setMoment(Optional.empty());
+    }
+  }
+
+  /** See {@link StoreTransaction#announceIf}. */
+  boolean announce(Map<TableSpec, List<ScanRange>> reads, BooleanSupplier check) {
+    Optional<HlcTimestamp> before = plain.moment();
+    usable.clear();
+    reads.forEach((table, ranges) -> announced.put(table.id(), ranges));
+    tiedAt =
+        reads.keySet().stream()
+            .flatMap(table -> ObjectDefinition.rowHomesOf(table).stream())
+            .map(Locality::tiedAt)
+            .reduce(tiedAt, HlcTimestamp::max);
+    if (moment().isEmpty()) {
+      plain.setMoment(
+          level.equals(ReadLevel.EVENTUAL)
+              ? chooseIfNeeded(reads.keySet())
+              : choose(reads.keySet()));
+    }
+    boolean holds = check.getAsBoolean();
+    if (!holds) {
+      plain.setMoment(before);
+    }
+    return holds;
+  }
+
+  /** The newest versions can have a row under both or neither of its old and new entry or home. */
+  private Optional<HlcTimestamp> chooseIfNeeded(Set<TableSpec> reads) {
+    if (reads.stream()
+            .noneMatch(table -> isIndex(table) || ObjectDefinition.rowHomesOf(table).isPresent())
+        || !reads.stream().allMatch(this::hasPast)
+        || mayLagUnseen()) {
+      return Optional.empty();
+    }
+    return reads.stream()
+        .filter(table -> !isIndex(table) || isRecent(span(table)))
+        .map(this::span)
+        .reduce(Moments.Span::intersect)
+        .filter(this::isRecent)
+        .map(Moments.Span::safe);
+  }
+
+  /** A region that is away can leave a transaction undecided in a partition of other nodes. */
+  private boolean mayLagUnseen() {
+    return replicas().anyMatch(Optional::isEmpty)
+        && context.directory().regions().keySet().stream()
+            .anyMatch(context.node().clockProber().regions()::isAway);
+  }
+
+  private Optional<HlcTimestamp> choose(Set<TableSpec> reads) {
+    HlcTimestamp loaded =
+        reads.stream()
+            .filter(table -> !isIndex(table))
+            .map(table -> table.load().loadedAt())
+            .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+    return reads.stream()
+        .filter(this::hasPast)
+        .flatMap(this::safeTimes)
+        .reduce(HlcTimestamp::min)
+        .map(loaded::max)
+        .map(safe -> level.allows(moments.age(safe)) ? safe : context.node().clock().now());
+  }
+
+  /** Later statements keep the moment, and may read other homes. */
+  private Stream<HlcTimestamp> safeTimes(TableSpec table) {
+    List<ScanRange> ranges = isSingleStatement ? rangesOf(table) : List.of(ScanRange.ALL);
+    Moments.Span span = isIndex(table) ? span(table) : span(table, homes(table, ranges));
+    if (isRecent(span)) {
+      return Stream.of(span.safe());
+    }
+    return isIndex(table)
+        ? Stream.empty()
+        : ranges.stream().distinct().map(range -> plain.safeTime(table, range));
+  }
+
+  boolean isLagging(TableSpec table, ScanRange range) {
+    return !isRecent(span(table, context.homes(table, range)));
+  }
+
+  /** Whether the rows of a table have the homes that reads of their parents find. */
+  boolean hasSnapshotOf(TableSpec table) {
+    return hasMomentFor(table) && isAfter(tiedAt);
+  }
+
+  private boolean hasMomentFor(TableSpec table) {
+    return moment().isPresent()
+        && context.hasCopy(table)
+        && moments.check(table, moment()).isEmpty();
+  }
+
+  boolean canUse(TableSpec index) {
+    return usable.computeIfAbsent(
+        index.id(),
+        any ->
+            hasMomentFor(index)
+                && isAnnounced(index)
+                && Entries.fillOf(index).filter(this::isAfter).isPresent()
+                && hasEntries(index));
+  }
+
+  /** The leaders' clocks may have been ahead of the one that dated a definition. */
+  private boolean isAfter(HlcTimestamp defined) {
+    return readAt().millis() - defined.millis() > context.node().clock().offsetMax().toMillis();
+  }
+
+  /** A read waits for entries only from homes for whose rows it waits anyway. */
+  private boolean hasEntries(TableSpec index) {
+    Moments.Span span = span(index);
+    return homes(ownerOf(index)).containsAll(homes(index))
+        ? !span.floor().isAfter(readAt())
+        : span.canServe(readAt());
+  }
+
+  /** Unlike a plain read, a fragment can't go on to the home. */
+  boolean canCompute(TableSpec table) {
+    return FormatFeature.WEAK_READS.isOn(context.node().formatLevel())
+        && (moment().isPresent() || level.equals(ReadLevel.EVENTUAL))
+        && hasPast(table)
+        && isAnnounced(table)
+        && span(table).canServe(readAt());
+  }
+
+  private boolean isRecent(Moments.Span span) {
+    Duration age = moments.age(span.safe());
+    return span.canServe(span.safe()) && age.compareTo(LAG_MAX) <= 0 && level.allows(age);
+  }
+
+  /** An index must not outlast the history of its table, which may have been purged. */
+  private Moments.Span span(TableSpec table) {
+    Set<Region> homes = homes(table);
+    return isIndex(table)
+        ? span(table, homes).intersect(span(ownerOf(table), homes))
+        : span(table, homes);
+  }
+
+  private Moments.Span span(TableSpec planned, Set<Region> homes) {
+    Directory directory = context.directory();
+    var rows = Moments.Rows.in(directory, directory.table(planned.id()).orElse(planned), homes);
+    return replicas()
+        .flatMap(Optional::stream)
+        .map(replica -> moments.span(rows, replica))
+        .reduce(Moments.Span::intersect)
+        .orElse(Moments.Span.NONE);
+  }
+
+  /** For each partition of the region, the replica of this node. */
+  private Stream<Optional<PartitionReplica>> replicas() {
+    return context.directory().region(context.gateway().localRegion()).stream()
+        .flatMap(region -> region.layout().entries().stream())
+        .filter(partition -> !partition.slots().isEmpty())
+        .map(partition -> context.replicas().findReadable(partition.id()));
+  }
+
+  /** An index with homes of its own names rows of all homes. */
+  private Set<Region> homes(TableSpec table) {
+    TableSpec owner = ownerOf(table);
+    boolean sharesHomes =
+        !isIndex(table)
+            || (table.placement().rule().equals(owner.placement().rule())
+                && ScannedHomes.haveMovedAlike(context.directory(), table, owner));
+    return sharesHomes
+        ? homes(owner, rangesOf(owner))
+        : Sets.union(context.homes(table, ScanRange.ALL), context.homes(owner, ScanRange.ALL));
+  }
+
+  private Set<Region> homes(TableSpec table, List<ScanRange> ranges) {
+    return ranges.stream()
+        .flatMap(range -> context.homes(table, range).stream())
+        .collect(Collectors.toSet());
+  }
+
+  private boolean isAnnounced(TableSpec table) {
+    return announced.containsKey(ownerOf(table).id());
+  }
+
+  private List<ScanRange> rangesOf(TableSpec table) {
+    return announced.getOrDefault(table.id(), List.of());
+  }
+
+  private boolean hasPast(TableSpec table) {
+    return context.hasCopy(table) && Moments.check(table).isEmpty();
+  }
+
+  private TableSpec ownerOf(TableSpec table) {
+    return table
+        .attributes()
+        .links()
+        .owner()
+        .filter(any -> isIndex(table))
+        .flatMap(context.directory()::table)
+        .orElse(table);
+  }
+
+  private static boolean isIndex(TableSpec table) {
+    return table.attributes().links().kind() == Links.Kind.INDEX;
+  }
+}
