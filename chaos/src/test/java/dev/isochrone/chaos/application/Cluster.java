@@ -258,7 +258,7 @@ final class Cluster implements AutoCloseable {
         .sum();
   }
 
-  private NodeEntry node(Region region) {
+  NodeEntry node(Region region) {
     return servers.directory().region(region).orElseThrow().nodes().values().iterator().next();
   }
 

@@ -17,7 +17,8 @@ import java.util.SortedMap;
  * </pre>
  *
  * @param since the home version of the failover
- * @param at MAX if an operator keeps all that the heirs have
+ * @param at MAX if an operator keeps all that the heirs have, or if the cut only records that the
+ *     region has returned on older disks
  * @param endedAt a time after all that the heirs have written for the cut
  */
 public record Cut(

@@ -1,5 +1,6 @@
 package dev.isochrone.model.table;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -76,6 +77,18 @@ public record HomeVersions(
     List<Cut> kept =
         cuts.stream().filter(cut -> !cut.isOpen() || open.containsKey(cut.region())).toList();
     return new HomeVersions(current, open, leases, kept);
+  }
+
+  /**
+   * Whether sequences know that a region has lost writes before a time. A loss is recorded as a cut
+   * that keeps all: docs/adr/0162.
+   */
+  public boolean hasLoss(Region region, HlcTimestamp before) {
+    return failovers.containsKey(region)
+        || cuts.stream()
+            .filter(cut -> cut.region().equals(region))
+            .flatMap(cut -> cut.endedAt().stream())
+            .anyMatch(end -> !before.isAfter(end));
   }
 
   public List<Cut> openCuts() {

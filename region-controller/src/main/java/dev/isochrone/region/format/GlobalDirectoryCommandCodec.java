@@ -195,6 +195,7 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       case BEGIN_DEPARTURE -> DepartureCodecs.begin(in);
       case END_DEPARTURES ->
           new DepartureCommand.EndDepartures(CodecSupport.list(in, DepartureCodecs::departure));
+      case HomeCodecs.RECORD_LOSS -> HomeCodecs.recordLoss(in);
       case HomeCodecs.MOVE_HOME -> HomeCodecs.moveHome(in);
       case HomeCodecs.FAIL_OVER -> HomeCodecs.failOver(in, /* keepsAll= */ false);
       case HomeCodecs.FAIL_OVER_KEEPING_ALL -> HomeCodecs.failOver(in, /* keepsAll= */ true);

@@ -34,6 +34,7 @@ final class HomeCodecs {
   static final int FAIL_BACK = 20;
   static final int FAIL_OVER_KEEPING_ALL = 21;
   static final int ADVANCE_CUT = 22;
+  static final int RECORD_LOSS = 29;
 
   private HomeCodecs() {}
 
@@ -53,6 +54,9 @@ final class HomeCodecs {
     } else if (command instanceof EndFailover end) {
       TopologyCodecs.region(out.u8(END_FAILOVER), end.region());
       out.u32(end.version());
+    } else if (command instanceof HomeCommand.RecordLoss loss) {
+      TopologyCodecs.region(out.u8(RECORD_LOSS), loss.region());
+      out.hlc(loss.before()).hlc(loss.now());
     } else if (command instanceof FailBack failBack) {
       request(out.u8(FAIL_BACK), failBack.request());
       TopologyCodecs.region(out, failBack.region());
@@ -113,6 +117,10 @@ final class HomeCodecs {
 
   static EndFailover endFailover(ByteReader in) throws FormatException {
     return new EndFailover(TopologyCodecs.region(in), version(in));
+  }
+
+  static HomeCommand recordLoss(ByteReader in) throws FormatException {
+    return new HomeCommand.RecordLoss(TopologyCodecs.region(in), in.hlc(), in.hlc());
   }
 
   static FailBack failBack(ByteReader in) throws FormatException {

@@ -59,6 +59,8 @@ final class HomeChanges {
       return once(failBack.request(), () -> failBack(failBack));
     } else if (command instanceof AdvanceCut advance) {
       return advance(advance);
+    } else if (command instanceof HomeCommand.RecordLoss loss) {
+      return recordLoss(loss);
     }
     return end((EndFailover) command);
   }
@@ -170,6 +172,13 @@ final class HomeChanges {
     }
     Cut cut = Cut.begin(command.region(), next.current());
     return marked.with(command.keepsAll() ? cut.withTime(HlcTimestamp.MAX) : cut);
+  }
+
+  private CommandResult<GlobalDirectoryState> recordLoss(HomeCommand.RecordLoss loss) {
+    Cut cut = Cut.begin(loss.region(), next.current()).withTime(HlcTimestamp.MAX);
+    return homes.versions().hasLoss(loss.region(), loss.before())
+        ? CommandResult.done(state)
+        : commit(next.with(cut.withEnd(loss.now().max(loss.before()))));
   }
 
   private CommandResult<GlobalDirectoryState> keepAll(Cut open) {

@@ -61,6 +61,9 @@ public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
    */
   record EndFailover(Region region, int version) implements HomeCommand {}
 
+  /** Records that a region has lost writes before a time, unless another partition has said so. */
+  record RecordLoss(Region region, HlcTimestamp before, HlcTimestamp now) implements HomeCommand {}
+
   /** Moves back what failovers took from a region, except what was moved on purpose since. */
   record FailBack(HomeRequest request, Region region) implements HomeCommand {}
 }

@@ -46,6 +46,16 @@ class CutStagesTest {
   }
 
   @Test
+  void recordLoss_ofSeveralPartitions_addsOneCutThatHidesNothing() {
+    apply(new HomeCommand.RecordLoss(ASIA, AT, END));
+    apply(new HomeCommand.RecordLoss(ASIA, AT.next(), END.next()));
+    assertThat(versions().cuts()).hasSize(1).noneMatch(cut -> cut.isOpen() || cut.hides(AT.next()));
+
+    apply(new HomeCommand.RecordLoss(ASIA, END.next(), END.next()));
+    assertThat(versions().cuts()).hasSize(2);
+  }
+
+  @Test
   void failOver_regionWithoutTransactionalRows_hasNoCut() {
     failOver(US, /* keepsAll= */ false);
 

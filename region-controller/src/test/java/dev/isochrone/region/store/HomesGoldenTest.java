@@ -86,6 +86,7 @@ class HomesGoldenTest {
     require(
         "fail-over-keeping-all",
         new FailOver(new HomeRequest("r1", 3, TIME), US, Optional.of(EU), /* keepsAll= */ true));
+    require("record-loss", new HomeCommand.RecordLoss(US, new HlcTimestamp(5), end));
     require("advance-cut", new HomeCommand.AdvanceCut(cut, 4, end));
     DirectoryGoldenTest.require(
         "global-state-cuts",

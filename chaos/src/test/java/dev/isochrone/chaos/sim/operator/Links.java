@@ -35,6 +35,7 @@ import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.zone.disk.OutboxLimits;
 import dev.isochrone.zone.links.PartitionLinks;
+import dev.isochrone.zone.partition.loss.LossRestorer;
 import dev.isochrone.zone.partition.loss.RestorePage;
 import dev.isochrone.zone.partition.outbox.DirectoryOwners;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -90,7 +91,8 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
                 () ->
                     Optional.of(Duration.ZERO)
                         .filter(any -> FormatFeature.ROW_RESTORE.isOn(node.formatLevel())),
-                this::readLostRows),
+                this::readLostRows,
+                LossRestorer.Reporter.NONE),
             (from, to, paused, dependencies, config, sessionsAbove) -> {
               sets.add(
                   LinkSet.withoutThreads(from, to, paused, dependencies, CONFIG, sessionsAbove));

@@ -5,15 +5,18 @@ import dev.isochrone.api.internal.v1.ChangeTablesAnswer;
 import dev.isochrone.api.internal.v1.ChangeTablesRequest;
 import dev.isochrone.api.internal.v1.CheckFenceAnswer;
 import dev.isochrone.api.internal.v1.DefinitionsGrpc;
+import dev.isochrone.api.internal.v1.RecordLossRequest;
 import dev.isochrone.api.v1.Table;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.homes.HomeCommand;
 import dev.isochrone.region.tables.DefinitionCommand;
 import dev.isochrone.region.tables.LoadCommand;
 import dev.isochrone.region.tables.LoadDriver;
@@ -27,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, PhysicalClock clock) {
   public void serve(Services services) {
     services.add(DefinitionsGrpc.getChangeMethod(), this::change, DefinitionsService::versions);
+    services.add(
+        DefinitionsGrpc.getRecordLossMethod(), this::recordLoss, DefinitionsService::versions);
     services.add(DefinitionsGrpc.getBeginLoadMethod(), this::beginLoad, LoadsService::toProto);
     services.add(
         DefinitionsGrpc.getCheckFenceMethod(),
@@ -36,6 +41,16 @@ public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, Ph
                 request.getTableIdList(),
                 request.getHomeVersion()),
         time -> CheckFenceAnswer.getDefaultInstance());
+  }
+
+  private CompletableFuture<Outcome<GlobalDirectoryState>> recordLoss(RecordLossRequest request)
+      throws RefusedException {
+    return controlPlane.change(
+        cluster(request.getClusterId()),
+        new HomeCommand.RecordLoss(
+            FieldPath.of("region").construct(() -> new Region(request.getRegion())),
+            FieldPath.of("before_hlc").hlc(request.getBeforeHlc()),
+            FieldPath.of("now_hlc").hlc(request.getNowHlc())));
   }
 
   private CompletableFuture<Outcome<GlobalDirectoryState>> change(ChangeTablesRequest request)

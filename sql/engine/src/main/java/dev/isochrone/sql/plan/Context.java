@@ -1,5 +1,6 @@
 package dev.isochrone.sql.plan;
 
+import com.google.common.collect.Multiset;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.lock.SessionLocks;
@@ -53,6 +54,9 @@ public interface Context extends Environment {
 
   /** The last value that the session got from each sequence, by its OID. */
   Map<Integer, Long> currentValues();
+
+  /** Has the OID of a sequence once for each value that the statement got from it. */
+  Multiset<Integer> sequenceUses();
 
   /** A recent sample. Empty unless this region has all rows, and the user may read them. */
   Optional<Sample> sample(Table table);

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.plan;
 
+import com.google.common.collect.Multiset;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -82,6 +83,11 @@ public record FixedContext(Runnable onCheck) implements Context {
 
   @Override
   public void notice(SqlException notice) {
+    throw noSession();
+  }
+
+  @Override
+  public Multiset<Integer> sequenceUses() {
     throw noSession();
   }
 

@@ -1,6 +1,8 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.primitives.Longs;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
 import java.util.Optional;
 
 /** A sequence. */
@@ -28,5 +30,27 @@ public record Sequence(SqlObject object, SequenceDefinition definition) implemen
   @Override
   public Optional<String> comment() {
     return object.comment(0);
+  }
+
+  /** The value that a position hands out next. */
+  public long first(SequenceDefinition.Restart position) {
+    return position.isCalled() ? after(position.value()) : position.value();
+  }
+
+  /** The value after another one. Fails at the limit, unless the sequence cycles. */
+  public long after(long value) {
+    boolean isAscending = definition.increment() > 0;
+    if (definition.stepsAfter(value) > 0) {
+      // ALTER SEQUENCE may have moved the other limit past the counter.
+      return Longs.constrainToRange(
+          value + definition.increment(), definition.min(), definition.max());
+    } else if (definition.isCycle()) {
+      return isAscending ? definition.min() : definition.max();
+    }
+    throw SqlState.SEQUENCE_GENERATOR_LIMIT_EXCEEDED.error(
+        "nextval: reached %s value of sequence \"%s\" (%s)",
+        isAscending ? "maximum" : "minimum",
+        name(),
+        isAscending ? definition.max() : definition.min());
   }
 }

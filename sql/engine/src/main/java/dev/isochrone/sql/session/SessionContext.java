@@ -1,6 +1,8 @@
 package dev.isochrone.sql.session;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.error.SqlException;
@@ -48,6 +50,7 @@ final class SessionContext implements Context {
   private final Supplier<StoreTransaction> transaction;
   private final BiConsumer<SqlException, Boolean> notices;
   private final Map<Integer, Long> currentValues = new HashMap<>();
+  private final Multiset<Integer> sequenceUses = HashMultiset.create();
   private final AtomicReference<@Nullable SqlException> interruption = new AtomicReference<>();
 
   private final SessionLocks locks;
@@ -244,6 +247,11 @@ final class SessionContext implements Context {
   }
 
   @Override
+  public Multiset<Integer> sequenceUses() {
+    return sequenceUses;
+  }
+
+  @Override
   public Map<Integer, Long> currentValues() {
     return currentValues;
   }
@@ -272,8 +280,9 @@ final class SessionContext implements Context {
     return memory;
   }
 
-  /** Gives a statement that starts its own memory. */
+  /** Gives a statement that starts its own memory, and its own count of sequence values. */
   Memory renewMemory() {
+    sequenceUses.clear();
     memory = engine.newMemory(settings.workBytes());
     return memory;
   }

@@ -4,9 +4,9 @@ import dev.isochrone.model.FormatFeature;
 import java.util.List;
 
 /**
- * The events that may have lost acknowledged writes: failovers, restores of the directory, and the
- * restore of a backup into this cluster. A <b>mark</b> names the ones that its writer knew. The
- * mark 0 stands for the beginning of any cluster.
+ * The events that may have lost acknowledged writes: failovers, older disks, restores of the
+ * directory, and the restore of a backup into this cluster. A <b>mark</b> names the ones that its
+ * writer knew. The mark 0 stands for the beginning of any cluster.
  *
  * @param cluster differs between clusters
  * @param versions the home versions of the events within the cluster

@@ -6,6 +6,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.ValuePool;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.activity.Backends;
 import dev.isochrone.sql.activity.LockState;
@@ -134,8 +135,15 @@ public interface Store {
 
   Setbacks setbacks();
 
-  /** Waits a few seconds until a region's standbys have its writes up to a time. False if not. */
-  boolean awaitStandbys(Region region, HlcTimestamp upTo, Runnable checkCancelled);
+  /** Draws values of a sequence from the pool that all users of a counter share. */
+  ValuePool.Drawn draw(
+      TableSpec sequence, Key counter, ValuePool.Draw draw, Runnable checkCancelled);
+
+  /**
+   * Waits a few seconds until a region's standbys and reachable heirs have its writes up to a time.
+   * False if not.
+   */
+  boolean awaitHeirs(Region region, HlcTimestamp upTo, Runnable checkCancelled);
 
   /** Whether the caller may see what other callers do. */
   boolean canMonitor();

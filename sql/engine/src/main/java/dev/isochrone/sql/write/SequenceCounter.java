@@ -1,5 +1,7 @@
 package dev.isochrone.sql.write;
 
+import com.google.common.collect.Lists;
+import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
@@ -7,6 +9,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.request.ValuePool;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -14,23 +17,27 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SequenceDefinition.Restart;
+import dev.isochrone.sql.schema.Stripes;
 import dev.isochrone.sql.store.Setbacks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.workspace.PrivateSchema;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * The row that counts the reserved values of a sequence, or of one stripe (ADR 0155).
  *
- * <p>A counter runs ahead of its standbys. Once in each {@link SequenceDefinition#lead} it passes a
- * checkpoint, for which the standbys must have the checkpoint before. So a failover loses at most
- * two leads, and readers skip two for each of the {@link Setbacks} that the row does not know. The
- * skip needs no confirmation: if another failover loses it, the next reader skips for both. The
- * definition stands in for a missing row, so the first write needs none either.
+ * <p>A counter runs ahead of its standbys and other reachable heirs. Once in each {@link
+ * SequenceDefinition#lead} it passes a checkpoint, for which they all must have the checkpoint
+ * before. So a failover loses at most two leads, and readers skip two for each of the {@link
+ * Setbacks} that the row does not know. The skip needs no confirmation: if another failover loses
+ * it, the next reader skips for both. The definition stands in for a missing row, so the first
+ * write needs none either.
  */
 record SequenceCounter(Context context, Sequence sequence, int stripe) {
   private static final String GENERATION = "generation";
@@ -72,12 +79,79 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
   }
 
   /** Nodes of earlier releases skip nothing. */
-  private long lead() {
+  long lead() {
     return context.store().isOn(FormatFeature.LOCALITIES) ? sequence.definition().lead() : 0;
   }
 
-  WriteConcern concern() {
-    return lead() == 0 ? WriteConcern.STANDBYS : WriteConcern.HOME;
+  /** Reserves a block, or several for many values. Returns the values of this stripe among them. */
+  List<Long> reserve(int wanted) {
+    SequenceDefinition definition = sequence.definition();
+    long steps =
+        Math.max(definition.blockSteps(), Math.min(lead(), (long) wanted * definition.stripes()));
+    WriteConcern concern = lead() == 0 ? WriteConcern.STANDBYS : WriteConcern.HOME;
+    StoreTransaction transaction =
+        SessionTransaction.beginOwn(context.store(), concern, context::checkCancelled);
+    try {
+      State state = read(transaction, Guard.LOCK);
+      long first = sequence.first(state.position());
+      long further = Math.min(steps - 1, definition.stepsAfter(first));
+      long last = first + further * definition.increment();
+      checkForward(state.position().value(), last);
+      write(transaction, spend(transaction, state, further + 1), last);
+      transaction.commit();
+      if (context.store().setbacks().countSince(state.setbacks()) > 0) {
+        return List.of(); // Only the commit has made this node learn of older disks.
+      }
+      int stripes = definition.stripes();
+      return LongStream.rangeClosed(0, further)
+          .map(step -> first + step * definition.increment())
+          .filter(value -> Stripes.of(value, stripes) == stripe)
+          .boxed()
+          .toList();
+    } catch (SqlException e) {
+      // Only the block is in doubt. The caller's statement has certainly failed.
+      throw e.state() == SqlState.STATEMENT_COMPLETION_UNKNOWN
+          ? unconfirmed(String.valueOf(e.getMessage()))
+          : e;
+    } finally {
+      transaction.rollBack();
+    }
+  }
+
+  /**
+   * Uncommitted settings must not set the counter back, because a rollback would leave it there.
+   */
+  private void checkForward(long from, long to) {
+    PrivateSchema edits = context.workspace().definitions();
+    if (edits.isEdited(sequence.spec())
+        && edits.basis().relation(sequence.oid()).orElse(null) instanceof Sequence committed
+        && !committed.definition().isCycle()
+        && committed.definition().later(from, to) != to) {
+      throw SqlException.notSupported("turning a sequence back before its new settings commit")
+          .withHint("Commit first, or add RESTART to ALTER SEQUENCE.");
+    }
+  }
+
+  /** Draws from this counter's pool. A pool ascends, so it has descending values inverted. */
+  ValuePool.Drawn draw(int count, long pool, List<Long> offer) {
+    Restart restart = sequence.definition().restart();
+    long epoch =
+        Hashing.murmur3_128()
+            .newHasher()
+            .putLong(restart.generation())
+            .putLong(restart.value())
+            .putBoolean(restart.isCalled())
+            .hash()
+            .asLong();
+    var draw = new ValuePool.Draw(epoch, count, pool, Lists.transform(offer, this::orient));
+    ValuePool.Drawn drawn =
+        context.store().draw(sequence.spec(), key(), draw, context::checkCancelled);
+    return new ValuePool.Drawn(
+        drawn.pool(), orient(drawn.previous()), Lists.transform(drawn.values(), this::orient));
+  }
+
+  private long orient(long value) {
+    return sequence.definition().increment() > 0 ? value : ~value;
   }
 
   State read(StoreTransaction transaction, Guard guard) {
@@ -98,9 +172,17 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
         stored.checkpoint());
   }
 
+  /** An undrop moves the definition's position past the rows of its generation. */
   private State decode(Document row) {
+    Restart floor = sequence.definition().restart();
+    long last =
+        (sequence.definition().lead() > 0
+                && floor.isCalled()
+                && floor.generation() == row.getLong(GENERATION))
+            ? sequence.definition().later(floor.value(), row.getLong(LAST))
+            : row.getLong(LAST);
     return new State(
-        new Restart(row.getLong(GENERATION), row.getLong(LAST), /* isCalled= */ true),
+        new Restart(row.getLong(GENERATION), last, /* isCalled= */ true),
         row.find(SETBACKS, Long.class).orElse(sequence.definition().setbacks()),
         row.find(SPENT, Long.class).orElse(0L),
         row.find(CHECKPOINT, Long.class).orElse(0L));
@@ -117,7 +199,7 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
   }
 
   /** Counts the steps of a block, after a checkpoint if one is due. The row must be locked. */
-  State spend(StoreTransaction transaction, State state, long steps) {
+  private State spend(StoreTransaction transaction, State state, long steps) {
     if (lead() == 0) {
       return state;
     } else if (state.spent() + steps <= lead()) {
@@ -128,8 +210,8 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
       if (state.checkpoint() != 0
           && !context
               .store()
-              .awaitStandbys(home, new HlcTimestamp(state.checkpoint()), context::checkCancelled)) {
-        throw unconfirmed("The sequence is too far ahead of the standbys of " + home + ".");
+              .awaitHeirs(home, new HlcTimestamp(state.checkpoint()), context::checkCancelled)) {
+        throw unconfirmed("The sequence is too far ahead of a possible heir of " + home + ".");
       }
     }
     // Unlike this node's clock, a new snapshot is never older than the row.
@@ -151,10 +233,10 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
     transaction.put(sequence.spec(), new StoreTransaction.Row(key(), counter));
   }
 
-  SqlException unconfirmed(String detail) {
+  private SqlException unconfirmed(String detail) {
     return SqlState.SYSTEM_ERROR
         .error("could not reserve values of sequence \"%s\"", sequence.name())
         .withDetail(detail)
-        .withHint("Try again; 'isochrone status' shows whether a standby is down.");
+        .withHint("Try again; 'isochrone status' shows whether a region is down.");
   }
 }

@@ -2,8 +2,6 @@ package dev.isochrone.sql.write;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.primitives.Longs;
-import com.google.common.util.concurrent.Uninterruptibles;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.TableSpec;
@@ -23,15 +21,10 @@ import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Setbacks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
-import dev.isochrone.sql.workspace.PrivateSchema;
 import dev.isochrone.sql.workspace.PrivateSequences;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Hands out the values of sequences on one node. Thread-safe.
@@ -43,21 +36,12 @@ import org.jspecify.annotations.Nullable;
 public final class Sequences {
   private static final int SEQUENCES_MAX = 10_000;
   private static final int ATTEMPTS_MAX = 10;
-  private static final long LOCK_WAIT_MILLIS = 50;
 
   /** In {@link Context#currentValues}, this key has the OID of the sequence of {@code lastval}. */
   private static final int LAST_USED = 0;
 
-  /** The values that this node may still use. The lock guards the other fields. */
-  private static final class Block {
-    final Lock lock = new ReentrantLock();
-    @Nullable SequenceDefinition definition;
-    long next;
-    long left;
-  }
-
-  private final Cache<Integer, Block> blocks =
-      CacheBuilder.newBuilder().maximumSize(SEQUENCES_MAX).build();
+  private final Cache<Integer, SequenceCache> caches =
+      CacheBuilder.newBuilder().maximumSize(SEQUENCES_MAX).softValues().build();
 
   /** Defines {@code nextval}, {@code currval}, {@code lastval} and {@code setval}. */
   public void define(Overloads o) {
@@ -108,10 +92,10 @@ public final class Sequences {
 
   private static long take(PrivateSequences own, Sequence sequence, Region here) {
     SequenceDefinition definition = sequence.definition();
-    long value = first(sequence, own.position(sequence));
+    long value = sequence.first(own.position(sequence));
     int stripe = definition.stripeOf(here);
     while (Stripes.of(value, definition.stripes()) != stripe) {
-      value = after(sequence, value);
+      value = sequence.after(value);
     }
     own.advance(sequence, value);
     return value;
@@ -119,30 +103,10 @@ public final class Sequences {
 
   private long take(Context context, Sequence sequence) {
     checkReachable(context, sequence);
-    SequenceDefinition definition = sequence.definition().ownedBy(Optional.empty());
-    Block block = blocks.asMap().computeIfAbsent(sequence.spec().id(), id -> new Block());
-    while (!Uninterruptibles.tryLockUninterruptibly(
-        block.lock, LOCK_WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
-      context.checkCancelled();
-    }
-    try {
-      int stripes = definition.stripes();
-      int stripe = definition.stripeOf(context.store().region());
-      block.left = definition.equals(block.definition) ? block.left : 0;
-      block.definition = definition;
-      long value;
-      do {
-        if (block.left == 0) {
-          reserve(context, stored(context, sequence), block);
-        }
-        value = block.next;
-        block.left--;
-        block.next += definition.increment();
-      } while (Stripes.of(value, stripes) != stripe);
-      return value;
-    } finally {
-      block.lock.unlock();
-    }
+    return caches
+        .asMap()
+        .computeIfAbsent(sequence.spec().id(), id -> new SequenceCache())
+        .take(context, sequence, () -> stored(context, sequence));
   }
 
   /** Refuses every call that could need a block, so that the outcome does not depend on chance. */
@@ -173,45 +137,6 @@ public final class Sequences {
         sequence.definition());
   }
 
-  private static void reserve(Context context, Sequence sequence, Block block) {
-    SequenceDefinition definition = sequence.definition();
-    SequenceCounter counter = SequenceCounter.near(context, sequence);
-    StoreTransaction transaction =
-        SessionTransaction.beginOwn(context.store(), counter.concern(), context::checkCancelled);
-    try {
-      SequenceCounter.State state = counter.read(transaction, Guard.LOCK);
-      long first = first(sequence, state.position());
-      long further = Math.min(definition.blockSteps() - 1, definition.stepsAfter(first));
-      long last = first + further * definition.increment();
-      checkForward(context, sequence, state.position().value(), last);
-      counter.write(transaction, counter.spend(transaction, state, further + 1), last);
-      transaction.commit();
-      block.next = first;
-      block.left = further + 1;
-    } catch (SqlException e) {
-      // Only the block is in doubt. The caller's statement has certainly failed.
-      throw e.state() == SqlState.STATEMENT_COMPLETION_UNKNOWN
-          ? counter.unconfirmed(String.valueOf(e.getMessage()))
-          : e;
-    } finally {
-      transaction.rollBack();
-    }
-  }
-
-  /**
-   * Uncommitted settings must not set the counter back, because a rollback would leave it there.
-   */
-  private static void checkForward(Context context, Sequence sequence, long from, long to) {
-    PrivateSchema edits = context.workspace().definitions();
-    if (edits.isEdited(sequence.spec())
-        && edits.basis().relation(sequence.oid()).orElse(null) instanceof Sequence committed
-        && !committed.definition().isCycle()
-        && committed.definition().later(from, to) != to) {
-      throw SqlException.notSupported("turning a sequence back before its new settings commit")
-          .withHint("Commit first, or add RESTART to ALTER SEQUENCE.");
-    }
-  }
-
   /**
    * The position after all values that any node may have. It keeps others from reserving more until
    * the session's transaction ends.
@@ -222,14 +147,13 @@ public final class Sequences {
         .workspace()
         .positionsFor(sequence)
         .map(own -> own.position(sequence))
-        .orElseGet(() -> furthest(context, sequence, context.transaction(), Guard.CLOSED));
+        .orElseGet(() -> furthest(context, sequence));
   }
 
-  private static SequenceDefinition.Restart furthest(
-      Context context, Sequence sequence, StoreTransaction transaction, Guard guard) {
+  private static SequenceDefinition.Restart furthest(Context context, Sequence sequence) {
     SequenceDefinition definition = sequence.definition();
     return SequenceCounter.all(context, sequence).stream()
-        .map(counter -> counter.read(transaction, guard).position())
+        .map(counter -> counter.read(context.transaction(), Guard.CLOSED).position())
         .filter(SequenceDefinition.Restart::isCalled)
         .reduce(
             (one, other) ->
@@ -258,43 +182,26 @@ public final class Sequences {
 
   private static SequenceDefinition.Restart advance(
       Context context, Sequence sequence, long value) {
+    SequenceCounter counter = SequenceCounter.near(context, sequence);
+    if (counter.lead() > 0) {
+      // A failover could lose a jump of the rows, so only the definition has it.
+      SequenceDefinition.Restart old = sequence.definition().restart();
+      return new SequenceDefinition.Restart(
+          old.generation(), sequence.definition().later(old.value(), value), /* isCalled= */ true);
+    }
     StoreTransaction transaction =
         SessionTransaction.beginOwn(
             context.store(), WriteConcern.STANDBYS, context::checkCancelled);
     try {
-      SequenceDefinition.Restart position = furthest(context, sequence, transaction, Guard.LOCK);
+      SequenceCounter.State state = counter.read(transaction, Guard.LOCK);
+      SequenceDefinition.Restart position = state.position();
       long last = sequence.definition().later(position.value(), value);
-      for (SequenceCounter counter : SequenceCounter.all(context, sequence)) {
-        SequenceCounter.State state = counter.read(transaction, Guard.LOCK);
-        counter.write(
-            transaction, state, sequence.definition().later(state.position().value(), last));
-      }
+      counter.write(transaction, state, last);
       transaction.commit();
       return new SequenceDefinition.Restart(position.generation(), last, /* isCalled= */ true);
     } finally {
       transaction.rollBack();
     }
-  }
-
-  private static long first(Sequence sequence, SequenceDefinition.Restart position) {
-    return position.isCalled() ? after(sequence, position.value()) : position.value();
-  }
-
-  private static long after(Sequence sequence, long value) {
-    SequenceDefinition definition = sequence.definition();
-    boolean isAscending = definition.increment() > 0;
-    if (definition.stepsAfter(value) > 0) {
-      // ALTER SEQUENCE may have moved the other limit past the counter.
-      return Longs.constrainToRange(
-          value + definition.increment(), definition.min(), definition.max());
-    } else if (definition.isCycle()) {
-      return isAscending ? definition.min() : definition.max();
-    }
-    throw SqlState.SEQUENCE_GENERATOR_LIMIT_EXCEEDED.error(
-        "nextval: reached %s value of sequence \"%s\" (%s)",
-        isAscending ? "maximum" : "minimum",
-        sequence.name(),
-        isAscending ? definition.max() : definition.min());
   }
 
   private static long current(Context context, long oid) {

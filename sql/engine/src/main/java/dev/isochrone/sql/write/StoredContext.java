@@ -1,6 +1,7 @@
 package dev.isochrone.sql.write;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.collect.Multiset;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -134,6 +135,11 @@ public class StoredContext implements Context {
   @Override
   public void notice(SqlException notice) {
     session.notice(notice);
+  }
+
+  @Override
+  public Multiset<Integer> sequenceUses() {
+    return session.sequenceUses();
   }
 
   @Override

@@ -25,6 +25,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.request.AnswerHeader;
+import dev.isochrone.model.request.ValuePool;
 import dev.isochrone.model.table.DeclaredColumns;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
@@ -92,6 +93,8 @@ public final class MemoryStore implements Store {
 
   private int waiting;
   private int failovers;
+  private final Map<List<?>, ValuePool> pools = new HashMap<>();
+  private long draws;
 
   /** The standbys have the commits up to this time. */
   private long replicated = Long.MAX_VALUE;
@@ -358,7 +361,24 @@ public final class MemoryStore implements Store {
   }
 
   @Override
-  public synchronized boolean awaitStandbys(
+  public synchronized ValuePool.Drawn draw(
+      TableSpec sequence, Key counter, ValuePool.Draw draw, Runnable checkCancelled) {
+    draws++;
+    return pools
+        .computeIfAbsent(List.of(sequence.id(), counter, draw.epoch()), any -> new ValuePool(draws))
+        .draw(draw);
+  }
+
+  public synchronized long draws() {
+    return draws;
+  }
+
+  public synchronized void changeLeaders() {
+    pools.clear();
+  }
+
+  @Override
+  public synchronized boolean awaitHeirs(
       Region region, HlcTimestamp upTo, Runnable checkCancelled) {
     return upTo.packed() <= replicated;
   }
@@ -376,6 +396,7 @@ public final class MemoryStore implements Store {
     }
     replicated = Long.MAX_VALUE;
     failovers++;
+    changeLeaders();
   }
 
   /** The time of a table's newest version. */

@@ -2,6 +2,8 @@ package dev.isochrone.sql.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.model.request.ValuePool;
+import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Stripes;
 import dev.isochrone.sql.store.MemoryStore;
@@ -53,6 +55,61 @@ class SequencesTest {
                   .boxed()
                   .toList());
     }
+  }
+
+  @ForSeeds(5)
+  void nextval_onSeveralNodesOfARegion_followsTheOrderOfStatements(long seed) {
+    Random random = new Random(seed);
+    for (int increment : List.of(1, -3)) {
+      europe.run(
+          "DROP SEQUENCE IF EXISTS s; CREATE SEQUENCE s INCREMENT " + increment + ";" + REGIONAL);
+      List<TestSession> nodes = List.of(europe, node("eu-west"), node("eu-west"));
+      List<Long> all = new ArrayList<>();
+      for (int i = 0; i < 60; i++) {
+        if (random.nextInt(10) == 0) {
+          store.changeLeaders();
+        }
+        int count = 1 + random.nextInt(i % 10 == 0 ? 3000 : 5);
+        take(nodes.get(random.nextInt(3)), count).forEach(value -> all.add(value * increment));
+      }
+      assertThat(all).isEqualTo(all.stream().sorted().distinct().toList());
+    }
+  }
+
+  @Test
+  void nextval_regional_drawsOnceForARowAndInBatchesForMany() {
+    europe.run("CREATE SEQUENCE s;" + REGIONAL + "; SELECT nextval('s')");
+    long before = store.draws();
+    assertThat(next(node("eu-west"), "s")).isEqualTo(2);
+    assertThat(store.draws() - before).isEqualTo(1);
+    assertThat(take(europe, 3)).containsExactly(3L, 4L, 5L);
+    assertThat(take(europe, 50_000)).startsWith(6L);
+    assertThat(store.draws() - before).isLessThan(50);
+  }
+
+  @Test
+  void draw_offerIsRepeatedLateOrForAnotherPool_addsNothing() {
+    ValuePool pool = new ValuePool(7);
+    var draw = new ValuePool.Draw(0, 2, 7, List.of(4L, 5L, 6L));
+
+    assertThat(pool.draw(draw).values()).containsExactly(4L, 5L);
+    assertThat(pool.draw(draw).values()).containsExactly(6L);
+    assertThat(pool.draw(new ValuePool.Draw(0, 2, 7, List.of(1L))).values()).isEmpty();
+    assertThat(new ValuePool(8).draw(draw).values()).isEmpty();
+  }
+
+  @Test
+  void skipPast_thenAFailoverThatLosesAllLaterRows_keepsTheJump() {
+    europe.run("CREATE SEQUENCE s MAXVALUE 4000001;" + REGIONAL + "; SELECT nextval('s')");
+    int oid = Integer.parseInt(europe.run("SELECT 's'::regclass::oid").get(0));
+    store.cutOffStandbys();
+    var transaction = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+    Sequences.skipPast(TestSession.node(1).context(store, transaction), oid, 1_000_000);
+    long afterJump = next(europe, "s");
+    store.failOver();
+
+    assertThat(afterJump).isGreaterThan(1_000_000);
+    assertThat(next(node("eu-west"), "s")).isGreaterThan(afterJump);
   }
 
   @ForSeeds(5)

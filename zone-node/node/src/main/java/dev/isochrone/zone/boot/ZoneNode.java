@@ -30,6 +30,7 @@ import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.zone.comparison.grpc.GrpcCopies;
+import dev.isochrone.zone.comparison.grpc.GrpcLossReporter;
 import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.disk.ClockBoundFile;
 import dev.isochrone.zone.disk.DataDirectory;
@@ -209,7 +210,8 @@ public final class ZoneNode implements AutoCloseable {
         () ->
             Optional.of(node.config().retention().deletedRows())
                 .filter(any -> FormatFeature.ROW_RESTORE.isOn(node.formatLevel())),
-        GrpcCopies.lostRows(node.directory(), node.channels()));
+        GrpcCopies.lostRows(node.directory(), node.channels()),
+        new GrpcLossReporter(node));
   }
 
   /**

@@ -78,7 +78,8 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
       LinkListener listener,
       Supplier<Optional<OutboxLimits>> outboxLimits,
       Supplier<Optional<Duration>> deletionsKept,
-      RowPull.Source lostRows) {}
+      RowPull.Source lostRows,
+      LossRestorer.Reporter losses) {}
 
   /**
    * Work that puts rows into the outbox.
@@ -139,7 +140,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
     this.outbox =
         new LinkedOutbox(
             replica, () -> context.outboxLimits().get().isPresent(), context.deletionsKept());
-    this.restorer = new LossRestorer(replica, directory, context.lostRows());
+    this.restorer = new LossRestorer(replica, directory, context.lostRows(), context.losses());
     this.lateWrites = new LateWriteSearch(replica, directory, source.region(), context.lostRows());
     this.limitsCheckedNanos = context.ticker().nanos();
     this.directory = directory;

@@ -57,7 +57,7 @@ public final class Transactions {
   /**
    * Starts no threads.
    *
-   * @param random supplies the ids of write sessions
+   * @param random supplies the ids of write sessions, and of the pools of sequences
    * @param bytesMax the memory of all open transactions besides the largest
    */
   public Transactions(
@@ -73,7 +73,7 @@ public final class Transactions {
     this.reads = new SnapshotReads(homes, replicas, environment);
     this.lockRecovery =
         new LockRecovery(calls, self, replicas, gateway.writes().locks(), () -> namedLocks);
-    this.participant = new Participant(homes, replicas, environment, lockRecovery);
+    this.participant = new Participant(homes, replicas, environment, lockRecovery, random);
     this.recovery = new Recovery(calls, self, replicas, gateway.writes().locks());
     this.cuts = new Cuts(homes, replicas, new Verdicts(calls), environment);
     this.coordinator =

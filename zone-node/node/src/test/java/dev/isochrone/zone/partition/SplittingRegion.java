@@ -232,7 +232,8 @@ final class SplittingRegion {
                     from.replica(asked),
                     directory,
                     query,
-                    task -> CompletableFuture.completedFuture(task.get())));
+                    task -> CompletableFuture.completedFuture(task.get())),
+            LossRestorer.Reporter.NONE);
     restorer.advance();
     restorer.advance();
   }

@@ -16,6 +16,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.SessionToken;
+import dev.isochrone.model.request.ValuePool;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.HomeVersions;
@@ -36,6 +37,7 @@ import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
 import dev.isochrone.zone.routing.ScannedHomes;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -243,10 +245,20 @@ final class NodeStore implements Store {
   }
 
   @Override
-  public boolean awaitStandbys(Region region, HlcTimestamp upTo, Runnable checkCancelled) {
+  public ValuePool.Drawn draw(
+      TableSpec sequence, Key counter, ValuePool.Draw draw, Runnable checkCancelled) {
+    grants.checkWriter(sequence);
+    Waiter waiter = waiter(checkCancelled);
+    PlacedKey placed = SqlErrors.valueOf(context.place(sequence, counter));
+    return SqlErrors.valueOf(
+        waiter.await(context.coordinator().draw(placed, draw, waiter.deadline())));
+  }
+
+  @Override
+  public boolean awaitHeirs(Region region, HlcTimestamp upTo, Runnable checkCancelled) {
     Waiter waiter = waiter(checkCancelled);
     return waiter
-        .await(context.coordinator().awaitStandbys(region, upTo, waiter.deadline()))
+        .await(context.coordinator().awaitHeirs(region, upTo, waiter.deadline()))
         .toOptional()
         .isPresent();
   }

@@ -15,6 +15,7 @@ import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.ValuePool;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.scan.ScanRange;
@@ -26,6 +27,7 @@ import dev.isochrone.zone.routing.RowSealer;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
 import dev.isochrone.zone.transaction.protocol.OpenTransaction;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
@@ -143,10 +145,28 @@ public final class Coordinator {
             });
   }
 
-  /** Waits until no failover to its standbys can lose what a region has written up to a time. */
-  public CompletableFuture<Outcome<Reply>> awaitStandbys(
+  /** Draws values of a sequence at the leader of its counter. */
+  public CompletableFuture<Outcome<ValuePool.Drawn>> draw(
+      PlacedKey counter, ValuePool.Draw draw, TimeLimit deadline) {
+    Call call = new Call.Draw(counter.stored(), draw);
+    Step.Start<Reply> attempt =
+        () -> {
+          Routes routes = calls.routes();
+          return calls.toLeader(
+              routes.partition(routes.locate(counter)), call, calls.attempt(deadline));
+        };
+    return calls
+        .repeatUnlessAway(Refusals::isTransientOrUnknown, deadline, attempt)
+        .map(reply -> ((Reply.Drawn) reply).drawn())
+        .future();
+  }
+
+  /**
+   * Waits until the standbys and the reachable heirs have what a region has written up to a time.
+   */
+  public CompletableFuture<Outcome<Reply>> awaitHeirs(
       Region region, HlcTimestamp upTo, TimeLimit deadline) {
-    Call await = new Call.AwaitStandbys(upTo);
+    Call await = new Call.AwaitHeirs(upTo);
     return calls
         .repeat(
             Refusals::isTransientOrUnknown,

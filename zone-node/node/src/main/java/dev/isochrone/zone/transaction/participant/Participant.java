@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /** Serves the calls of transactions on the leaders of this node. Thread-safe; never blocks. */
 public final class Participant {
@@ -59,12 +60,14 @@ public final class Participant {
   private final LockQueue locks;
   private final LockCalls lockCalls;
   private final BulkCalls bulkCalls;
+  private final SequenceCalls sequenceCalls;
 
   public Participant(
       Homes homes,
       LocalReplicas replicas,
       TransactionEnvironment environment,
-      LockRecovery recovery) {
+      LockRecovery recovery,
+      LongSupplier random) {
     this.homes = homes;
     this.replicas = replicas;
 
@@ -72,6 +75,7 @@ public final class Participant {
     this.locks = homes.gateway().writes().locks();
     this.lockCalls = new LockCalls(homes, locks, recovery, reads, environment);
     this.bulkCalls = new BulkCalls(homes, environment);
+    this.sequenceCalls = new SequenceCalls(homes, environment, random);
   }
 
   public Step<Reply> serve(int partition, Call call, TimeLimit deadline) {
@@ -108,6 +112,13 @@ public final class Participant {
       return Step.done(DONE);
     } else if (call instanceof Call.Write write) {
       return write(leader, write, deadline);
+    } else if (call instanceof Call.Draw draw) {
+      return sequenceCalls.draw(leader, draw);
+    } else if (call instanceof Call.AwaitHeirs await) {
+      return serve(leader, new Call.AwaitStandbys(await.upTo()), deadline)
+          .then(
+              any ->
+                  sequenceCalls.awaitHeirs(leader, await.upTo(), Answers.timeToAnswer(deadline)));
     } else if (call instanceof Call.Bulk bulk) {
       return bulkCalls.serve(leader, bulk, deadline);
     } else if (call instanceof Call.Prepare prepare) {

@@ -9,6 +9,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.TransactionLimits;
+import dev.isochrone.model.request.ValuePool;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.SlotRange;
@@ -253,6 +254,12 @@ public sealed interface Call {
       this(command, Optional.empty());
     }
   }
+
+  /** Draws from the pool of a sequence's counter. Answers with {@link Reply.Drawn}. */
+  record Draw(StoredKey counter, ValuePool.Draw draw) implements Call {}
+
+  /** Like {@link AwaitStandbys}, and also for the other possible heirs that are within reach. */
+  record AwaitHeirs(HlcTimestamp upTo) implements Call {}
 
   /** Waits until a version that the partition has written meets a write concern. */
   record Replicate(StoredKey key, Version version, WriteConcern concern) implements Call {}

@@ -81,6 +81,10 @@ public final class CallCodec {
       LockCodec.write(out.u8(17), weaken);
     } else if (call instanceof Call.Collect collect) {
       LockCodec.write(out.u8(18), collect);
+    } else if (call instanceof Call.Draw draw) {
+      DrawCodec.write(out.u8(30), draw);
+    } else if (call instanceof Call.AwaitHeirs await) {
+      out.u8(31).hlc(await.upTo());
     } else if (call instanceof Call.Visit visit) {
       visit.id().write(out.u8(19));
     } else if (call instanceof Call.LastWrite last) {
@@ -127,6 +131,8 @@ public final class CallCodec {
           case 19 -> new Call.Visit(TransactionId.read(in));
           case 20 -> new Call.LastWrite(in.nonNegativeInt("table"), in.u8() != 0);
           case 21 -> new Call.Bulk(in.string(), HomesVersion.read(in), RowBlock.read(in));
+          case 30 -> DrawCodec.readCall(in);
+          case 31 -> new Call.AwaitHeirs(in.hlc());
           default ->
               throw new FormatException(
                   FormatException.Problem.NEWER_FORMAT, "call of kind " + kind);
@@ -145,6 +151,8 @@ public final class CallCodec {
       LockCodec.write(out.u8(8), holdings.locks());
     } else if (reply instanceof Reply.Computed computed) {
       ComputeCodec.write(out.u8(6), computed);
+    } else if (reply instanceof Reply.Drawn drawn) {
+      DrawCodec.write(out.u8(30), drawn.drawn());
     } else if (reply instanceof Reply.Done done) {
       out.u8(2).hlc(done.at());
     } else if (reply instanceof Reply.Waiting waiting) {
@@ -169,6 +177,7 @@ public final class CallCodec {
           case 6 -> ComputeCodec.readReply(in);
           case 7 -> locked(in);
           case 8 -> new Reply.Holdings(LockCodec.readHoldings(in));
+          case 30 -> DrawCodec.readReply(in);
           default ->
               throw new FormatException(
                   FormatException.Problem.NEWER_FORMAT, "reply of kind " + kind);

@@ -7,6 +7,7 @@ import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.request.ValuePool;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.KeyedRow;
@@ -77,6 +78,8 @@ public sealed interface Reply {
 
   /** The transaction goes on, and may be waiting for the locks of others. */
   record Waiting(List<TransactionId> holders) implements Reply {}
+
+  record Drawn(ValuePool.Drawn drawn) implements Reply {}
 
   /** The transaction has no effect. */
   record Aborted() implements Reply {}

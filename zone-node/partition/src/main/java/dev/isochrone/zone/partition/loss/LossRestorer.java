@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition.loss;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
@@ -32,19 +33,32 @@ public final class LossRestorer {
   private static final Refusal DIRECTORY_BEHIND =
       Refusal.of(RefusalCode.NOT_READY, "it knows of moved homes that this node's directory lacks");
 
+  /** Tells the directory of losses, so that sequences skip the values that were lost. */
+  @FunctionalInterface
+  public interface Reporter {
+    Reporter NONE = (before, state) -> true;
+
+    /** Reports lost writes from before a time. True once the partition may serve. Never blocks. */
+    boolean report(HlcTimestamp before, PartitionMetadata state);
+  }
+
   /** What is being restored. A merge changes the slots. */
   private record Task(Lineage.Loss loss, PartitionIdentity own) {}
 
   private final Replica replica;
   private final Supplier<Directory> directory;
   private final RowPull.Source source;
+  private final Reporter reporter;
   private final SortedMap<Origin, RowPull> passes = new TreeMap<>();
   private Optional<Task> task = Optional.empty();
+  private HlcTimestamp begunAt = HlcTimestamp.MIN;
 
-  public LossRestorer(Replica replica, Supplier<Directory> directory, RowPull.Source source) {
+  public LossRestorer(
+      Replica replica, Supplier<Directory> directory, RowPull.Source source, Reporter reporter) {
     this.replica = replica;
     this.directory = directory;
     this.source = source;
+    this.reporter = reporter;
   }
 
   /**
@@ -60,6 +74,7 @@ public final class LossRestorer {
             .map(loss -> new Task(loss, metadata.identity().orElseThrow()));
     if (!due.equals(task)) {
       task = due;
+      begunAt = metadata.time().closed();
       passes.clear();
     }
     due.ifPresent(this::advance);
@@ -80,7 +95,9 @@ public final class LossRestorer {
       isComplete &= pass.isComplete();
       pass.advance(region);
     }
-    if (isComplete) {
+    Lineage.Skipped skipped = due.loss().skipped();
+    HlcTimestamp before = skipped.equals(Lineage.Skipped.UNKNOWN) ? begunAt : skipped.before();
+    if (reporter.report(before, replica.metadata()) && isComplete) {
       replica.proposeAndForget(
           new LossCommand.EndRestore(due.loss().position(), due.own().layoutVersion()));
     }

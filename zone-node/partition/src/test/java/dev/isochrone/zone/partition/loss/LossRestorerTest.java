@@ -52,6 +52,7 @@ public class LossRestorerTest {
   private PartitionReplica third;
   private Optional<LossRestorer> restorer = Optional.empty();
   private boolean isThirdAnswering = true;
+  private boolean isReported = true;
   private int pages;
 
   @BeforeEach
@@ -65,6 +66,18 @@ public class LossRestorerTest {
   @AfterEach
   void close() {
     regions.close();
+  }
+
+  @Test
+  void advance_directoryLacksTheLoss_keepsIt() throws IOException {
+    loseRow3(Duration.ofHours(1));
+    isReported = false;
+    restore();
+    assertThat(regions.home.checkWritable()).isPresent();
+
+    isReported = true;
+    restore();
+    assertThat(regions.home.checkWritable()).isEmpty();
   }
 
   @Test
@@ -234,7 +247,8 @@ public class LossRestorerTest {
                       ? CompletableFuture.completedFuture(
                           Outcome.refused(Refusal.of(RefusalCode.HOME_UNREACHABLE, "no answer")))
                       : read(isThird ? third : regions.peer, query);
-                }));
+                },
+                (before, state) -> isReported));
   }
 
   private static CompletableFuture<Outcome<RestorePage>> read(

@@ -1,0 +1,58 @@
+package dev.isochrone.model.request;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/**
+ * Hands out the reserved values of a sequence in ascending order, each at most once: docs/adr/0162.
+ * Losing a pool or an answer only leaves a gap. Thread-safe.
+ */
+public final class ValuePool {
+  /**
+   * Adds values to a pool, and then takes its least ones.
+   *
+   * @param epoch changes when the sequence is set to another position
+   * @param pool only the pool with this id takes the offer, so a repeated draw fills no second one
+   * @param offer values that the caller has reserved after it learned that id
+   */
+  public record Draw(long epoch, int count, long pool, List<Long> offer) {}
+
+  /**
+   * The answer to a draw. It has fewer values if the pool has run out.
+   *
+   * @param previous the last value that any caller got before
+   */
+  public record Drawn(long pool, long previous, List<Long> values) {}
+
+  private final long id;
+  private long[] values = {};
+  private int next;
+  private long last = Long.MIN_VALUE;
+
+  /** Creates an empty pool. No other pool of the sequence may ever have its id. */
+  public ValuePool(long id) {
+    this.id = id;
+  }
+
+  public synchronized Drawn draw(Draw draw) {
+    long previous = last;
+    if (draw.pool() == id && !draw.offer().isEmpty()) {
+      LongStream offered = draw.offer().stream().mapToLong(Long::longValue);
+      values =
+          LongStream.concat(Arrays.stream(values), offered)
+              .filter(value -> value > previous)
+              .sorted()
+              .distinct()
+              .toArray();
+      next = 0;
+    }
+    List<Long> taken = new ArrayList<>();
+    while (taken.size() < draw.count() && next < values.length) {
+      last = values[next++];
+      taken.add(last);
+    }
+    return new Drawn(id, previous, taken);
+  }
+}

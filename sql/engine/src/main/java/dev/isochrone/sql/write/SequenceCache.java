@@ -1,0 +1,81 @@
+package dev.isochrone.sql.write;
+
+import com.google.common.primitives.ImmutableLongArray;
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.isochrone.model.request.ValuePool;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SequenceDefinition;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values of one sequence that a node has and no session has used. Thread-safe.
+ *
+ * <p>In a home of a regional sequence, the values pass through the region's {@link ValuePool} (ADR
+ * 0162). A statement's first value needs a draw that began after the statement, and statements that
+ * wait together share one. Elsewhere the node uses its blocks alone.
+ */
+final class SequenceCache {
+  private static final long LOCK_WAIT_MILLIS = 50;
+  private static final int DRAW_VALUES_MAX = 8_000;
+
+  /** Counts the draws that have begun. */
+  private final AtomicLong draws = new AtomicLong();
+
+  /** Guards the following fields. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private @Nullable SequenceDefinition definition;
+  private ImmutableLongArray values = ImmutableLongArray.of();
+  private long lastAnsweredDraw;
+
+  /** Returns the next value. {@code stored} gives the sequence under its committed name. */
+  long take(Context context, Sequence sequence, Supplier<Sequence> stored) {
+    SequenceDefinition current = sequence.definition().ownedBy(Optional.empty());
+    String here = context.store().region().name();
+    boolean isPooled = current.homes().filter(homes -> homes.names().contains(here)).isPresent();
+    int used = context.sequenceUses().count(sequence.oid());
+    long neededDraw = (isPooled && used == 0) ? draws.get() + 1 : 0;
+    while (!Uninterruptibles.tryLockUninterruptibly(
+        lock, LOCK_WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
+      context.checkCancelled();
+    }
+    try {
+      values = current.equals(definition) ? values : ImmutableLongArray.of();
+      definition = current;
+      while (values.isEmpty() || lastAnsweredDraw < neededDraw) {
+        SequenceCounter counter = SequenceCounter.near(context, stored.get());
+        if (isPooled) {
+          draw(counter, Math.max(1, used) + lock.getQueueLength());
+        } else {
+          values = ImmutableLongArray.copyOf(counter.reserve(1));
+        }
+      }
+      long value = values.get(0);
+      values = values.subArray(1, values.length());
+      context.sequenceUses().setCount(sequence.oid(), Math.min(used + 1, DRAW_VALUES_MAX));
+      return value;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Keeps the values that are left only if no other node has drawn later ones. */
+  private void draw(SequenceCounter counter, int wanted) {
+    long number = draws.incrementAndGet();
+    ValuePool.Drawn drawn = counter.draw(Math.max(0, wanted - values.length()), 0, List.of());
+    if (values.isEmpty() && drawn.values().isEmpty()) {
+      drawn = counter.draw(wanted, drawn.pool(), counter.reserve(wanted));
+    } else if (!values.isEmpty() && values.get(values.length() - 1) != drawn.previous()) {
+      values = ImmutableLongArray.of();
+    }
+    values = ImmutableLongArray.builder().addAll(values).addAll(drawn.values()).build();
+    lastAnsweredDraw = number;
+  }
+}

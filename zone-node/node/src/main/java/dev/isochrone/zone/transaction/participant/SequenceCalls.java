@@ -1,0 +1,123 @@
+package dev.isochrone.zone.transaction.participant;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import dev.isochrone.consensus.GroupId;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.ValuePool;
+import dev.isochrone.model.table.Cut;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.Standbys;
+import dev.isochrone.placement.TableHomes;
+import dev.isochrone.zone.partition.PeerQuorum;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.store.record.PeerProgress;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the sequences whose counters this node leads: docs/adr/0162. Thread-safe; never blocks.
+ */
+final class SequenceCalls {
+  private static final int POOLS_MAX = 10_000;
+  private static final Refusal HEIR_LAGS =
+      Refusal.of(RefusalCode.NOT_READY, "a possible heir lacks writes of this region");
+
+  /** A time in which no other leader has served a counter, and it had no reason to jump. */
+  private record Tenure(
+      StoredKey counter,
+      long epoch,
+      int homeEpoch,
+      int lastCut,
+      GroupId log,
+      long term,
+      HlcTimestamp arrival) {}
+
+  private final Homes homes;
+  private final TransactionEnvironment environment;
+  private final LongSupplier random;
+  private final Cache<Tenure, ValuePool> pools =
+      CacheBuilder.newBuilder().maximumSize(POOLS_MAX).softValues().build();
+
+  SequenceCalls(Homes homes, TransactionEnvironment environment, LongSupplier random) {
+    this.homes = homes;
+    this.environment = environment;
+    this.random = random;
+  }
+
+  /** Only the order of the values depends on the lease. */
+  Step<Reply> draw(PartitionReplica leader, Call.Draw call) {
+    return Step.unless(leader.confirmLeadership(Consistency.LEASED))
+        .then(any -> Step.done(new Reply.Drawn(poolOf(leader, call).draw(call.draw()))));
+  }
+
+  private ValuePool poolOf(PartitionReplica leader, Call.Draw call) throws RefusedException {
+    int homeEpoch = homes.admit(call.counter(), leader).home().epoch();
+    int lastCut = homes.routes().versions().cuts().stream().mapToInt(Cut::since).max().orElse(0);
+    Tenure tenure =
+        new Tenure(
+            call.counter(),
+            call.draw().epoch(),
+            homeEpoch,
+            lastCut,
+            leader.groupId(),
+            leader.term(),
+            leader.arrivals().ofSlots());
+    return pools.asMap().computeIfAbsent(tenure, any -> new ValuePool(random.getAsLong()));
+  }
+
+  /** Skips regions that are away or get a copy of all rows, so that they stop no inserts. */
+  Step<Reply> awaitHeirs(PartitionReplica leader, HlcTimestamp upTo, TimeLimit answerBy) {
+    Routes routes = homes.routes();
+    List<Origin> heirs =
+        routes.directory().regions().values().stream()
+            .filter(other -> canInherit(routes.directory(), other.region()))
+            .filter(other -> !environment.isAway(other.region()))
+            .map(RegionEntry::origin)
+            .filter(origin -> isFollowing(leader.metadata().parts().peers().get(origin)))
+            .toList();
+    return new Step<>(
+            leader
+                .awaitPeers(PeerQuorum.resolvedBy(heirs, upTo), answerBy)
+                .thenApply(Outcome::done))
+        .then(
+            reached ->
+                reached.containsAll(heirs)
+                    ? Step.done(new Reply.Done(upTo))
+                    : Step.refused(HEIR_LAGS));
+  }
+
+  private static boolean isFollowing(@Nullable PeerProgress peer) {
+    return peer != null && peer.state() == PeerProgress.State.ACTIVE && peer.copy().isEmpty();
+  }
+
+  /** The heir of any transactional table counts, because the slowest one decides the cut. */
+  private boolean canInherit(Directory directory, Region other) {
+    Region here = homes.gateway().localRegion();
+    Optional<Region> preferred = Optional.of(other);
+    return directory.tables().values().stream()
+        .filter(table -> table.attributes().isTransactional())
+        .filter(
+            table ->
+                TableHomes.of(directory, table).stream()
+                    .anyMatch(home -> home.region().equals(here)))
+        .anyMatch(table -> new Standbys(directory).heir(table, here, preferred).equals(preferred));
+  }
+}
