@@ -30,8 +30,10 @@ import dev.isochrone.sql.write.Defaults;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -239,12 +241,15 @@ public final class ColumnUndrop {
   private int fill(Context context, Table table, int at, List<Key> keys) {
     RowCodec codec = droppedIn(table).codec(past.source());
     Defaults defaults = new Defaults(backfill.library(), context);
+    TableReader reader = new TableReader(context.transaction(), context);
+    // A row may have moved since the scan. The locks keep it out of the homes that were searched.
+    Set<Key> found = new HashSet<>();
     List<@Nullable Object[]> rows =
-        new TableReader(context.transaction(), context)
-            .get(table, keys, Guard.LOCK).stream()
-                .flatMap(Optional::stream)
-                .filter(row -> mayLackValue(row[at]))
-                .toList();
+        HomeKeys.findInAnyHome(table, keys, some -> reader.get(table, some, Guard.LOCK)).stream()
+            .flatMap(Optional::stream)
+            .filter(row -> found.add(RowCodec.keyOf(row)))
+            .filter(row -> mayLackValue(row[at]))
+            .toList();
     List<Optional<Document>> versions =
         HomeKeys.findInAnyHome(table, Lists.transform(rows, RowCodec::keyOf), past::get);
     List<@Nullable Object[]> before = new ArrayList<>();

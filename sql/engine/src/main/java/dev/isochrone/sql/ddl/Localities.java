@@ -137,6 +137,7 @@ record Localities(TableOptions options) {
   }
 
   private void spread(Edit edit, Table table, String name, boolean isHidden) {
+    checkNotMapped(table);
     SqlColumn column = Columns.get(table, name);
     if (!column.type().is(Types.TEXT) && !column.type().is(Types.VARCHAR)) {
       throw SqlState.DATATYPE_MISMATCH.error(
@@ -169,8 +170,23 @@ record Localities(TableOptions options) {
         placement,
         0);
     if (locality.isInherited()) {
+      Table parent = parentOf(edit, edit.current(table));
+      checkNotMapped(parent);
       // A writer of the parents that does not know of these children would move without them.
-      edit.change(parentOf(edit, edit.current(table)), TableDefinition::revised);
+      edit.change(parent, TableDefinition::revised);
+    }
+  }
+
+  /** New homes have the present names of the regions, and parents and children must agree. */
+  private static void checkNotMapped(Table table) {
+    if (table.isByRow()
+        && table.spec().placement().rule() instanceof HomeRule.ByValue rule
+        && !table.homes().stream()
+            .allMatch(home -> new Region(home).equals(rule.regions().get(home)))) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+          .error("the homes of \"%s\" have their names from before a restore", table.name())
+          .withHint(
+              "Run ALTER TABLE ... SET (home = ...) on its children and on it. Then set their localities again.");
     }
   }
 

@@ -21,9 +21,6 @@ import java.util.Optional;
 
 /** Moves a sequence to one region, or makes it regional, by replacing the table of its counters. */
 final class SequenceHomes {
-  private static final Placement REGIONAL =
-      new Placement(
-          TableLocality.REGIONAL_BY_ROW, new HomeRule.ByRegionColumn("home"), Partitioning.HASH);
 
   private SequenceHomes() {}
 
@@ -37,7 +34,9 @@ final class SequenceHomes {
       throw SqlException.notSupported("a home or locality for a temporary sequence");
     }
     Placement placement =
-        Layouts.heldLike(sequence.spec().placement(), home.map(Layouts::pinned).orElse(REGIONAL));
+        Layouts.heldLike(
+            sequence.spec().placement(),
+            home.map(Layouts::pinned).orElseGet(() -> regional(ownerOf(view, sequence))));
     Optional<Homes> homes =
         home.isPresent()
             ? Optional.empty()
@@ -45,6 +44,17 @@ final class SequenceHomes {
                 .flatMap(SequenceHomes::homesOf)
                 .or(() -> Optional.of(possibleHomes(view, sequence, placement)));
     move(editor, sequence, placement, homes);
+  }
+
+  /** The homes of a restored owner can have former names. */
+  private static Placement regional(Optional<Table> owner) {
+    HomeRule ofRows =
+        owner.filter(Table::isByRow).map(table -> table.spec().placement().rule()).orElse(null);
+    HomeRule rule =
+        ofRows instanceof HomeRule.ByValue mapped
+            ? new HomeRule.ByValue("home", mapped.regions())
+            : new HomeRule.ByRegionColumn("home");
+    return new Placement(TableLocality.REGIONAL_BY_ROW, rule, Partitioning.HASH);
   }
 
   private static Homes possibleHomes(Edit view, Sequence sequence, Placement placement) {
@@ -84,7 +94,7 @@ final class SequenceHomes {
       move(
           editor,
           sequence,
-          Layouts.heldLike(owner.orElseThrow().spec().placement(), REGIONAL),
+          Layouts.heldLike(owner.orElseThrow().spec().placement(), regional(owner)),
           homes);
     }
   }

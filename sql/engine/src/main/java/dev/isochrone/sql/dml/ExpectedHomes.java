@@ -51,7 +51,7 @@ record ExpectedHomes(Execution run, boolean areRowsHere) {
   }
 
   Set<Region> near(Table table) {
-    return named(table, List.of(table.locality().orElseThrow().near(store().region())));
+    return named(table, List.of(table.nearHome(store().region())));
   }
 
   /** The regions in which a row with a unique value is found. */

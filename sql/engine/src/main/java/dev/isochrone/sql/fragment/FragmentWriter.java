@@ -227,7 +227,7 @@ final class FragmentWriter {
    */
   private void oneReplica(TableScan scan) {
     ValueSlot home = scan.outputs().get(scan.table().homePosition());
-    String near = scan.table().locality().orElseThrow().near(run.context().store().region());
+    String near = scan.table().nearHome(run.context().store().region());
     read.add(home);
     tag(OfNode.FILTER).tag(OfNode.SCAN).columns(scan);
     scalars(

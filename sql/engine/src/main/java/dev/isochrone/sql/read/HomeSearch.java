@@ -1,9 +1,8 @@
 package dev.isochrone.sql.read;
 
-import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Multiset;
+import com.google.common.collect.Streams;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
@@ -54,22 +53,22 @@ public record HomeSearch(
 
   /** The homes that a lookup asks if all its rows are near. */
   static List<String> firstHomes(Lookup lookup, Region here) {
-    Locality locality = lookup.index().table().locality().orElseThrow();
+    Table table = lookup.index().table();
     if (!lookup.homes().isEmpty()) {
       return lookup.homes();
     }
     return (lookup.isUnique() || parentsIn(lookup).isPresent())
-        ? List.of(locality.near(here))
-        : locality.scannedBy(here);
+        ? List.of(table.nearHome(here))
+        : table.homesScannedBy(here);
   }
 
   /** The homes that together have each row once. Empty without a locality. */
   public List<String> all() {
-    return table.locality().map(own -> own.scannedBy(context.store().region())).orElse(List.of());
+    return table.homesScannedBy(context.store().region());
   }
 
   public String near() {
-    return table.locality().orElseThrow().near(context.store().region());
+    return table.nearHome(context.store().region());
   }
 
   /** Gives a lookup all homes in which it can find rows, unless it has homes already. */
@@ -122,8 +121,7 @@ public record HomeSearch(
 
       return all();
     }
-    Multiset<String> homes = HashMultiset.create();
-    reader.find(table, lookup, Guard.NONE).forEachRemaining(row -> homes.add(HomeKeys.homeOf(row)));
+    List<String> homes = locate(lookup);
     return (mayBeAbsent && homes.size() < lookup.prefixes().size())
         ? all()
         : all().stream().filter(homes::contains).toList();
@@ -131,9 +129,14 @@ public record HomeSearch(
 
   /** Whether some homes have a row for each value of a unique lookup. */
   public boolean isIn(List<String> homes, Lookup lookup) {
-    return canLocate(lookup)
-        && Iterators.size(reader.find(table, lookup.in(homes), Guard.NONE))
-            == lookup.prefixes().size();
+    return canLocate(lookup) && locate(lookup.in(homes)).size() == lookup.prefixes().size();
+  }
+
+  /** The home of each row of a lookup. */
+  private List<String> locate(Lookup lookup) {
+    return transaction.locate(
+        () ->
+            Streams.stream(reader.find(table, lookup, Guard.NONE)).map(HomeKeys::homeOf).toList());
   }
 
   private boolean canLocate(Lookup lookup) {

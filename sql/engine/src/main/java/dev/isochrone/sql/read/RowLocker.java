@@ -181,7 +181,8 @@ public record RowLocker(StoreTransaction transaction, Table table) {
     return keys.stream().map(key -> Objects.requireNonNull(byKey.get(key))).toList();
   }
 
-  private List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait wait) {
+  /** Locks stored keys, and in a global table all their replicas if the mode is exclusive. */
+  public List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait wait) {
     if (keys.isEmpty()) {
       return List.of();
     }

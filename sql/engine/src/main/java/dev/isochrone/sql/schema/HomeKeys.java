@@ -1,10 +1,14 @@
 package dev.isochrone.sql.schema;
 
+import dev.isochrone.model.Region;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.TableSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -20,6 +24,21 @@ public final class HomeKeys {
 
   public static String homeOf(@Nullable Object[] row) {
     return homeOf(RowCodec.keyOf(row));
+  }
+
+  /**
+   * The one of these homes that belongs to a region. After a restore, it can have a former name.
+   */
+  public static Optional<String> ofRegion(TableSpec table, List<String> homes, String region) {
+    Map<String, Region> mapped =
+        table.placement().rule() instanceof HomeRule.ByValue rule ? rule.regions() : Map.of();
+    for (String home : homes) {
+      Region successor = mapped.get(home);
+      if (region.equals(successor == null ? home : successor.name())) {
+        return Optional.of(home);
+      }
+    }
+    return Optional.empty();
   }
 
   public static Key under(String home, Key key) {

@@ -2,7 +2,6 @@ package dev.isochrone.sql.schema;
 
 import com.google.common.base.Preconditions;
 import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.model.Region;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.UUID;
@@ -44,16 +43,6 @@ public record Locality(
 
   public boolean isInherited() {
     return parentColumn != 0;
-  }
-
-  /** The home in which a region looks first, and puts its new rows. */
-  public String near(Region region) {
-    return homes.contains(region.name()) ? region.name() : anchor;
-  }
-
-  /** The homes from which a region gets each row once. */
-  public List<String> scannedBy(Region region) {
-    return isGlobal ? List.of(near(region)) : homes;
   }
 
   /** The home that has the claims of the unique values that begin with this one. */

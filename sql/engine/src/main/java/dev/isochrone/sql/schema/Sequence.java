@@ -1,12 +1,24 @@
 package dev.isochrone.sql.schema;
 
 import com.google.common.primitives.Longs;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
 import java.util.Optional;
 
 /** A sequence. */
 public record Sequence(SqlObject object, SequenceDefinition definition) implements Relation {
+  public int stripeOf(Region region) {
+    return definition
+        .homes()
+        .map(
+            all ->
+                all.names()
+                    .indexOf(
+                        HomeKeys.ofRegion(spec(), all.names(), region.name()).orElse(all.anchor())))
+        .orElse(0);
+  }
+
   @Override
   public int oid() {
     return object.oid();

@@ -3,7 +3,6 @@ package dev.isochrone.sql.schema;
 import com.google.common.base.Preconditions;
 import com.google.common.math.IntMath;
 import com.google.common.primitives.Longs;
-import dev.isochrone.model.Region;
 import dev.isochrone.sql.type.Type;
 import java.math.BigInteger;
 import java.util.List;
@@ -81,15 +80,6 @@ public record SequenceDefinition(
    */
   public int stripes() {
     return homes.map(all -> all.names().size()).orElse(1);
-  }
-
-  public int stripeOf(Region region) {
-    return homes
-        .map(
-            all ->
-                all.names()
-                    .indexOf(all.names().contains(region.name()) ? region.name() : all.anchor()))
-        .orElse(0);
   }
 
   /** How many values follow this one before the limit; at most {@code Long.MAX_VALUE}. */

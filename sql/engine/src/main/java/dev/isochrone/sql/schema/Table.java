@@ -1,6 +1,7 @@
 package dev.isochrone.sql.schema;
 
 import com.google.common.collect.Streams;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.type.Type;
@@ -227,6 +228,17 @@ public final class Table implements Relation {
 
   public boolean isGlobal() {
     return locality().filter(Locality::isGlobal).isPresent();
+  }
+
+  /** The home of its locality in which a region looks first, and puts its new rows. */
+  public String nearHome(Region region) {
+    return HomeKeys.ofRegion(spec(), homes(), region.name())
+        .orElse(locality().orElseThrow().anchor());
+  }
+
+  /** The homes from which a region gets each row once. Empty without a locality. */
+  public List<String> homesScannedBy(Region region) {
+    return isGlobal() ? List.of(nearHome(region)) : homes();
   }
 
   /** How many keys each new row adds to a transaction, with its index entries and replicas. */

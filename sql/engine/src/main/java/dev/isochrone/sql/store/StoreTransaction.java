@@ -121,6 +121,11 @@ public interface StoreTransaction {
    */
   <T> T hideWrites(Supplier<T> work);
 
+  /** Runs gets that only need the keys of their rows, so that updates of these are no conflict. */
+  default <T> T locate(Supplier<T> gets) {
+    return gets.get();
+  }
+
   /** Whether the running work of {@link #hideWrites} has written a row. */
   boolean isHidden(TableSpec table, Key key);
 

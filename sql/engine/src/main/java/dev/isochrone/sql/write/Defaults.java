@@ -56,7 +56,7 @@ public final class Defaults {
             .filter(
                 own ->
                     !own.isGlobal()
-                        && !own.arbiter(value).equals(own.near(context.store().region())))
+                        && !own.arbiter(value).equals(table.nearHome(context.store().region())))
             .isPresent();
   }
 

@@ -21,6 +21,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.read.Lookup;
+import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
@@ -77,6 +78,7 @@ public final class DocumentWriter {
   public void put(TableSpec spec, Key key, Document document) {
     Table table = table(spec);
     @Nullable Object[] row = toCheckedRow(table, key, document);
+    lockReplicas(spec, List.of(key));
     Optional<@Nullable Object[]> old = reader().get(table, List.of(key), Guard.LOCK).get(0);
     writer.apply(table, List.of(new RowEdit(old.orElse(null), row)));
   }
@@ -105,6 +107,15 @@ public final class DocumentWriter {
     writer.apply(table, edits);
   }
 
+  /** Locks global rows in the order of their homes, as SQL does. Call it before any other lock. */
+  public void lockReplicas(TableSpec spec, List<Key> keys) {
+    Table table = table(spec);
+    if (table.isGlobal()) {
+      var unused =
+          new RowLocker(context.transaction(), table).lock(keys, RowLockMode.WRITE, LockWait.WAIT);
+    }
+  }
+
   /** The further keys that a write of this one changes. Only a global table has any. */
   public List<Key> otherReplicas(TableSpec spec, Key key) {
     return HomeKeys.replicas(table(spec), key).stream().filter(each -> !each.equals(key)).toList();
@@ -123,12 +134,14 @@ public final class DocumentWriter {
 
   /** Locks rows without a wait. Returns false if another transaction holds one of them. */
   public boolean tryLock(TableSpec spec, List<Key> keys) {
-    return context.transaction().lock(spec, keys, RowLockMode.WRITE, LockWait.NOWAIT).stream()
+    List<Key> all = HomeKeys.replicas(table(spec), keys).stream().distinct().toList();
+    return context.transaction().lock(spec, all, RowLockMode.WRITE, LockWait.NOWAIT).stream()
         .noneMatch(LockedRow::isSkipped);
   }
 
   /** Deletes a row, even if it has lost chunks. */
   public void delete(TableSpec spec, Key key) {
+    lockReplicas(spec, List.of(key));
     Table table = table(spec);
     context
         .transaction()

@@ -45,13 +45,23 @@ public final class RowHomes {
     }
     int at = table.homePosition();
     for (@Nullable Object[] row : rows) {
-      if (row[at] == null || locality.isGlobal()) {
-        row[at] = locality.near(context.store().region());
-      }
+      row[at] =
+          (row[at] == null || locality.isGlobal())
+              ? table.nearHome(context.store().region())
+              : homeNamed(table, row[at]);
     }
     if (locality.isInherited()) {
       inherit(referenceOf(table), rows);
     }
+  }
+
+  /**
+   * The name of a region stands for its home, which has another name after a restore with a map.
+   */
+  private static @Nullable Object homeNamed(Table table, @Nullable Object value) {
+    return (value instanceof String name && !table.homes().contains(name))
+        ? HomeKeys.ofRegion(table.spec(), table.homes(), name).orElse(name)
+        : value;
   }
 
   private void inherit(Reference reference, List<@Nullable Object[]> children) {
@@ -87,7 +97,7 @@ public final class RowHomes {
       return;
     }
     int at = table.homePosition();
-    Object wanted = after[at];
+    Object wanted = homeNamed(table, after[at]);
     place(table, Collections.singletonList(after));
     if (wanted != null
         && !wanted.equals(before[at])

@@ -56,8 +56,7 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
   record State(Restart position, long setbacks, long spent, long checkpoint) {}
 
   static SequenceCounter near(Context context, Sequence sequence) {
-    return new SequenceCounter(
-        context, sequence, sequence.definition().stripeOf(context.store().region()));
+    return new SequenceCounter(context, sequence, sequence.stripeOf(context.store().region()));
   }
 
   static List<SequenceCounter> all(Context context, Sequence sequence) {

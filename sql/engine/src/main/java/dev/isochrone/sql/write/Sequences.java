@@ -93,7 +93,7 @@ public final class Sequences {
   private static long take(PrivateSequences own, Sequence sequence, Region here) {
     SequenceDefinition definition = sequence.definition();
     long value = sequence.first(own.position(sequence));
-    int stripe = definition.stripeOf(here);
+    int stripe = sequence.stripeOf(here);
     while (Stripes.of(value, definition.stripes()) != stripe) {
       value = sequence.after(value);
     }

@@ -580,6 +580,11 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   @Override
+  public <T> T locate(Supplier<T> gets) {
+    return inner.locate(gets);
+  }
+
+  @Override
   public boolean isHidden(TableSpec table, Key key) {
     return hidden.isPresent()
         && (workspace

@@ -12,8 +12,10 @@ import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.write.TestSession;
+import dev.isochrone.testing.ForSeeds;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -76,6 +78,24 @@ class UndropFromHistoryTest {
 
     undropColumn("mail");
 
+    assertThat(session.run("SELECT mail FROM users ORDER BY id")).containsExactly("a", "b");
+  }
+
+  @ForSeeds(10)
+  void column_rowsMoveMeanwhile_getTheirValues(long seed) {
+    session.run("ALTER TABLE users SET (locality = 'by-row')");
+    session.run("ALTER TABLE users DROP mail");
+    session.run("UPDATE users SET boss = 1");
+    Random random = new Random(seed);
+    store.interleave(
+        () ->
+            session.run(
+                "UPDATE users SET sql_home = CASE id WHEN %s THEN 'us-east' ELSE 'eu-west' END"
+                    .formatted(1 + random.nextInt(2))));
+
+    undropColumn("mail");
+
+    store.interleave(() -> {});
     assertThat(session.run("SELECT mail FROM users ORDER BY id")).containsExactly("a", "b");
   }
 

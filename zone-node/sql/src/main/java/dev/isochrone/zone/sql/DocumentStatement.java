@@ -144,6 +144,7 @@ final class DocumentStatement {
   /** The newest versions of rows, once the transaction has their locks. */
   List<Transaction.Row> lock(TableSpec table, List<Key> keys) {
     locks.lockTable(table, LockMode.ROW_EXCLUSIVE);
+    writer.lockReplicas(table, keys);
     return await(transaction.lock(place(table, keys), deadline));
   }
 

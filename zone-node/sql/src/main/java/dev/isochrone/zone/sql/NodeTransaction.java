@@ -128,6 +128,8 @@ final class NodeTransaction implements StoreTransaction {
   /** A search that misses its row in the first home goes on in a snapshot. */
   private boolean hasGot;
 
+  private boolean isLocating;
+
   NodeTransaction(
       TableGrants grants,
       ConnectionTransactions transactions,
@@ -254,6 +256,17 @@ final class NodeTransaction implements StoreTransaction {
       return work.get();
     } finally {
       hidden = outer;
+    }
+  }
+
+  @Override
+  public <T> T locate(Supplier<T> gets) {
+    boolean outer = isLocating;
+    isLocating = isValidated();
+    try {
+      return gets.get();
+    } finally {
+      isLocating = outer;
     }
   }
 
@@ -414,7 +427,14 @@ final class NodeTransaction implements StoreTransaction {
     List<Transaction.Row> rows =
         NodeLocks.inParts(
                 keys,
-                some -> awaitRead(table, view, deadline -> transaction.get(view, some, deadline)))
+                some ->
+                    awaitRead(
+                        table,
+                        view,
+                        deadline ->
+                            isLocating
+                                ? transaction.locate(view, some, deadline)
+                                : transaction.get(view, some, deadline)))
             .stream()
             .flatMap(List::stream)
             .toList();

@@ -170,6 +170,25 @@ final class Reads {
     }
   }
 
+  /** Runs a get, and keeps of its new rows only that they exist. Entries keep their versions. */
+  Step<List<Transaction.Row>> locate(List<PlacedKey> keys, Step.Start<List<Transaction.Row>> get) {
+    List<Boolean> isNew =
+        keys.stream()
+            .map(key -> !rows.containsKey(key.stored()) && !CommitPlan.isIndex(key.table()))
+            .toList();
+    return Step.run(get)
+        .map(
+            found -> {
+              for (int i = 0; i < keys.size(); i++) {
+                StoredKey key = keys.get(i).stored();
+                if (isNew.get(i) && found.get(i).document().isPresent() && rows.containsKey(key)) {
+                  needed.put(key, Objects.requireNonNull(rows.remove(key)).orElseThrow());
+                }
+              }
+              return found;
+            });
+  }
+
   /** The rows that must exist, but were not read. */
   Map<StoredKey, Version> needed() {
     return needed;
@@ -517,6 +536,7 @@ final class Reads {
   /** Moves the snapshot to the present. Refused unless all rows are as they were read. */
   Step<?> validate(TimeLimit deadline) {
     SortedSet<StoredKey> keys = new TreeSet<>(rows.keySet());
+    keys.addAll(unlocked);
     renew();
     return followSplits(deadline)
         .then(
@@ -547,7 +567,11 @@ final class Reads {
     for (Routes.Batch batch : routes.batches(keys)) {
       List<Mutation> checks = new ArrayList<>();
       for (StoredKey key : batch.keys()) {
-        checks.add(Mutation.check(key, condition(key), Routes.routedBy(routes.locate(key))));
+        Mutation.RoutedBy by = Routes.routedBy(routes.locate(key));
+        checks.add(
+            needed.containsKey(key)
+                ? Mutation.presenceCheck(key, by, Mutation.Effect.PRESENCE_CHECK)
+                : Mutation.check(key, condition(key), by));
       }
       rechecks.add(
           new RoundTrips.Request(batch.partition(), new Call.Recheck(checks, List.of(), snapshot)));

@@ -271,6 +271,16 @@ public final class Transaction {
     return statement(() -> readPlaced(view.statements, keys, /* lock= */ false, deadline));
   }
 
+  /** The same for rows that need only go on existing, unless it has read them before. */
+  public CompletableFuture<Outcome<List<Row>>> locate(
+      View view, List<PlacedKey> keys, TimeLimit deadline) {
+    lastView = view;
+    return statement(
+        () ->
+            reads.locate(
+                keys, () -> readPlaced(view.statements, keys, /* lock= */ false, deadline)));
+  }
+
   /** Waits for the locks of rows, and reads their newest versions. */
   public CompletableFuture<Outcome<List<Row>>> lock(List<PlacedKey> keys, TimeLimit deadline) {
     return statement(() -> readPlaced(statements, keys, /* lock= */ true, deadline));

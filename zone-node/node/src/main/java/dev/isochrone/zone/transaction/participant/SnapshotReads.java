@@ -342,8 +342,12 @@ public record SnapshotReads(
   private Step<Reply> compare(PartitionReplica leader, Call.Recheck recheck, HlcTimestamp at)
       throws RefusedException {
     for (Mutation check : recheck.rows()) {
-      if (!Condition.on(asOf(leader, check.key(), storedAt(at)).map(StoredRow::version))
-          .equals(check.condition())) {
+      Optional<StoredRow> row = asOf(leader, check.key(), storedAt(at));
+      boolean holds =
+          check.effect() == Mutation.Effect.PRESENCE_CHECK
+              ? row.filter(found -> !RecordCodec.isTombstone(found.record())).isPresent()
+              : Condition.on(row.map(StoredRow::version)).equals(check.condition());
+      if (!holds) {
         throw Refusals.CHANGED.asException();
       }
     }
