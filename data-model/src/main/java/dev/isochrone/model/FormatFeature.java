@@ -110,6 +110,8 @@ public enum FormatFeature {
   ORDERED_READS(4),
   /** Definitions of SQL have global tables, and homes outside the primary key. */
   LOCALITIES(4),
+  /** A prepare waits for the standbys, and a deputy passes the decision on. */
+  SHORT_COMMITS(4),
   /** An index records when it was filled, and fragments run on copies. */
   WEAK_READS(4),
   /** SQL creates databases, and a grant can name the namespaces with a prefix. */

@@ -156,8 +156,8 @@ public enum MutatedClass {
   /** A commit is acknowledged before the other participants have its writes. */
   ANSWERED_BEFORE_DECISIONS(
       "coordinator/Commit",
-      "each.equals(written) ? done : insist(each, decide)",
-      "each.equals(written) || insist(each, decide) != null ? done : done"),
+      "written.contains(each) ? done : insist(each, decide)",
+      "written.contains(each) || insist(each, decide) != null ? done : done"),
   /** Recovery takes a partition that it can't reach for lost. */
   DOUBTS_ABORTED(
       "Verdicts",

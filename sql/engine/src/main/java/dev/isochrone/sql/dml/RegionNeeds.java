@@ -3,6 +3,7 @@ package dev.isochrone.sql.dml;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.plan.Command;
@@ -18,7 +19,7 @@ import java.util.stream.Collectors;
  * The regions that a statement needs, why, and how many round trips they take at most (ADR 0157).
  * It follows from the plan and the directory, and no row is read for it.
  */
-public record RegionNeeds(Region here, List<Need> all) {
+public record RegionNeeds(Region here, List<Need> all, boolean hasShortCommits) {
   /** Stands for a number of rows or keys that only a run can tell. */
   static final int MANY = 1 << 16;
 
@@ -65,7 +66,8 @@ public record RegionNeeds(Region here, List<Need> all) {
         reads.addPlan(((PlannedQuery) part).node());
       }
     }
-    return new RegionNeeds(homes.store().region(), List.copyOf(all));
+    return new RegionNeeds(
+        homes.store().region(), List.copyOf(all), homes.store().isOn(FormatFeature.SHORT_COMMITS));
   }
 
   public SortedSet<Region> regions() {
@@ -94,8 +96,10 @@ public record RegionNeeds(Region here, List<Need> all) {
    * <pre>
    *   one key                        1  write
    *   one other region               4  prepare and decide, each at the primary and then at the rest
-   *   this region and others         4  standbys, prepare, deputy, and the rest if it has any
-   *   several regions, not this one  6  also prepare and commit at the primary
+   *   this region and one other      2  prepare, deputy
+   *   this region and two others     3  also decide in the third
+   *   this region and more           4  also the standbys of a region that was only searched
+   *   several regions, not this one  +2 prepare and commit at the primary
    * </pre>
    */
   public int commitRoundTrips() {
@@ -106,12 +110,15 @@ public record RegionNeeds(Region here, List<Need> all) {
     }
     boolean isOneKey =
         far.size() == 1 && far.get(0).committedKeys() == 1 && far.get(0).per() == Per.STATEMENT;
-    if (far.size() < committed.size()) {
-      return isOneKey ? 3 : 4;
-    } else if (isOneKey) {
-      return 1;
+    int regions =
+        (int) far.stream().flatMap(need -> others(need).stream()).distinct().limit(3).count();
+    boolean isAlsoHere = far.size() < committed.size();
+    if (isOneKey) {
+      return isAlsoHere ? (hasShortCommits ? 2 : 3) : 1;
+    } else if (!isAlsoHere && regions == 1) {
+      return 4;
     }
-    return far.stream().flatMap(need -> others(need).stream()).distinct().count() == 1 ? 4 : 6;
+    return (hasShortCommits ? 1 + regions : 4) + (isAlsoHere ? 0 : 2);
   }
 
   private Set<Region> others(Need need) {

@@ -14,6 +14,7 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.transaction.coordinator.Coordinator;
+import dev.isochrone.zone.transaction.participant.Deputy;
 import dev.isochrone.zone.transaction.participant.FragmentServer;
 import dev.isochrone.zone.transaction.participant.Homes;
 import dev.isochrone.zone.transaction.participant.LockRecovery;
@@ -116,6 +117,8 @@ public final class Transactions {
     } else if (call instanceof Call.Visit visit) {
       lockRecovery.onVisit(visit.id());
       return Step.done(new Reply.Done(HlcTimestamp.MIN));
+    } else if (call instanceof Call.Delegate delegate) {
+      return new Deputy(calls, participant).commit(partition, delegate, deadline);
     } else if (call instanceof Call.Compute compute) {
       return requireNonNull(fragments).compute(partition, compute, deadline);
     } else if (call instanceof Call.Cancel cancel) {

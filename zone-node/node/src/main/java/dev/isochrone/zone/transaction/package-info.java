@@ -59,16 +59,17 @@
  * region's <b>standby</b> is its default heir.
  *
  * <ul>
- *   <li>Before step 1, the coordinator waits until the standbys have everything that the
- *       transaction has read.
+ *   <li>Before its PREPARE, each participant waits until its region's standbys have everything that
+ *       the transaction has read.
  *   <li>In step 2, it also sends each region's writes to that region's standby, as an
  *       <b>intent</b>. An intent locks nothing. After a cut, the heir writes the intents that were
  *       committed. Rows that no other region may inherit have no intent, and wait until their
  *       region returns.
  *   <li>In step 3, the primary does not write its rows yet. A participant in another region, the
- *       <b>deputy</b>, logs the COMMIT too and writes its rows; the primary gets a DECIDE in step
- *       4. If the region of one of the two is failed over, the other one decides alone. Recovery
- *       drops both verdicts when no cut can take the writes away any more.
+ *       <b>deputy</b>, logs the COMMIT too, writes its rows, and tells the others in its region;
+ *       the primary gets a DECIDE in step 4. If the region of one of the two is failed over, the
+ *       other one decides alone. Recovery drops both verdicts when no cut can take the writes away
+ *       any more.
  * </ul>
  *
  * <h2>Invariants</h2>

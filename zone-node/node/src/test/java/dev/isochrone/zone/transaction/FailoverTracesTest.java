@@ -294,12 +294,15 @@ class FailoverTracesTest extends BankFixture {
     assertThat(inAsia(ann, chen)).isEqualTo(expected);
   }
 
-  @Test
-  void commitOverRegions_readsWhatACutCouldRevert_isRefused() {
+  @ParameterizedTest
+  @CsvSource({"true,3", "true,4", "false,3", "false,4"})
+  void commitOverRegions_readsWhatACutCouldRevert_isRefused(boolean isPrimaryLost, int level) {
+    banks.formatLevel = level;
     banks.unlinked.add(banks.eu.replicas.get(1));
     done(commit(transfer(banks.eu, bob, ann)));
 
-    Outcome<Transaction.Committed> spent = banks.await(commit(transfer(banks.eu, ann, chen)));
+    Outcome<Transaction.Committed> spent =
+        banks.await(commit(transfer(isPrimaryLost ? banks.eu : banks.asia, ann, chen)));
 
     assertThat(((Outcome.Refused<?>) spent).refusal().message())
         .contains(TwoRegions.ASIA + " lacks writes of " + TwoRegions.EU);

@@ -45,6 +45,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The traces that transactions must survive. */
@@ -61,15 +62,34 @@ class TransactionsTest extends BankFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void commit_overTwoRegions_takesThreeRoundTripsOrTwoWithTheWaiver(boolean waives) {
+  void commit_overTwoRegions_takesTwoRoundTrips(boolean waives) {
     Transaction transfer = transfer(banks.eu.begin(waives), ann, chen);
     assertThat(transfer.roundTrips()).isEqualTo(1);
     banks.network = call -> Fate.DELAY;
 
     done(commit(transfer));
 
-    assertThat(transfer.roundTrips()).isEqualTo(waives ? 3 : 4);
+    assertThat(transfer.roundTrips()).isEqualTo(3);
     assertThat(balances(ann, chen)).containsExactly(9L, 11L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 4", "4, 2"})
+  void commit_freshRowsInFourPartitions_takesTheRoundTripsOfItsLevel(int level, int roundTrips) {
+    banks.formatLevel = level;
+    String dai = banks.account(TwoRegions.ASIA, 1, 0);
+    done(commit(transfer(banks.asia, ann, chen)));
+    Transaction transfer = transfer(banks.eu, ann, chen);
+    assertThat(scan(transfer, 0)).hasSize(4);
+    int ofReads = transfer.roundTrips();
+    List.of(bob, dai).forEach(account -> put(transfer, account, 7));
+    banks.network = call -> Fate.DELAY;
+
+    done(commit(transfer));
+
+    assertThat(transfer.roundTrips()).isEqualTo(ofReads + roundTrips);
+    assertThat(banks.asia.replicas).noneMatch(each -> each.transactions().hasPrepares());
+    assertThat(balances(ann, chen, bob, dai)).containsExactly(8L, 12L, 7L, 7L);
   }
 
   @ParameterizedTest

@@ -47,7 +47,6 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   step                      if it fails
- *   wait for the standbys (1) nothing is prepared: a conflict
  *   PREPARE at the primary    nothing is prepared: route it again
  *   other PREPAREs; INTENTs   abort
  *   COMMIT at the primary     repeat; then the outcome is unknown
@@ -55,7 +54,8 @@ import java.util.stream.Stream;
  *   DECIDE at the rest        repeat; then the transaction is committed, but not applied
  *   FORGET                    recovery repeats it; with a deputy, only that sends it
  *
- *   (1) like the intents, only over regions and without a waiver
+ *   (1) like the intents, only over regions and without a waiver. Then each PREPARE first waits
+ *       for its region's standbys, and the deputy sends the DECIDEs of its own region
  * </pre>
  *
  * When COMMIT applies, all reads are current and locked. That moment orders the transaction. The
@@ -127,7 +127,7 @@ record Commit(
     plan.shares().keySet().forEach(locks::add);
     return plan.isOnePhase() && !locks.needsLease()
         ? inOnePhase(plan)
-        : awaitStandbys(routes, plan, reads).then(any -> inTwoPhases(plan, reads));
+        : awaitStandbys(routes, plan, reads).then(awaited -> inTwoPhases(plan, reads, awaited));
   }
 
   /** Refuses a commit that needs a region which is away, before it waits or prepares elsewhere. */
@@ -145,16 +145,18 @@ record Commit(
   }
 
   /**
-   * Waits until no cut can take away what the transaction has read. A prepare holds resolved times
-   * back, so two transactions that waited after preparing could wait for each other.
+   * No cut may take away what the transaction has read. Waits for that in the regions whose
+   * prepares can't, and returns the time for which the prepares must wait.
    */
-  private Step<?> awaitStandbys(Routes routes, CommitPlan plan, Reads reads) {
+  private Step<HlcTimestamp> awaitStandbys(Routes routes, CommitPlan plan, Reads reads) {
     HlcTimestamp read = reads.latest();
     Set<Origin> regions = new TreeSet<>(reads.parents().regions());
     plan.shares().keySet().forEach(partition -> regions.add(partition.origin()));
     if (waivesStandbys || regions.size() == 1 || read.equals(HlcTimestamp.MIN)) {
-      return Step.OK;
+      return Step.done(HlcTimestamp.MIN);
     }
+    boolean canPreparesWait = calls.isOn(FormatFeature.SHORT_COMMITS);
+    regions.removeIf(region -> canPreparesWait && !plan.in(region).isEmpty());
     TimeLimit limit = calls.attempt(deadline);
     Call await = new Call.AwaitStandbys(read);
     return Step.all(
@@ -166,7 +168,8 @@ record Commit(
                             Refusals::isTransient,
                             limit,
                             () -> trips.send(partition, await, limit))))
-        .mapRefusal(refusal -> Refusals.conflict(refusal.message()));
+        .mapRefusal(refusal -> Refusals.conflict(refusal.message()))
+        .map(any -> canPreparesWait ? read : HlcTimestamp.MIN);
   }
 
   private static void checkConcern(Routes routes, CommitPlan plan, WriteConcern concern)
@@ -218,12 +221,12 @@ record Commit(
         .mapRefusal(refusal -> isOutdated(refusal) ? refusal : unknown);
   }
 
-  private Step<Applied> inTwoPhases(CommitPlan plan, Reads reads) {
+  private Step<Applied> inTwoPhases(CommitPlan plan, Reads reads, HlcTimestamp awaited) {
     // The partitions of deleted children take no part, but a cut must not separate them from their
     // parent.
     HlcTimestamp after = plan.parents().isEmpty() ? HlcTimestamp.MIN : reads.latest();
 
-    List<Call.Prepare> parts = plan.prepares(id, locks.owner(), plan.primary());
+    List<Call.Prepare> parts = plan.prepares(id, locks.owner(), plan.primary(), awaited);
     return trips
         .send(plan.primary(), parts.get(0), deadline)
         .orElse(
@@ -231,16 +234,16 @@ record Commit(
                 Refusals.isTransient(refusal)
                     ? Step.refused(refusal)
                     : abort(List.of(plan.primary()), refusal))
-        .then(first -> prepareRest(plan, parts.subList(1, parts.size()), timeOf(first)))
+        .then(first -> prepareRest(plan, parts.subList(1, parts.size()), timeOf(first), awaited))
         .then(prepared -> commit(plan, parts.size(), prepared.max(after)));
   }
 
   /** Returns the latest time of all prepares. */
   private Step<HlcTimestamp> prepareRest(
-      CommitPlan plan, List<Call.Prepare> ofPrimary, HlcTimestamp first) {
+      CommitPlan plan, List<Call.Prepare> ofPrimary, HlcTimestamp first, HlcTimestamp awaited) {
     Stream<Step<HlcTimestamp>> others =
         plan.others().stream()
-            .map(other -> prepare(other, plan.prepares(id, locks.owner(), other)));
+            .map(other -> prepare(other, plan.prepares(id, locks.owner(), other, awaited)));
     Stream<Step<HlcTimestamp>> standbys =
         plan.intents(id).entrySet().stream()
             .map(intents -> prepare(intents.getKey(), intents.getValue()).map(any -> first));
@@ -281,24 +284,38 @@ record Commit(
     }
     TransactionCommand.Commit commit = plan.commit(id, parts, prepared);
     Optional<OriginPartition> deputy = plan.deciders().deputy();
-    return commitAt(plan, plan.primary(), commit)
+    return commitAt(plan, plan.primary(), conclude(commit))
+        .map(Commit::timeOf)
         .then(
             time ->
                 deputy.isEmpty()
-                    ? decide(plan, time, plan.primary(), time)
-                    : commitAt(plan, deputy.get(), commit.forDeputy(time))
-                        .then(stamp -> decide(plan, time, deputy.get(), stamp)));
+                    ? decide(plan, time, List.of(plan.primary()), time)
+                    : commitAtDeputy(plan, deputy.get(), commit.forDeputy(time)));
   }
 
-  /** Returns the time of the command. */
-  private Step<HlcTimestamp> commitAt(
-      CommitPlan plan, OriginPartition decider, TransactionCommand.Commit commit) {
-    return insist(decider, conclude(commit))
+  private Step<Applied> commitAtDeputy(
+      CommitPlan plan, OriginPartition deputy, TransactionCommand.Commit commit) {
+    List<OriginPartition> region = plan.in(deputy.origin());
+    Call call =
+        (region.size() > 1 && calls.isOn(FormatFeature.SHORT_COMMITS))
+            ? new Call.Delegate(commit, locks.owner())
+            : conclude(commit);
+    return commitAt(plan, deputy, call)
+        .then(
+            reply ->
+                reply instanceof Reply.Decided all
+                    ? decide(plan, commit.after(), region, all.at())
+                    : decide(plan, commit.after(), List.of(deputy), timeOf(reply)));
+  }
+
+  /** Refused unless the decider has committed. */
+  private Step<Reply> commitAt(CommitPlan plan, OriginPartition decider, Call commit) {
+    return insist(decider, commit)
         .mapRefusal(refusal -> unknown(refusal.message()))
         .then(
             verdict -> {
-              if (verdict instanceof Reply.Done done) {
-                return Step.done(done.at());
+              if (verdict instanceof Reply.Done || verdict instanceof Reply.Decided) {
+                return Step.done(verdict);
               }
               return verdict instanceof Reply.Aborted
                   ? abort(plan.others(), ABORTED)
@@ -306,13 +323,13 @@ record Commit(
             });
   }
 
-  /** Tells all participants besides the one that has written its rows with its COMMIT. */
+  /** Tells all participants besides those that have written their rows. */
   private Step<Applied> decide(
-      CommitPlan plan, HlcTimestamp time, OriginPartition written, HlcTimestamp writtenAt) {
+      CommitPlan plan, HlcTimestamp time, List<OriginPartition> written, HlcTimestamp writtenAt) {
     Call decide = conclude(new TransactionCommand.Decide(id, Optional.of(time)));
     List<OriginPartition> all = List.copyOf(plan.shares().keySet());
     Step<Reply> done = Step.done(new Reply.Done(writtenAt));
-    return Step.all(all.stream().map(each -> each.equals(written) ? done : insist(each, decide)))
+    return Step.all(all.stream().map(each -> written.contains(each) ? done : insist(each, decide)))
         .mapRefusal(refusal -> notApplied(refusal.message()))
         .then(replies -> finish(plan, time, all, replies));
   }

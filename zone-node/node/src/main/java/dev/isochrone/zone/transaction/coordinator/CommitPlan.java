@@ -188,6 +188,11 @@ record CommitPlan(
     return shares.keySet().stream().filter(partition -> !partition.equals(primary())).toList();
   }
 
+  /** The participants in a region. */
+  List<OriginPartition> in(Origin region) {
+    return shares.keySet().stream().filter(each -> each.origin().equals(region)).toList();
+  }
+
   /** The command that commits at the primary, once it has prepared so many parts. */
   TransactionCommand.Commit commit(TransactionId id, int parts, HlcTimestamp prepared) {
     boolean hasAllIntents =
@@ -214,39 +219,45 @@ record CommitPlan(
   }
 
   /** The prepares of a participant; at least one. */
-  List<Call.Prepare> prepares(TransactionId id, TransactionId owner, OriginPartition partition) {
+  List<Call.Prepare> prepares(
+      TransactionId id, TransactionId owner, OriginPartition partition, HlcTimestamp awaited) {
     Share share = share(partition);
     List<List<Mutation>> rows = divide(share.mutations(), Mutation::bytesMax);
-    List<List<Call.RangeRead>> ranges =
-        divide(
-            share.ranges(),
-            read -> 64 + read.range().keys().from().length() + read.range().keys().to().length());
+    List<List<Call.RangeRead>> ranges = divide(share.ranges(), CommitPlan::bytesOf);
+    long bytes =
+        share.mutations().stream().mapToLong(Mutation::bytesMax).sum()
+            + share.ranges().stream().mapToLong(CommitPlan::bytesOf).sum();
+    // Each part takes a round trip, so rows and ranges share one if they fit.
+    int firstWithRanges = bytes <= TransactionCommand.Part.BYTES_MAX ? 0 : rows.size();
     List<Call.Prepare> parts = new ArrayList<>();
-    for (List<Mutation> some : rows) {
+    for (int part = 0; part < Math.max(rows.size(), firstWithRanges + ranges.size()); part++) {
+      List<Mutation> some = partOf(rows, part);
+      List<Call.RangeRead> scanned = partOf(ranges, part - firstWithRanges);
       Map<StoredKey, HlcTimestamp> unchecked = new LinkedHashMap<>();
       for (Mutation row : some) {
         Optional.ofNullable(parents.get(row.key())).ifPresent(at -> unchecked.put(row.key(), at));
       }
-      parts.add(
-          new Call.Prepare(
-              new TransactionCommand.Prepare(id, parts.size(), deciders, some, List.of()),
-              List.of(),
-              owner,
-              unchecked));
-    }
-    for (List<Call.RangeRead> some : ranges) {
       List<LockedRange> locked =
-          some.stream()
+          scanned.stream()
               .map(read -> new LockedRange(read.range().keys(), read.range().homes().homeVersion()))
               .toList();
       parts.add(
           new Call.Prepare(
-              new TransactionCommand.Prepare(id, parts.size(), deciders, List.of(), locked),
-              some,
+              new TransactionCommand.Prepare(id, part, deciders, some, locked),
+              scanned,
               owner,
-              Map.of()));
+              unchecked,
+              awaited));
     }
     return parts;
+  }
+
+  private static int bytesOf(Call.RangeRead read) {
+    return 64 + read.range().keys().from().length() + read.range().keys().to().length();
+  }
+
+  private static <T> List<T> partOf(List<List<T>> parts, int number) {
+    return (number >= 0 && number < parts.size()) ? parts.get(number) : List.of();
   }
 
   private static <T> List<List<T>> divide(List<T> all, ToIntFunction<T> size) {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.transaction.participant;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
@@ -52,6 +53,9 @@ public final class Participant {
       Refusal.of(
           RefusalCode.OUTCOME_UNKNOWN,
           "the commit was logged, but its region may have been failed over meanwhile");
+
+  /** The primary stays prepared while another participant waits for its standbys. */
+  private static final Duration STANDBY_WAIT_MAX = Duration.ofSeconds(3);
 
   private final Homes homes;
   private final LocalReplicas replicas;
@@ -122,7 +126,8 @@ public final class Participant {
     } else if (call instanceof Call.Bulk bulk) {
       return bulkCalls.serve(leader, bulk, deadline);
     } else if (call instanceof Call.Prepare prepare) {
-      return prepare(leader, prepare, deadline);
+      return awaitReads(leader, prepare.awaited(), deadline)
+          .then(any -> prepare(leader, prepare, deadline));
     } else if (call instanceof Call.Intend intend) {
       return logged(leader.prepare(intend.command(), deadline)).map(any -> DONE);
     } else if (call instanceof Call.AwaitStandbys await) {
@@ -155,6 +160,20 @@ public final class Participant {
     return homes.checkFence(routes).isPresent()
         ? Step.refused(FENCED)
         : Step.done(new Reply.Done(version.stamp().at()));
+  }
+
+  /**
+   * Waits until no cut can take away what a transaction has read. A prepare holds resolved times
+   * back, so two transactions that waited after preparing here could wait for each other.
+   */
+  private Step<Reply> awaitReads(PartitionReplica leader, HlcTimestamp upTo, TimeLimit deadline) {
+    if (upTo.equals(HlcTimestamp.MIN)) {
+      return Step.done(DONE);
+    }
+    Duration wait = Comparators.min(STANDBY_WAIT_MAX, Answers.timeToAnswer(deadline).remaining());
+    TimeLimit limit = TimeLimit.in(wait, deadline.ticker());
+    return awaitStandbys(leader, upTo, limit)
+        .mapRefusal(refusal -> limit.isExpired() ? Refusals.conflict(refusal.message()) : refusal);
   }
 
   private Step<Reply> prepare(PartitionReplica leader, Call.Prepare prepare, TimeLimit deadline)

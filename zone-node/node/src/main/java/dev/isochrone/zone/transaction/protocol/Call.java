@@ -31,7 +31,8 @@ public sealed interface Call {
         || this instanceof Bulk
         || this instanceof Prepare
         || this instanceof Intend
-        || this instanceof Conclude;
+        || this instanceof Conclude
+        || this instanceof Delegate;
   }
 
   /** The moment to read at. The leader may read at a later one, and says so. */
@@ -224,12 +225,15 @@ public sealed interface Call {
    *
    * @param owner holds the locks; the command has another id if the commit may be repeated
    * @param unchecked rows that no other commit may have checked after these times
+   * @param awaited the leader first waits for this time as for {@link AwaitStandbys}. Any other
+   *     than MIN needs {@code SHORT_COMMITS}
    */
   record Prepare(
       TransactionCommand.Prepare command,
       List<RangeRead> ranges,
       TransactionId owner,
-      Map<StoredKey, HlcTimestamp> unchecked)
+      Map<StoredKey, HlcTimestamp> unchecked,
+      HlcTimestamp awaited)
       implements Call {}
 
   /** Logs an intent at a standby. Answers with {@link Reply.Done}. */
@@ -254,6 +258,12 @@ public sealed interface Call {
       this(command, Optional.empty());
     }
   }
+
+  /**
+   * Logs the deputy's COMMIT, and then the DECIDE of the other participants in its region. Answers
+   * with {@link Reply.Decided}, or else as {@link Conclude} does. It needs {@code SHORT_COMMITS}.
+   */
+  record Delegate(TransactionCommand.Commit command, TransactionId owner) implements Call {}
 
   /** Draws from the pool of a sequence's counter. Answers with {@link Reply.Drawn}. */
   record Draw(StoredKey counter, ValuePool.Draw draw) implements Call {}

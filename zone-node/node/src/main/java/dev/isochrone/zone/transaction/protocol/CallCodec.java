@@ -54,11 +54,9 @@ public final class CallCodec {
     } else if (call instanceof Call.Bulk bulk) {
       bulk.block().write(bulk.homes().write(out.u8(21).string(bulk.commit())));
     } else if (call instanceof Call.Prepare prepare) {
-      rangeReads(out.u8(7).raw(prepare.command().encode()), prepare.ranges());
-      if (!prepare.owner().equals(prepare.command().id()) || !prepare.unchecked().isEmpty()) {
-        prepare.owner().write(out).varint(prepare.unchecked().size());
-        prepare.unchecked().forEach((key, time) -> out.bytes(key.bytes()).hlc(time));
-      }
+      write(out.u8(7), prepare);
+    } else if (call instanceof Call.Delegate delegate) {
+      delegate.owner().write(out.u8(22).raw(delegate.command().encode()));
     } else if (call instanceof Call.Conclude conclude) {
       out.u8(8).raw(conclude.command().encode());
       conclude.owner().ifPresent(owner -> owner.write(out));
@@ -131,6 +129,9 @@ public final class CallCodec {
           case 19 -> new Call.Visit(TransactionId.read(in));
           case 20 -> new Call.LastWrite(in.nonNegativeInt("table"), in.u8() != 0);
           case 21 -> new Call.Bulk(in.string(), HomesVersion.read(in), RowBlock.read(in));
+          case 22 ->
+              new Call.Delegate(
+                  command(in, TransactionCommand.Commit.class), TransactionId.read(in));
           case 30 -> DrawCodec.readCall(in);
           case 31 -> new Call.AwaitHeirs(in.hlc());
           default ->
@@ -155,6 +156,8 @@ public final class CallCodec {
       DrawCodec.write(out.u8(30), drawn.drawn());
     } else if (reply instanceof Reply.Done done) {
       out.u8(2).hlc(done.at());
+    } else if (reply instanceof Reply.Decided decided) {
+      out.u8(9).hlc(decided.at());
     } else if (reply instanceof Reply.Waiting waiting) {
       out.u8(3);
       waiting.holders().forEach(holder -> holder.write(out));
@@ -177,6 +180,7 @@ public final class CallCodec {
           case 6 -> ComputeCodec.readReply(in);
           case 7 -> locked(in);
           case 8 -> new Reply.Holdings(LockCodec.readHoldings(in));
+          case 9 -> new Reply.Decided(in.hlc());
           case 30 -> DrawCodec.readReply(in);
           default ->
               throw new FormatException(
@@ -201,8 +205,9 @@ public final class CallCodec {
     var command = command(in, TransactionCommand.Prepare.class);
     List<Call.RangeRead> ranges = in.list(1, CallCodec::rangeRead);
     return in.remaining() == 0
-        ? new Call.Prepare(command, ranges, command.id(), Map.of())
-        : new Call.Prepare(command, ranges, TransactionId.read(in), byKey(in, ByteReader::hlc));
+        ? new Call.Prepare(command, ranges, command.id(), Map.of(), HlcTimestamp.MIN)
+        : new Call.Prepare(
+            command, ranges, TransactionId.read(in), byKey(in, ByteReader::hlc), in.hlc());
   }
 
   private static Reply.Rows rows(ByteReader in) throws FormatException {
@@ -281,6 +286,17 @@ public final class CallCodec {
     return range.keys().isByTuple()
         ? out.u16(range.slots().first()).u16(range.slots().last())
         : out;
+  }
+
+  private static void write(ByteWriter out, Call.Prepare prepare) {
+    rangeReads(out.raw(prepare.command().encode()), prepare.ranges());
+    if (!prepare.owner().equals(prepare.command().id())
+        || !prepare.unchecked().isEmpty()
+        || prepare.awaited().isAfter(HlcTimestamp.MIN)) {
+      prepare.owner().write(out).varint(prepare.unchecked().size());
+      prepare.unchecked().forEach((key, time) -> out.bytes(key.bytes()).hlc(time));
+      out.hlc(prepare.awaited());
+    }
   }
 
   private static void write(ByteWriter out, Call.Scan scan) {

@@ -63,6 +63,9 @@ public sealed interface Reply {
   /** The call took effect at this time. */
   record Done(HlcTimestamp at) implements Reply {}
 
+  /** All participants in the deputy's region have written their rows, the last one at this time. */
+  record Decided(HlcTimestamp at) implements Reply {}
+
   /**
    * The newest versions of rows that a transaction has asked to lock, also of the skipped ones. The
    * time of the rows is not before the commit of any former holder.

@@ -1,0 +1,50 @@
+package dev.isochrone.zone.transaction.participant;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Serves {@link Call.Delegate}, which saves the coordinator a round trip. Never blocks. */
+public record Deputy(Calls calls, Participant participant) {
+  /** The primary keeps its locks meanwhile. After this time, the coordinator tells the others. */
+  private static final Duration DECIDE_MAX = Duration.ofMillis(500);
+
+  public Step<Reply> commit(int partition, Call.Delegate call, TimeLimit deadline) {
+    return participant
+        .serve(partition, new Call.Conclude(call.command(), Optional.of(call.owner())), deadline)
+        .then(own -> own instanceof Reply.Done done ? tellRegion(call, done) : Step.done(own));
+  }
+
+  private Step<Reply> tellRegion(Call.Delegate call, Reply.Done own) {
+    TransactionCommand.Commit commit = call.command();
+    Call decide =
+        new Call.Conclude(
+            new TransactionCommand.Decide(commit.id(), Optional.of(commit.after())),
+            Optional.of(call.owner()));
+    TimeLimit limit = calls.in(DECIDE_MAX);
+    return Step.all(
+            commit.others().stream()
+                .filter(other -> calls.isLocal(other.origin()))
+                .map(other -> calls.toLeader(other, decide, limit)))
+        .map(others -> join(own, others))
+        .orElse(refusal -> Step.done(own));
+  }
+
+  private static Reply join(Reply.Done own, List<Reply> others) {
+    HlcTimestamp last = own.at();
+    for (Reply other : others) {
+      if (!(other instanceof Reply.Done done)) {
+        return own;
+      }
+      last = last.max(done.at());
+    }
+    return new Reply.Decided(last);
+  }
+}
