@@ -112,6 +112,8 @@ public enum FormatFeature {
   LOCALITIES(4),
   /** A prepare waits for the standbys, and a deputy passes the decision on. */
   SHORT_COMMITS(4),
+  /** The global directory replaces standbys that are away or behind. */
+  STANDBY_CHOICES(4),
   /** An index records when it was filled, and fragments run on copies. */
   WEAK_READS(4),
   /** SQL creates databases, and a grant can name the namespaces with a prefix. */

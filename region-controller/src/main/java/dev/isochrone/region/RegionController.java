@@ -25,6 +25,7 @@ import dev.isochrone.region.grpc.DirectoriesService;
 import dev.isochrone.region.grpc.GrpcSplitCalls;
 import dev.isochrone.region.homes.HomeMover;
 import dev.isochrone.region.homes.RegionFailovers;
+import dev.isochrone.region.homes.StandbyDriver;
 import dev.isochrone.region.homes.grpc.FencingService;
 import dev.isochrone.region.homes.grpc.HomeDirectoryService;
 import dev.isochrone.region.load.BalanceDriver;
@@ -86,6 +87,7 @@ public final class RegionController implements AutoCloseable {
   private final ControlPlane controlPlane;
   private final RegionNodes nodes;
   private final RegionFailovers failovers;
+  private final StandbyDriver standbys;
   private final RegionRemover remover;
   private final FollowDriver follow;
   private final BalanceDriver balance;
@@ -135,6 +137,7 @@ public final class RegionController implements AutoCloseable {
             FencingService.probe(host.channels),
             PhysicalClock.system(),
             ticker);
+    standbys = new StandbyDriver(controlPlane, departureCalls, StandbyDriver.PATIENCE, ticker);
     remover =
         new RegionRemover(
             controlPlane,
@@ -278,6 +281,7 @@ public final class RegionController implements AutoCloseable {
           reconciler.reconcile();
           remover.advance();
           failovers.advance();
+          standbys.advance(controlPlane.isGlobalLeader());
           follow.advance();
           balance.advance();
           scale.advance();

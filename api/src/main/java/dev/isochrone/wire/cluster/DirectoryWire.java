@@ -15,6 +15,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.LeasePolicy;
+import dev.isochrone.model.table.StandbyChoice;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
@@ -111,6 +112,17 @@ public final class DirectoryWire {
     proto.setHomeVersion(overrides.versions().current());
     proto.addAllFailover(formerHomes(overrides.versions().failovers()));
     overrides.versions().cuts().stream().map(CutWire::toProto).forEach(proto::addCut);
+    overrides
+        .versions()
+        .standbys()
+        .forEach(
+            (region, choice) ->
+                proto
+                    .addStandbyChoiceBuilder()
+                    .setRegion(region.name())
+                    .addAllAvoided(choice.avoided().stream().map(Region::name).toList())
+                    .addAllNext(choice.next().stream().map(Region::name).toList())
+                    .setSince(choice.since()));
     if (overrides.versions().leases().version() > 0) {
       proto.setLeases(LeaseWire.toProto(overrides.versions().leases()));
     }
@@ -246,6 +258,18 @@ public final class DirectoryWire {
     return byTable;
   }
 
+  private static SortedMap<Region, StandbyChoice> standbys(
+      dev.isochrone.api.v1.Directory directory) {
+    SortedMap<Region, StandbyChoice> choices = new TreeMap<>();
+    for (var each : directory.getStandbyChoiceList()) {
+      choices.put(
+          new Region(each.getRegion()),
+          new StandbyChoice(
+              regions(each.getAvoidedList()), regions(each.getNextList()), each.getSince()));
+    }
+    return choices;
+  }
+
   private static HomeOverrides overrides(
       dev.isochrone.api.v1.Directory directory,
       SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> byTable,
@@ -261,7 +285,8 @@ public final class DirectoryWire {
                         directory.getHomeVersion(),
                         formerHomes(directory.getFailoverList()),
                         leases,
-                        directory.getCutList().stream().map(CutWire::read).toList()));
+                        directory.getCutList().stream().map(CutWire::read).toList(),
+                        standbys(directory)));
     return path.field("moved_home").construct(() -> new HomeOverrides(secret, byTable, versions));
   }
 

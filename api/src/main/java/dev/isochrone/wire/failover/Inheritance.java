@@ -4,7 +4,6 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.Standbys;
 import java.util.Map;
 
 /** The rows that a region serves as an heir in open failovers. Pure. */

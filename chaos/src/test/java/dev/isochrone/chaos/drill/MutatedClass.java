@@ -185,6 +185,8 @@ public enum MutatedClass {
       "CutRevert", "for (Redo redo : redos)", "for (Redo redo : List.<Redo>of())"),
   /** A commit over regions does not wait until the standbys have what it has read. */
   READS_BEYOND_CUT("coordinator/Commit", "read.equals(HlcTimestamp.MIN)", "true"),
+  /** Commits leave their intents with the new standby, but a failover still chooses the old one. */
+  HEIRS_NOT_AVOIDED("Standbys", "choiceOf(region).avoided()", "Set.of()"),
 
   /**
    * No bug. If the directory {@code -Dstops} has a file such as "before Commit in eu-west", the

@@ -19,9 +19,14 @@ import java.util.TreeMap;
  *     stays here until the heirs have received all that it wrote
  * @param leases what fences a region before its failover
  * @param cuts the open ones and the last that have ended, oldest first
+ * @param standbys the choices of the regions that avoid any heirs
  */
 public record HomeVersions(
-    int current, SortedMap<Region, Integer> failovers, LeasePolicy leases, List<Cut> cuts) {
+    int current,
+    SortedMap<Region, Integer> failovers,
+    LeasePolicy leases,
+    List<Cut> cuts,
+    SortedMap<Region, StandbyChoice> standbys) {
   public static final HomeVersions NONE = new HomeVersions(0, Collections.emptySortedMap());
 
   /** Rows have epoch 1 at first, and epoch 2 if they name a region that was removed. */
@@ -35,6 +40,7 @@ public record HomeVersions(
 
   public HomeVersions {
     cuts = List.copyOf(cuts);
+    standbys = Collections.unmodifiableSortedMap(new TreeMap<>(standbys));
     failovers = Collections.unmodifiableSortedMap(new TreeMap<>(failovers));
     if (current != 0 && current < FIRST) {
       throw new IllegalArgumentException("invalid home version " + current);
@@ -44,6 +50,12 @@ public record HomeVersions(
         throw new IllegalArgumentException("a failover at version " + version + " of " + current);
       }
     }
+  }
+
+  /** Versions in which no region avoids an heir. */
+  public HomeVersions(
+      int current, SortedMap<Region, Integer> failovers, LeasePolicy leases, List<Cut> cuts) {
+    this(current, failovers, leases, cuts, Collections.emptySortedMap());
   }
 
   /** Versions without cuts. */
@@ -58,7 +70,7 @@ public record HomeVersions(
 
   /** The same versions with this policy. */
   public HomeVersions with(LeasePolicy policy) {
-    return new HomeVersions(current, failovers, policy, cuts);
+    return new HomeVersions(current, failovers, policy, cuts, standbys);
   }
 
   /** The same versions with a new cut, or with the next stage of its region's open one. */
@@ -69,14 +81,22 @@ public record HomeVersions(
       all.stream().filter(each -> !each.isOpen()).findFirst().ifPresent(all::remove);
     }
     all.add(cut);
-    return new HomeVersions(current, failovers, leases, all);
+    return new HomeVersions(current, failovers, leases, all, standbys);
   }
 
   /** The same versions with these open failovers. Other regions lose their open cuts. */
   public HomeVersions withFailovers(SortedMap<Region, Integer> open) {
     List<Cut> kept =
         cuts.stream().filter(cut -> !cut.isOpen() || open.containsKey(cut.region())).toList();
-    return new HomeVersions(current, open, leases, kept);
+    return new HomeVersions(current, open, leases, kept, standbys);
+  }
+
+  public HomeVersions withStandbys(SortedMap<Region, StandbyChoice> choices) {
+    return new HomeVersions(current, failovers, leases, cuts, choices);
+  }
+
+  public StandbyChoice standbysOf(Region region) {
+    return standbys.getOrDefault(region, StandbyChoice.NONE);
   }
 
   /**
@@ -119,7 +139,8 @@ public record HomeVersions(
 
   /** The versions after one more change of homes. */
   public HomeVersions next() {
-    return new HomeVersions(Math.max(FIRST, Math.addExact(current, 1)), failovers, leases, cuts);
+    return new HomeVersions(
+        Math.max(FIRST, Math.addExact(current, 1)), failovers, leases, cuts, standbys);
   }
 
   /** Whether another version is so far ahead that the directory was restored in between. */

@@ -1,5 +1,6 @@
 package dev.isochrone.region.core;
 
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.Cut;
@@ -11,6 +12,7 @@ import dev.isochrone.wire.failover.CutAnswer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * What a controller asks nodes when a region departs or is failed over. Calls never block, and
@@ -18,7 +20,12 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface DepartureCalls {
   /** The status of those nodes of the cluster that answer. */
-  CompletableFuture<List<NodeStatus>> survey(Directory directory);
+  default CompletableFuture<List<NodeStatus>> survey(Directory directory) {
+    return survey(directory, any -> true);
+  }
+
+  /** The same for some nodes. */
+  CompletableFuture<List<NodeStatus>> survey(Directory directory, Predicate<NodeId> isAsked);
 
   /**
    * Flushes a partition for the directory's pending departures. Returns why that failed, or else

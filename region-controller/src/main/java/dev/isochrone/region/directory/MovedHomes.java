@@ -149,6 +149,7 @@ public record MovedHomes(
             Math.addExact(versions.current(), count),
             versions.failovers(),
             versions.leases(),
-            versions.cuts()));
+            versions.cuts(),
+            versions.standbys()));
   }
 }

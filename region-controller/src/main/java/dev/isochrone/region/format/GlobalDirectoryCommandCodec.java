@@ -200,6 +200,7 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       case HomeCodecs.FAIL_OVER -> HomeCodecs.failOver(in, /* keepsAll= */ false);
       case HomeCodecs.FAIL_OVER_KEEPING_ALL -> HomeCodecs.failOver(in, /* keepsAll= */ true);
       case HomeCodecs.ADVANCE_CUT -> HomeCodecs.advanceCut(in);
+      case HomeCodecs.CHOOSE_STANDBYS -> HomeCodecs.chooseStandbys(in);
       case HomeCodecs.END_FAILOVER -> HomeCodecs.endFailover(in);
       case HomeCodecs.FAIL_BACK -> HomeCodecs.failBack(in);
       case LeaseCodecs.SET_LEASES -> new LeaseCommand.SetLeases(LeaseCodecs.settings(in));

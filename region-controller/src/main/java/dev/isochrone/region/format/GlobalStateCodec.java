@@ -12,6 +12,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.subject.SubjectCodec;
 import dev.isochrone.model.subject.Subjects;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
@@ -76,6 +77,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** Format with any changes of tables, and one staged commit or more. */
   private static final int WITH_COMMITS = 14;
 
+  /** Format with any staged commits, and one choice of standbys or more. */
+  private static final int WITH_STANDBYS = 15;
+
   @Override
   public Bytes encode(GlobalDirectoryState state) {
     int format = format(state);
@@ -126,6 +130,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_COMMITS) {
       CommitCodecs.commits(out, state.commits());
     }
+    if (format >= WITH_STANDBYS) {
+      HomeCodecs.standbys(out, state.homes().versions().standbys());
+    }
     if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
           out, laterRegions(state), (to, region) -> to.origin(region.origin()));
@@ -138,6 +145,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
+    if (!state.homes().versions().standbys().isEmpty()) {
+      return WITH_STANDBYS;
+    }
     if (!state.commits().byId().isEmpty()) {
       return WITH_COMMITS;
     }
@@ -180,7 +190,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_COMMITS ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_STANDBYS ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -214,6 +224,10 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
                 ? new TableHistory(CodecSupport.list(in, GlobalStateCodec::change))
                 : TableHistory.NONE,
             format >= WITH_COMMITS ? CommitCodecs.commits(in) : OpenCommits.NONE);
+    if (format >= WITH_STANDBYS) {
+      HomeVersions versions = state.homes().versions().withStandbys(HomeCodecs.standbys(in));
+      state = state.copy(next -> next.homes = next.homes.with(versions));
+    }
     return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
   }
 

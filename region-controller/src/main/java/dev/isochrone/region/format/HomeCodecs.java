@@ -13,10 +13,12 @@ import dev.isochrone.model.home.ScopePath;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.LeasePolicy;
+import dev.isochrone.model.table.StandbyChoice;
 import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.homes.HomeCommand;
 import dev.isochrone.region.homes.HomeCommand.AdvanceCut;
+import dev.isochrone.region.homes.HomeCommand.ChooseStandbys;
 import dev.isochrone.region.homes.HomeCommand.EndFailover;
 import dev.isochrone.region.homes.HomeCommand.FailBack;
 import dev.isochrone.region.homes.HomeCommand.FailOver;
@@ -24,6 +26,7 @@ import dev.isochrone.region.homes.HomeCommand.MoveHome;
 import dev.isochrone.region.homes.HomeRequest;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 
 /** Encodes moved homes and the commands that change them; see docs/formats.md, section 19. */
@@ -34,6 +37,7 @@ final class HomeCodecs {
   static final int FAIL_BACK = 20;
   static final int FAIL_OVER_KEEPING_ALL = 21;
   static final int ADVANCE_CUT = 22;
+  static final int CHOOSE_STANDBYS = 23;
   static final int RECORD_LOSS = 29;
 
   private HomeCodecs() {}
@@ -63,6 +67,8 @@ final class HomeCodecs {
     } else if (command instanceof AdvanceCut advance) {
       cut(out.u8(ADVANCE_CUT), advance.cut());
       out.u32(advance.homeVersion()).hlc(advance.time());
+    } else if (command instanceof ChooseStandbys choose) {
+      standbys(out.u8(CHOOSE_STANDBYS).u64(choose.version()), choose.choices());
     }
   }
 
@@ -113,6 +119,32 @@ final class HomeCodecs {
         version(in),
         CodecSupport.optional(in, ByteReader::hlc),
         CodecSupport.optional(in, ByteReader::hlc));
+  }
+
+  static ChooseStandbys chooseStandbys(ByteReader in) throws FormatException {
+    return new ChooseStandbys(in.nonNegativeLong("version"), standbys(in));
+  }
+
+  static void standbys(ByteWriter out, SortedMap<Region, StandbyChoice> choices) {
+    out.varint(choices.size());
+    choices.forEach(
+        (region, choice) -> {
+          TopologyCodecs.region(out, region);
+          CodecSupport.list(out, choice.avoided(), TopologyCodecs::region);
+          CodecSupport.list(out, choice.next(), TopologyCodecs::region);
+          out.u32(choice.since());
+        });
+  }
+
+  static SortedMap<Region, StandbyChoice> standbys(ByteReader in) throws FormatException {
+    return CodecSupport.map(
+        in,
+        TopologyCodecs::region,
+        from -> new StandbyChoice(regions(from), regions(from), version(from)));
+  }
+
+  private static Set<Region> regions(ByteReader in) throws FormatException {
+    return CodecSupport.byName(in, TopologyCodecs::region, (Region region) -> region).keySet();
   }
 
   static EndFailover endFailover(ByteReader in) throws FormatException {

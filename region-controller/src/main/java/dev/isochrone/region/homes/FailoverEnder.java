@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,6 +125,15 @@ final class FailoverEnder extends OperationDriver<EndFailover> {
 
   private static Optional<String> findLacking(
       RegionEntry region, Region sender, int version, List<NodeStatus> nodes) {
+    return findLacking(region, sender, from -> from.receivedFreeze() >= version, nodes);
+  }
+
+  /** Finds a partition that is not known to have made some progress with a sender's changes. */
+  static Optional<String> findLacking(
+      RegionEntry region,
+      Region sender,
+      Predicate<ReplicaStatus.Arrived> isEnough,
+      List<NodeStatus> nodes) {
     List<ReplicaStatus> replicas =
         nodes.stream()
             .filter(node -> node.region().equals(region.region()))
@@ -136,7 +146,7 @@ final class FailoverEnder extends OperationDriver<EndFailover> {
               .max(Comparator.comparingLong(replica -> replica.progress().appliedIndex()))
               .stream()
               .flatMap(replica -> replica.arrived().stream())
-              .anyMatch(from -> from.region().equals(sender) && from.receivedFreeze() >= version);
+              .anyMatch(from -> from.region().equals(sender) && isEnough.test(from));
       if (!hasReceived) {
         return Optional.of("partition " + partition + " of " + region.region());
       }

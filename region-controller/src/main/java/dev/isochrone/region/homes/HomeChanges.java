@@ -10,6 +10,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.StandbyChoice;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryState;
@@ -18,11 +19,13 @@ import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.Overlaps.Operation;
 import dev.isochrone.region.directory.RelocationRecord;
 import dev.isochrone.region.homes.HomeCommand.AdvanceCut;
+import dev.isochrone.region.homes.HomeCommand.ChooseStandbys;
 import dev.isochrone.region.homes.HomeCommand.EndFailover;
 import dev.isochrone.region.homes.HomeCommand.FailBack;
 import dev.isochrone.region.homes.HomeCommand.FailOver;
 import dev.isochrone.region.homes.HomeCommand.MoveHome;
 import dev.isochrone.region.tables.CommitChanges;
+import dev.isochrone.wire.failover.Standbys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +62,8 @@ final class HomeChanges {
       return once(failBack.request(), () -> failBack(failBack));
     } else if (command instanceof AdvanceCut advance) {
       return advance(advance);
+    } else if (command instanceof ChooseStandbys choose) {
+      return choose(choose);
     } else if (command instanceof HomeCommand.RecordLoss loss) {
       return recordLoss(loss);
     }
@@ -165,13 +170,37 @@ final class HomeChanges {
   private HomeVersions mark(FailOver command, List<MovedScope> taken) {
     SortedMap<Region, Integer> open = new TreeMap<>(next.failovers());
     open.put(command.region(), next.current());
-    HomeVersions marked = next.withFailovers(open);
+    HomeVersions marked = next.withFailovers(open).withStandbys(avoiding(command.region()));
     if (marked.openCut(command.region()).isPresent()
         || taken.stream().noneMatch(scopes::isTransactional)) {
       return marked;
     }
     Cut cut = Cut.begin(command.region(), next.current());
     return marked.with(command.keepsAll() ? cut.withTime(HlcTimestamp.MAX) : cut);
+  }
+
+  /**
+   * A failed standby misses intents, so the end of its failover must not make it a standby again.
+   */
+  private SortedMap<Region, StandbyChoice> avoiding(Region failed) {
+    SortedMap<Region, StandbyChoice> choices = new TreeMap<>(next.standbys());
+    if (StandbyPolicy.hasChoices(state)) {
+      Standbys standbys = new Standbys(checks.directory());
+      for (Region other : checks.directory().regions().keySet()) {
+        if (standbys.of(other).stream().anyMatch(standby -> standby.region().equals(failed))) {
+          choices.put(other, next.standbysOf(other).alsoAvoiding(failed));
+        }
+      }
+    }
+    return choices;
+  }
+
+  private CommandResult<GlobalDirectoryState> choose(ChooseStandbys command) {
+    boolean begins =
+        command.choices().values().stream().anyMatch(choice -> choice.since() == next.current());
+    return command.version() == state.version()
+        ? commit((begins ? next : homes.versions()).withStandbys(command.choices()))
+        : CommandResult.done(state);
   }
 
   private CommandResult<GlobalDirectoryState> recordLoss(HomeCommand.RecordLoss loss) {

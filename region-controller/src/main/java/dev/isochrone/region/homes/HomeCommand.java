@@ -5,11 +5,13 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.home.ScopePath;
 import dev.isochrone.model.table.Cut;
+import dev.isochrone.model.table.StandbyChoice;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /** A change of homes. Controllers of the first release can't read it. */
 public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
@@ -61,6 +63,13 @@ public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
    */
   record EndFailover(Region region, int version) implements HomeCommand {}
 
+  /**
+   * Replaces the choices of all regions, and raises the home version if a change begins.
+   *
+   * @param version of the directory on which they are based; nothing changes if it has another one
+   */
+  record ChooseStandbys(long version, SortedMap<Region, StandbyChoice> choices)
+      implements HomeCommand {}
   /** Records that a region has lost writes before a time, unless another partition has said so. */
   record RecordLoss(Region region, HlcTimestamp before, HlcTimestamp now) implements HomeCommand {}
 

@@ -13,6 +13,7 @@ import dev.isochrone.model.home.ScopeId;
 import dev.isochrone.model.home.ScopePath;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.StandbyChoice;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
@@ -31,6 +32,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -98,6 +100,24 @@ class HomesGoldenTest {
               next.formatLevel = 3;
               next.homes =
                   MovedHomes.NONE.with(new HomeVersions(4, new TreeMap<>()).with(cut.withEnd(end)));
+            }));
+  }
+
+  @Test
+  void standbys_matchGoldenFiles() throws Exception {
+    var choices = new TreeMap<>(Map.of(EU, new StandbyChoice(Set.of(), Set.of(US), 4)));
+
+    require("choose-standbys", new HomeCommand.ChooseStandbys(12, choices));
+    DirectoryGoldenTest.require(
+        "global-state-standbys",
+        new GlobalStateCodec(),
+        GlobalDirectoryState.EMPTY.copy(
+            next -> {
+              next.version = 12;
+              next.cluster = Optional.of(Places.CLUSTER);
+              next.formatLevel = 4;
+              next.homes =
+                  MovedHomes.NONE.with(new HomeVersions(4, new TreeMap<>()).withStandbys(choices));
             }));
   }
 

@@ -52,7 +52,8 @@ enum Action {
   DROP(4, run -> run.operator().drop()),
   UNDROP(6, run -> run.operator().undrop()),
 
-  // Only runs that name it have the following one.
+  // Only runs that name them have the following ones.
+  LOSE_STANDBY(20, OperatorRun::beginLossOfStandby),
   LOSE_HEIR(20, OperatorRun::continueLossOfHeir);
 
   static final Set<Action> AROUND_ONE_FAILOVER =
@@ -100,7 +101,7 @@ enum Action {
     boolean relocates = this == RELOCATE || this == CANCEL_RELOCATION;
     if (this == DROP || this == UNDROP) {
       return play == Play.DROPS;
-    } else if (this == LOSE_HEIR) {
+    } else if (this == LOSE_STANDBY || this == LOSE_HEIR) {
       return false;
     }
     return switch (play) {
@@ -135,6 +136,7 @@ enum Action {
   boolean canLoseWrites() {
     return this == FAIL_OVER
         || this == FAIL_OVER_TO_STANDBYS
+        || this == LOSE_STANDBY
         || this == LOSE_HEIR
         || this == FORGET
         || this == OLDER_DISKS

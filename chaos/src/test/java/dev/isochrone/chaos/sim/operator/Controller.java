@@ -32,6 +32,7 @@ import dev.isochrone.region.format.DirectoryTypes;
 import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.homes.HomeMover;
 import dev.isochrone.region.homes.RegionFailovers;
+import dev.isochrone.region.homes.StandbyDriver;
 import dev.isochrone.region.nodes.RegionNodes;
 import dev.isochrone.region.relocation.RelocationDriver;
 import dev.isochrone.region.store.DirectoryCheckpoint;
@@ -54,6 +55,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,9 @@ final class Controller extends Server implements DepartureCalls {
   private static final int PRESENCE_SPEED = 10;
 
   private static final Duration REPLACE_AFTER = Duration.ofMinutes(3);
+
+  /** Shorter than most faults. */
+  private static final Duration STANDBY_PATIENCE = Duration.ofSeconds(2);
 
   private static final class Checkpoints<S> implements DirectoryCheckpointStore<S> {
     private DirectoryCheckpoint<S> last;
@@ -117,6 +122,7 @@ final class Controller extends Server implements DepartureCalls {
       RegionFailovers failovers,
       HomeMover homes,
       RelocationDriver relocations,
+      StandbyDriver standbys,
       MemberMover voters) {}
 
   private final Site site;
@@ -174,6 +180,7 @@ final class Controller extends Server implements DepartureCalls {
             failovers,
             new HomeMover(plane, clock),
             new RelocationDriver(plane, this::findRelocated, clock),
+            new StandbyDriver(plane, this, STANDBY_PATIENCE, scheduler::nanos),
             RaftLog.mover(anyMember -> true));
     every(TICK_MILLIS, this::tick);
   }
@@ -227,6 +234,7 @@ final class Controller extends Server implements DepartureCalls {
     Parts running = parts();
     running.remover().advance();
     running.failovers().advance();
+    running.standbys().advance(running.plane().isGlobalLeader());
     running.relocations().advance(running.plane().isGlobalLeader());
     assertThat(running.plane().stalls().list()).noneMatch(Stall::isFailure);
     copyGlobal(running.global());
@@ -276,8 +284,10 @@ final class Controller extends Server implements DepartureCalls {
   }
 
   @Override
-  public CompletableFuture<List<NodeStatus>> survey(Directory directory) {
-    List<NodeStatus> answers = world.survey(this, directory);
+  public CompletableFuture<List<NodeStatus>> survey(
+      Directory directory, Predicate<NodeId> isAsked) {
+    List<NodeStatus> answers =
+        world.survey(this, directory).stream().filter(node -> isAsked.test(node.node())).toList();
     CompletableFuture<List<NodeStatus>> result = new CompletableFuture<>();
     after(scheduler.between(1, 1_000), () -> result.complete(answers));
     return result;

@@ -47,6 +47,8 @@ final class OperatorRun {
   /** Half of all actions concern this region, so that they meet. */
   private Site suspect;
 
+  private boolean hasLostStandby;
+
   private OperatorRun(SimulationScheduler scheduler, Play play) {
     this.scheduler = scheduler;
     this.world = new World(scheduler, play);
@@ -209,6 +211,14 @@ final class OperatorRun {
       faults.destroy(heir);
     } else if (scheduler.millis() > ACTION_MILLIS / 3) {
       operator.failOver(failed, Optional.of(heir));
+    }
+  }
+
+  void beginLossOfStandby() {
+    if (!hasLostStandby) {
+      hasLostStandby = true;
+      new StandbyLoss(world, operator, anySite(), scheduler.millis() + ACTION_MILLIS - 3_000)
+          .begin();
     }
   }
 

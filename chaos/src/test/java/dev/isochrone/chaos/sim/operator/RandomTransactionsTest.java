@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import dev.isochrone.chaos.sim.SimulationScheduler;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -79,6 +80,22 @@ class RandomTransactionsTest {
     if (seeds >= 50) {
       assertThat(counts).containsKeys("transactions lost whole", "checked counts of transactions");
     }
+  }
+
+  @Test
+  @Tag("full")
+  void run_failoversWhileStandbysChange_loseTransactionsWhole() {
+    long from = Long.getLong("standbys.from", OperatorRun.TRANSACTIONS_FROM);
+    long seeds = Long.getLong("standbys.seeds", 8);
+    SortedMap<String, Integer> counts = new TreeMap<>();
+
+    assertAll(
+        LongStream.range(from, from + seeds)
+            .mapToObj(
+                seed -> () -> add(OperatorRun.run(seed, Set.of(Action.LOSE_STANDBY)), counts)));
+
+    LOG.info("{} seeds: {}", seeds, counts);
+    assertThat(counts).containsKeys("steps of standbys", "seeds with whole losses");
   }
 
   @ParameterizedTest

@@ -75,6 +75,10 @@ final class World {
       if (!state.relocation().equals(global.relocation())) {
         state.relocation().ifPresent(this::onRelocation);
       }
+      if (!state.homes().versions().standbys().equals(global.homes().versions().standbys())) {
+        scheduler.trace("standbys: " + state.homes().versions().standbys());
+        scheduler.count("steps of standbys");
+      }
       global = state;
     }
   }

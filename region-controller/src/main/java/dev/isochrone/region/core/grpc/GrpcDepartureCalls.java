@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Calls {@code isochrone.internal.v1.Departures}. Thread-safe; never blocks. */
 public final class GrpcDepartureCalls implements DepartureCalls {
@@ -44,12 +45,14 @@ public final class GrpcDepartureCalls implements DepartureCalls {
   }
 
   @Override
-  public CompletableFuture<List<NodeStatus>> survey(Directory directory) {
+  public CompletableFuture<List<NodeStatus>> survey(
+      Directory directory, Predicate<NodeId> isAsked) {
     SurveyRequest request =
         SurveyRequest.newBuilder().setClusterId(directory.cluster().id().hex()).build();
     List<CompletableFuture<Optional<NodeStatus>>> answers =
         directory.regions().values().stream()
             .flatMap(region -> region.nodes().values().stream())
+            .filter(node -> isAsked.test(node.id()))
             .map(node -> status(node, request))
             .toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))

@@ -56,7 +56,8 @@
  * regions that inherit its rows, the heirs, return to the <b>cut</b>: a time up to which they have
  * all its transactions whole. That must not undo one half of a commit whose other half is in a
  * healthy region. So a commit over regions takes three more steps, unless its caller waives them. A
- * region's <b>standby</b> is its default heir.
+ * region's <b>standby</b> is its default heir. The controllers replace one that is away
+ * (docs/adr/0159).
  *
  * <ul>
  *   <li>Before its PREPARE, each participant waits until its region's standbys have everything that

@@ -155,8 +155,8 @@ record CommitPlan(
     for (Share share : shares.values()) {
       for (Mutation write : share.writes()) {
         routes
-            .standby(routes.locate(write.key()))
-            .ifPresent(
+            .standbys(routes.locate(write.key()))
+            .forEach(
                 partition ->
                     standbys.computeIfAbsent(partition, any -> new ArrayList<>()).add(write));
       }
@@ -196,7 +196,7 @@ record CommitPlan(
   /** The command that commits at the primary, once it has prepared so many parts. */
   TransactionCommand.Commit commit(TransactionId id, int parts, HlcTimestamp prepared) {
     boolean hasAllIntents =
-        standbys.values().stream().mapToInt(List::size).sum()
+        standbys.values().stream().flatMap(List::stream).map(Mutation::key).distinct().count()
             == shares.values().stream().mapToInt(share -> share.writes().size()).sum();
     return new TransactionCommand.Commit(id, deciders, parts, prepared, others(), hasAllIntents);
   }

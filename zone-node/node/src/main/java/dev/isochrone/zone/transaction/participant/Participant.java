@@ -13,8 +13,9 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.placement.Standbys;
+import dev.isochrone.wire.failover.Standbys;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.PeerQuorum;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -23,6 +24,7 @@ import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.routing.Answers;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
@@ -208,6 +210,9 @@ public final class Participant {
   private Step<Reply> replicate(PartitionReplica leader, Call.Replicate call, TimeLimit answerBy)
       throws RefusedException {
     LocatedRow row = homes.routes().locate(call.key());
+    if (leader.metadata().parts().freeze().homeVersion() > row.homeVersion()) {
+      return Step.refused(Refusals.OTHER_DIRECTORY); // It may name former standbys.
+    }
     ReplicatedWrites writes = homes.gateway().writes().replicated();
     return new Step<>(writes.await(leader, row, call.concern(), call.version(), answerBy))
         .map(any -> DONE);
@@ -228,7 +233,24 @@ public final class Participant {
                     .filter(standby -> !reached.contains(standby.origin()))
                     .findFirst()
                     .map(late -> Step.<Reply>refused(lags(late.region())))
-                    .orElse(Step.done(DONE)));
+                    .orElse(Step.done(DONE)))
+        .then(
+            done ->
+                (standbys.isEmpty() || bindsNextStandbys(leader, routes, upTo))
+                    ? Step.done(done)
+                    : Step.refused(Refusals.OTHER_DIRECTORY));
+  }
+
+  /**
+   * Whether any change of standbys that the routes lack will freeze this log after the time. The
+   * next standbys then need that time before they take over.
+   */
+  private boolean bindsNextStandbys(PartitionReplica leader, Routes routes, HlcTimestamp upTo) {
+    PartitionMetadata log = leader.metadata();
+    HomeVersions now = homes.routes().versions();
+    return !upTo.isAfter(log.time().closed())
+        && log.parts().freeze().homeVersion() <= now.current()
+        && now.standbys().equals(routes.versions().standbys());
   }
 
   private Refusal lags(Region standby) {

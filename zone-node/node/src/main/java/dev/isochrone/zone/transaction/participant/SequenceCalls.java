@@ -17,7 +17,7 @@ import dev.isochrone.model.request.ValuePool;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.placement.Standbys;
+import dev.isochrone.wire.failover.Standbys;
 import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.partition.PeerQuorum;
 import dev.isochrone.zone.partition.replica.PartitionReplica;

@@ -24,7 +24,7 @@ import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.RowPlace;
-import dev.isochrone.placement.Standbys;
+import dev.isochrone.wire.failover.Standbys;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.routing.ScannedHomes;
@@ -103,13 +103,14 @@ public record Routes(Directory directory) {
     return new OriginPartition(region(row.home().region()).origin(), row.partition().id());
   }
 
-  /** The partition that would inherit the row; empty if a failover leaves it in its region. */
-  public Optional<OriginPartition> standby(LocatedRow row) {
+  /** The partitions that may inherit the row; none if a failover leaves it in its region. */
+  public List<OriginPartition> standbys(LocatedRow row) {
     return new Standbys(directory)
-        .of(row.table(), row.home().region())
+        .presentAndNext(row.table(), row.home().region())
         .map(
             heir ->
-                new OriginPartition(heir.origin(), heir.layout().owner(row.place().slot()).id()));
+                new OriginPartition(heir.origin(), heir.layout().owner(row.place().slot()).id()))
+        .toList();
   }
 
   /** A partition to ask about a whole region; empty if that is leaving or has left. */

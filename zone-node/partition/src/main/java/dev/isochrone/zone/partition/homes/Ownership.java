@@ -108,7 +108,20 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
             .anyMatch(
                 cut ->
                     cut.hasTaken(home.former()) && versions().failovers().containsKey(cut.region()))
-        || OriginFrontier.receivedFreeze(metadata.parts(), heir) < versions().current();
+        || !hasRewrites(heir, cuts.stream().mapToInt(Cut::since).reduce(home.epoch(), Math::max));
+  }
+
+  /**
+   * Whether a freeze has arrived that the heir logged after the end of the failovers up to a
+   * version. It need not be the newest, because the home version also rises while the heir is away.
+   */
+  private boolean hasRewrites(Origin heir, int version) {
+    int received = OriginFrontier.receivedFreeze(metadata.parts(), heir);
+    return received >= versions().current()
+        || (received >= version
+            && metadata.parts().cursors().entrySet().stream()
+                .filter(each -> each.getKey().origin().equals(heir) && !each.getValue().isMerged())
+                .noneMatch(each -> each.getValue().freezes().received().hasFailovers()));
   }
 
   private boolean awaitsCut(TableSpec table, Home home) {

@@ -1,11 +1,17 @@
-package dev.isochrone.placement;
+package dev.isochrone.wire.failover;
 
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.table.StandbyChoice;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.Succession;
+import dev.isochrone.placement.TableHomes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -13,15 +19,23 @@ import java.util.stream.Stream;
  * Pure.
  */
 public record Standbys(Directory directory) {
-  /** The standbys of the region's rows in transactional tables. The slowest one decides the cut. */
+  /**
+   * The present and next standbys of the region's rows in transactional tables. The slowest one
+   * decides the cut.
+   */
   public List<RegionEntry> of(Region region) {
+    return of(region, choiceOf(region));
+  }
+
+  /** The same with another choice than the directory's. */
+  public List<RegionEntry> of(Region region, StandbyChoice choice) {
     return directory.tables().values().stream()
         .filter(table -> table.attributes().isTransactional())
         .filter(
             table ->
                 TableHomes.of(directory, table).stream()
                     .anyMatch(home -> home.region().equals(region)))
-        .flatMap(table -> of(table, region).stream())
+        .flatMap(table -> presentAndNext(table, region, choice))
         .distinct()
         .toList();
   }
@@ -31,11 +45,30 @@ public record Standbys(Directory directory) {
     return heir(table, region, Optional.empty()).flatMap(directory::region);
   }
 
+  /** The standbys that keep intents: two while one replaces the other. */
+  public Stream<RegionEntry> presentAndNext(TableSpec table, Region region) {
+    return presentAndNext(table, region, choiceOf(region));
+  }
+
+  private Stream<RegionEntry> presentAndNext(TableSpec table, Region region, StandbyChoice choice) {
+    return Stream.of(choice.avoided(), choice.next())
+        .distinct()
+        .flatMap(avoided -> heir(table, region, Optional.empty(), avoided).stream())
+        .distinct()
+        .flatMap(heir -> directory.region(heir).stream());
+  }
+
   /**
    * The table's heir after a failover. Its copies are where those of the region are. A region that
-   * joined after it comes last unless it is preferred, because it may still lack its first copy.
+   * joined after it comes late unless it is preferred, because it may still lack its first copy. An
+   * avoided region comes last.
    */
   public Optional<Region> heir(TableSpec table, Region region, Optional<Region> preferred) {
+    return heir(table, region, preferred, choiceOf(region).avoided());
+  }
+
+  private Optional<Region> heir(
+      TableSpec table, Region region, Optional<Region> preferred, Set<Region> avoided) {
     return Stream.concat(
             Stream.of(preferred, Optional.<Region>empty()),
             directory.regions().keySet().stream().map(Optional::of))
@@ -48,8 +81,13 @@ public record Standbys(Directory directory) {
                             directory.holds(table, heir, any)
                                 == directory.holds(table, region, any)))
         .min(
-            Comparator.comparing(
-                heir -> !preferred.equals(Optional.of(heir)) && joinedAfter(heir, region)));
+            Comparator.comparing((Region heir) -> !preferred.equals(Optional.of(heir)))
+                .thenComparing(heir -> avoided.contains(heir))
+                .thenComparing(heir -> joinedAfter(heir, region)));
+  }
+
+  private StandbyChoice choiceOf(Region region) {
+    return directory.overrides().versions().standbysOf(region);
   }
 
   private boolean joinedAfter(Region heir, Region region) {

@@ -1,0 +1,102 @@
+package dev.isochrone.region.homes;
+
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.table.StandbyChoice;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.core.DepartureCalls;
+import dev.isochrone.region.core.OperationDriver;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.homes.HomeCommand.ChooseStandbys;
+import dev.isochrone.wire.cluster.NodeStatus;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces standbys that are away or behind while this controller leads the global directory:
+ * docs/adr/0159. Thread-safe; never blocks.
+ */
+public final class StandbyDriver extends OperationDriver<ChooseStandbys> {
+  /** Longer than an election or the restart of a link. */
+  public static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private static final Logger LOG = LoggerFactory.getLogger(StandbyDriver.class);
+
+  private final DepartureCalls calls;
+  private final Duration patience;
+  private final Ticker ticker;
+  private volatile TimeLimit pause;
+
+  // Accessed by the running attempt only.
+  private final Map<Region, StandbyPolicy> policies = new HashMap<>();
+
+  /** A status is large, so one node speaks for its region for as long as it leads a partition. */
+  private final Map<Region, NodeId> speakers = new HashMap<>();
+
+  public StandbyDriver(
+      ControlPlane controlPlane, DepartureCalls calls, Duration patience, Ticker ticker) {
+    super(controlPlane);
+    this.calls = calls;
+    this.patience = patience;
+    this.ticker = ticker;
+    this.pause = TimeLimit.in(patience, ticker);
+  }
+
+  @Override
+  protected void attemptAll(GlobalDirectoryState state) {
+    if (pause.isExpired()
+        && (StandbyPolicy.hasChoices(state) || !state.homes().versions().standbys().isEmpty())) {
+      pause = TimeLimit.in(patience.dividedBy(10), ticker);
+      attempt("the choice of standbys", () -> survey(state.directory()).thenApply(this::decide));
+    }
+  }
+
+  @Override
+  protected void onCommitted(ChooseStandbys command) {
+    LOG.info("the choices of standbys are {}", controlPlane.global().homes().versions().standbys());
+  }
+
+  private CompletableFuture<List<NodeStatus>> survey(Directory directory) {
+    if (directory.overrides().versions().standbys().values().stream()
+        .anyMatch(StandbyChoice::isChanging)) {
+      return calls.survey(directory);
+    }
+    Set<NodeId> asked = new HashSet<>(speakers.values());
+    directory.regions().values().stream()
+        .filter(region -> !speakers.containsKey(region.region()))
+        .forEach(region -> asked.addAll(region.nodes().keySet()));
+    return calls.survey(directory, asked::contains);
+  }
+
+  private Outcome<ChooseStandbys> decide(List<NodeStatus> nodes) {
+    speakers.clear();
+    nodes.stream()
+        .filter(node -> node.replicas().stream().anyMatch(each -> each.leadership().leads()))
+        .forEach(node -> speakers.put(node.region(), node.node()));
+    GlobalDirectoryState state = controlPlane.global();
+    Directory directory = state.directory();
+    SortedMap<Region, StandbyChoice> choices = new TreeMap<>();
+    for (Region region : directory.regions().keySet()) {
+      StandbyPolicy policy =
+          policies.computeIfAbsent(region, any -> new StandbyPolicy(region, patience, ticker));
+      choices.put(region, policy.choose(directory, nodes));
+    }
+    choices.values().removeIf(StandbyChoice.NONE::equals);
+    return choices.equals(state.homes().versions().standbys())
+        ? waitFor("a region that falls behind or catches up")
+        : Outcome.done(new ChooseStandbys(state.version(), choices));
+  }
+}

@@ -1,0 +1,151 @@
+package dev.isochrone.region.homes;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.StandbyChoice;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.wire.cluster.NodeStatus;
+import dev.isochrone.wire.cluster.ReplicaStatus.Arrived;
+import dev.isochrone.wire.failover.Standbys;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the standbys of one region from surveys of the nodes: docs/adr/0159. Not thread-safe.
+ *
+ * <pre>
+ *   choice    if                                                then
+ *   stable    a standby is away, or an avoided region is back   changing, if all next standbys keep up
+ *   changing  a next standby is away                            stable, as before
+ *   changing  the next standbys have all earlier commits        stable, with them
+ * </pre>
+ */
+final class StandbyPolicy {
+  private record Candidate(Region standby, int since) {}
+
+  private final Region region;
+  private final Duration patience;
+  private final Ticker ticker;
+
+  /** The regions that don't keep up with this one, and when they count as away. */
+  private final Map<Region, TimeLimit> lagging = new HashMap<>();
+
+  /** No commit without intents at a next standby is later than its barrier. */
+  private final Map<Candidate, HlcTimestamp> barriers = new HashMap<>();
+
+  StandbyPolicy(Region region, Duration patience, Ticker ticker) {
+    this.region = region;
+    this.patience = patience;
+    this.ticker = ticker;
+  }
+
+  /** Whether the cluster has standbys that others could replace. */
+  static boolean hasChoices(GlobalDirectoryState state) {
+    return FormatFeature.STANDBY_CHOICES.isOn(state.formatLevel())
+        && state.regions().size() > 2
+        && state.tables().values().stream().anyMatch(table -> table.attributes().isTransactional());
+  }
+
+  StandbyChoice choose(Directory directory, List<NodeStatus> nodes) {
+    HomeVersions versions = directory.overrides().versions();
+    StandbyChoice choice = versions.standbysOf(region);
+    // A new home version would restart the reverts of a cut.
+    if (!versions.openCuts().isEmpty()
+        || versions.failovers().containsKey(region)
+        || nodes.stream().noneMatch(node -> node.region().equals(region))) {
+      lagging.clear();
+      return choice;
+    }
+    Set<Region> away = findAway(directory, nodes);
+    Standbys standbys = new Standbys(directory);
+    if (choice.isChanging()) {
+      StandbyChoice ended = StandbyChoice.avoiding(choice.next());
+      List<RegionEntry> next = standbys.of(region, ended);
+      if (isAnyIn(next, away)) {
+        return StandbyChoice.avoiding(choice.avoided());
+      }
+      return next.stream().allMatch(each -> hasEarlierCommits(each, choice.since(), nodes))
+          ? ended
+          : choice;
+    }
+    barriers.clear();
+    boolean begins =
+        !away.equals(choice.avoided())
+            && (!away.containsAll(choice.avoided()) || isAnyIn(standbys.of(region), away))
+            && !isAnyIn(standbys.of(region, StandbyChoice.avoiding(away)), lagging.keySet());
+    return begins ? new StandbyChoice(choice.avoided(), away, versions.next().current()) : choice;
+  }
+
+  /**
+   * Compares the others with the best of them, so that no clock and no stall of the sender matters.
+   */
+  private Set<Region> findAway(Directory directory, List<NodeStatus> nodes) {
+    HomeVersions versions = directory.overrides().versions();
+    Map<Region, Long> resolvedMillis = new HashMap<>();
+    for (Region other : directory.regions().keySet()) {
+      if (!other.equals(region)) {
+        resolvedMillis.put(
+            other,
+            arrivedIn(other, nodes).mapToLong(from -> from.resolved().millis()).max().orElse(0));
+      }
+    }
+    long enough = resolvedMillis.values().stream().reduce(0L, Math::max) - patience.toMillis() / 2;
+    Set<Region> away = new HashSet<>();
+    resolvedMillis.forEach(
+        (other, millis) -> {
+          if (millis > Math.max(0, enough) && !versions.failovers().containsKey(other)) {
+            lagging.remove(other);
+          } else if (lagging
+                  .computeIfAbsent(other, any -> TimeLimit.in(patience, ticker))
+                  .isExpired()
+              || versions.standbysOf(region).next().contains(other)) {
+            away.add(other);
+          }
+        });
+    return away;
+  }
+
+  /**
+   * The freeze brings the rows of all commits that older directories routed. But these may have
+   * committed after the freeze, so a cut could revert them until all that has arrived is resolved.
+   */
+  private boolean hasEarlierCommits(RegionEntry standby, int since, List<NodeStatus> nodes) {
+    if (FailoverEnder.findLacking(standby, region, from -> from.receivedFreeze() >= since, nodes)
+            .isPresent()
+        || arrivedIn(standby.region(), nodes).anyMatch(Arrived::isFreezeWithheld)) {
+      return false;
+    }
+    HlcTimestamp latest =
+        arrivedIn(standby.region(), nodes)
+            .map(Arrived::frontier)
+            .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+    HlcTimestamp barrier =
+        barriers.merge(new Candidate(standby.region(), since), latest, HlcTimestamp::min);
+    return FailoverEnder.findLacking(
+            standby, region, from -> !barrier.isAfter(from.resolved()), nodes)
+        .isEmpty();
+  }
+
+  private Stream<Arrived> arrivedIn(Region receiver, List<NodeStatus> nodes) {
+    return nodes.stream()
+        .filter(node -> node.region().equals(receiver))
+        .flatMap(node -> node.replicas().stream())
+        .flatMap(replica -> replica.arrived().stream())
+        .filter(from -> from.region().equals(region));
+  }
+
+  private static boolean isAnyIn(List<RegionEntry> standbys, Set<Region> regions) {
+    return standbys.stream().anyMatch(standby -> regions.contains(standby.region()));
+  }
+}
