@@ -77,7 +77,7 @@ class OperatorMutantsTest {
     "CUT_NOT_REVERTED, FAIL_OVER_TO_STANDBYS DOUBT PAUSE CUT_LINK, TOTAL_WRONG|a failover has",
     "INTENTS_NOT_COMPLETED, FAIL_OVER_TO_STANDBYS DOUBT PAUSE CUT_LINK, TOTAL_WRONG|a failover has",
     "HEIRS_NOT_AVOIDED, LOSE_STANDBY, TOTAL_WRONG|a failover has",
-    "READS_BEYOND_CUT, FAIL_OVER_TO_STANDBYS DOUBT PAUSE CUT_LINK, TOTAL_WRONG|a failover has"
+    "READS_BEYOND_CUT, LOSE_STANDBY, TOTAL_WRONG|a failover has"
   })
   void run_withMutantOfTransactions_fails(
       MutatedClass mutant, String actions, String violation, @TempDir Path dir) throws Exception {
