@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LinkDriver implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(LinkDriver.class);
+  private static final String MERGED = "a partition has merged into this one";
 
   private final LinkSource source;
   private final Peer peer;
@@ -57,6 +58,8 @@ final class LinkDriver implements Runnable {
 
   /** The sender's merges when the stream's history was checked. */
   private MergedPartitions mergedAtCheck = MergedPartitions.NONE;
+
+  private long session;
 
   /**
    * Creates the driver of one link.
@@ -164,6 +167,12 @@ final class LinkDriver implements Runnable {
     }
     if (outboxAdvanced.getAndSet(false)) {
       handle(new SenderEvent.OutboxAdvanced(outbox.announced(), settled.getAsLong()));
+      // If the peer needs a copy after a merge, nothing is announced, so no batch would end the
+      // stream.
+      if (sender.phase() == LinkSender.Phase.STREAMING
+          && !outbox.current(source.source()).merged().equals(mergedAtCheck)) {
+        handle(new SenderEvent.Broken(session, MERGED));
+      }
     }
     if (stopRequested) {
       handle(new SenderEvent.Stopped());
@@ -231,7 +240,8 @@ final class LinkDriver implements Runnable {
 
   private void perform(SenderAction action) {
     if (action instanceof SenderAction.Open open) {
-      Hello hello = new Hello(source, peer, open.session());
+      session = open.session();
+      Hello hello = new Hello(source, peer, session);
       stream = dependencies.transport().open(hello, mailbox::offer);
     } else if (action instanceof SenderAction.Read read) {
       next.add(read(read));
@@ -260,7 +270,7 @@ final class LinkDriver implements Runnable {
     }
     ChangeBatch.Source sender = outbox.current(source.source());
     if (!sender.merged().equals(mergedAtCheck)) { // The peer may lack rows of that partition.
-      next.add(new SenderEvent.Broken(send.session(), "a partition has merged into this one"));
+      next.add(new SenderEvent.Broken(session, MERGED));
       return;
     }
     open.send(send.batch().from(sender));

@@ -70,6 +70,7 @@ public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
    */
   record ChooseStandbys(long version, SortedMap<Region, StandbyChoice> choices)
       implements HomeCommand {}
+
   /** Records that a region has lost writes before a time, unless another partition has said so. */
   record RecordLoss(Region region, HlcTimestamp before, HlcTimestamp now) implements HomeCommand {}
 
