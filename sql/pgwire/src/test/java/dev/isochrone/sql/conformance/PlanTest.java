@@ -74,7 +74,7 @@ DELETE FROM customers WHERE city = 'x' | Lock rows of customers
 WITH j AS (SELECT id FROM orders FOR UPDATE SKIP LOCKED LIMIT 5) UPDATE orders o SET total = 0 FROM j WHERE o.id = j.id | Get orders by key (id = j.id)
 DELETE FROM orders WHERE id IN (SELECT id FROM orders LIMIT 5 FOR UPDATE SKIP LOCKED) | Get orders by key (id in
 WITH d AS (DELETE FROM orders RETURNING customer) SELECT * FROM d JOIN customers ON id = customer | DELETE orders  at us-east
-WITH d AS (DELETE FROM orders) DELETE FROM customers | 4 for the commit
+WITH d AS (DELETE FROM orders) DELETE FROM customers | 2 for the commit
 """)
   void explain_statement_namesItsAccess(String statement, String access) throws SQLException {
     assertThat(run("EXPLAIN " + statement)).contains(access);
