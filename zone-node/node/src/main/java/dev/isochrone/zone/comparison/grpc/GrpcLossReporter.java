@@ -7,6 +7,7 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.Links;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.partition.loss.LossRestorer;
@@ -36,7 +37,7 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
         directory.regionName(state.identity().orElseThrow().self().origin()).orElseThrow();
     if (!FormatFeature.LOCALITIES.isOn(node.formatLevel())
         || directory.tables().values().stream()
-            .noneMatch(table -> table.attributes().isTransactional())) {
+            .noneMatch(table -> table.attributes().links().kind() == Links.Kind.SEQUENCE)) {
       return true; // No counter runs ahead of another region.
     } else if (versions.hasLoss(region, before)) {
       // The freeze refuses the blocks of nodes that don't know of the loss.
