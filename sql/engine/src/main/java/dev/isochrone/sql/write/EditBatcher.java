@@ -33,7 +33,8 @@ public final class EditBatcher {
   /** Updates a row whose new home is settled. */
   void replace(@Nullable Object[] lockedRow, @Nullable Object[] newRow) {
     RowEdit edit = writer.replace(table, lockedRow, newRow);
-    movesUniqueValues |= edit.affectsKey();
+    // A new home frees no value for another row, unless one of the indexes says so.
+    movesUniqueValues |= edit.affectsKey() && !(table.isByRow() && edit.isMove());
     for (Index index : table.allIndexes()) {
       movesUniqueValues |= index.isUnique() && edit.affects(index.inputs());
     }

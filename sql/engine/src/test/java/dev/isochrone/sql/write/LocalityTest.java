@@ -88,6 +88,21 @@ class LocalityTest {
         .containsExactly("us-east|NULL|NULL");
   }
 
+  @Test
+  void move_ofSeveralBatches_keepsUniqueValues() {
+    europe.run(
+        """
+     ALTER TABLE orders ADD note text;
+     INSERT INTO tenants VALUES (1);
+     INSERT INTO orders SELECT g, 1, g, NULL, repeat('x', 50000) FROM generate_series(1, 40) g;
+     UPDATE orders SET id = id + 1, tenant_id = 0 WHERE tenant_id = 1;
+     UPDATE tenants SET sql_home = 'eu-west'""");
+
+    assertThat(america.run("SELECT sql_home, count(*), max(id) FROM orders GROUP BY 1"))
+        .containsExactly("eu-west|41|41");
+    assertThat(america.stateOf("INSERT INTO orders VALUES (41, 1)")).isEqualTo("23505");
+  }
+
   @ForSeeds(10)
   void statements_whileTenantsMove_answerAsWithoutLocalities(long seed) {
     Random random = new Random(seed);

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
@@ -17,6 +18,7 @@ import java.util.function.Predicate;
  */
 public final class RowEvents {
   private static final int KEY_CHANGES_MAX = 1_024;
+  private static final int WATCHED_PER_SWEEP = 1_000;
 
   /** By the hashes of the former keys, the oldest first. */
   @GuardedBy("this") private final Map<Integer, HlcTimestamp> keyChanges = new LinkedHashMap<>();
@@ -29,6 +31,8 @@ public final class RowEvents {
   private final Map<Integer, HlcTimestamp> tableWrites = new ConcurrentHashMap<>();
 
   private volatile HlcTimestamp lastCheck = HlcTimestamp.MIN;
+
+  private final AtomicInteger sweepCredit = new AtomicInteger();
 
   /** Notes a commit for {@link #writtenAt}. */
   void onWrites(List<Mutation> mutations, HlcTimestamp at) {
@@ -81,7 +85,13 @@ public final class RowEvents {
     watched.putIfAbsent(key, lastCheck);
   }
 
+  /**
+   * Call it regularly. With many watched rows most calls do nothing, which bounds their mean cost.
+   */
   public void watchOnly(Predicate<StoredKey> isNeeded) {
-    watched.keySet().removeIf(isNeeded.negate());
+    if (sweepCredit.addAndGet(WATCHED_PER_SWEEP) >= watched.size()) {
+      sweepCredit.set(0);
+      watched.keySet().removeIf(isNeeded.negate());
+    }
   }
 }
