@@ -192,6 +192,14 @@ final class Cluster implements AutoCloseable {
         ClientConfig.forEndpoints(node(region).client().address()).withTimeout(DEADLINE));
   }
 
+  /** Names the nodes of all regions. */
+  ClientConfig clientConfig() {
+    return ClientConfig.forEndpoints(
+        servers.directory().regions().keySet().stream()
+            .map(region -> node(region).client().address())
+            .toArray(String[]::new));
+  }
+
   /** Splits a partition, which gives the region a further log. */
   void split(Region region) throws RefusedException {
     try (IsochroneClient client = connect(region)) {

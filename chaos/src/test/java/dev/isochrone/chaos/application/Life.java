@@ -115,7 +115,7 @@ final class Life {
     isCatalogCompared = false;
   }
 
-  private void take(Step step) throws Exception {
+  void take(Step step) throws Exception {
     int start = trace.size();
     note("-- %s: %s".formatted(step(), step));
 

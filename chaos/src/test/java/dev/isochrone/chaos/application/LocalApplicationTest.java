@@ -6,16 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.IsochroneClient;
-import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.model.Region;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,8 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A schema as an ORM makes it, created in Europe, converted with its rows, and used in America. */
 @Tag("full")
 class LocalApplicationTest {
-  private static final int TENANTS = 3;
-  private static final int ROUNDS = Integer.getInteger("rounds", 25);
 
   @AutoClose private final Cluster cluster;
   @AutoClose private final Sql america;
@@ -114,66 +106,5 @@ class LocalApplicationTest {
                     .formatted(tenant)))
         .hasSize(1);
     sql.run("COMMIT");
-  }
-
-  @Test
-  void tenants_movingUnderLoad_keepAllRowsOnce() throws Exception {
-    AtomicInteger price = new AtomicInteger();
-    List<FutureTask<Integer>> clients = new ArrayList<>();
-    for (Region region : List.of(EU, US, EU, US)) {
-      Random random = new Random(clients.size());
-      FutureTask<Integer> client = new FutureTask<>(() -> work(region, random, price));
-      clients.add(client);
-      new Thread(client).start();
-    }
-    int orders = TENANTS;
-    for (FutureTask<Integer> client : clients) {
-      orders += client.get();
-    }
-
-    String together =
-        "SELECT l.id FROM lines l, orders o, tenants t WHERE (o.id, t.id, o.sql_home, t.sql_home) = (order_id, tenant_id, l.sql_home, l.sql_home)";
-    assertThat(america.rows(together)).hasSize(orders).doesNotHaveDuplicates();
-    assertThat(america.rows("SELECT email FROM users")).hasSize(ROUNDS + 1).doesNotHaveDuplicates();
-
-    HlcTimestamp before = Cluster.now();
-    america.run("TRUNCATE products CASCADE");
-    cluster.run(US, "table undrop products --cascade --as-of " + before, any -> {}).requireDone();
-    order(america, 1);
-    assertThat(america.rows(together)).hasSize(orders + 1);
-  }
-
-  /** Returns the number of its orders. */
-  private int work(Region region, Random random, AtomicInteger price) throws SQLException {
-    try (Sql sql = cluster.connectSql(region)) {
-      for (int round = 0; round < ROUNDS; round++) {
-        int tenant = 1 + random.nextInt(TENANTS);
-        order(sql, tenant);
-        sql.run(
-            "INSERT INTO users (tenant_id, email) VALUES (%s, '%s') ON CONFLICT (email) DO NOTHING"
-                .formatted(tenant, round));
-        assertThat(sql.rows("SELECT 1 FROM tenants WHERE id = " + tenant)).hasSize(1);
-        assertThat(
-                sql.rows(
-                    "SELECT orders - (SELECT count(*) FROM orders WHERE tenant_id = %s) FROM tenants WHERE id = %1$s"
-                        .formatted(tenant)))
-            .containsExactly("0");
-        int known = price.get();
-        assertThat(number(sql, "SELECT price FROM products WHERE id = 1"))
-            .isGreaterThanOrEqualTo(known);
-        if (random.nextBoolean()) {
-          sql.run("UPDATE tenants SET sql_home = current_region() WHERE id = " + tenant);
-        } else {
-          price.accumulateAndGet(
-              number(sql, "UPDATE products SET price = price + 1 WHERE id = 1 RETURNING price"),
-              Math::max);
-        }
-      }
-    }
-    return ROUNDS;
-  }
-
-  private static int number(Sql sql, String query) throws SQLException {
-    return Integer.parseInt(sql.rows(query).get(0));
   }
 }

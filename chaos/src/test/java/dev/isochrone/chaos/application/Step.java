@@ -53,6 +53,7 @@ enum Step {
   DROP_RULE(2, Migrations::dropRule),
   REPLACE_VIEW(2, Migrations::replaceView),
   MATERIALIZE(2, Migrations::materialize),
+  SPREAD(2, Spreading::spread),
 
   BACK_UP(1, Recoveries::backUp),
   RESTORE_COPY(2, Recoveries::restoreCopy),

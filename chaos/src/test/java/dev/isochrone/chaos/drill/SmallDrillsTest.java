@@ -66,6 +66,15 @@ class SmallDrillsTest {
     assertPasses(sql, sql.cluster().orElseThrow(), RunEvents.NONE);
   }
 
+  @Test
+  @Tag("full")
+  @Timeout(1_200)
+  void locality_whileOtherRegionsAreAway_passes() throws Exception {
+    Drill locality = DrillCatalogue.find("locality").orElseThrow();
+
+    assertPasses(locality, locality.cluster().orElseThrow(), RunEvents.NONE);
+  }
+
   private void assertPasses(Drill drill, ClusterSize size, RunEvents events) throws Exception {
     try (DrillTestCluster cluster = DrillTestCluster.start(dir.resolve("world"), drill, size)) {
       DrillRun.DrillResult run =

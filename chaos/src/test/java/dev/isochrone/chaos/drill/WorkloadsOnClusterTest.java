@@ -109,7 +109,9 @@ class WorkloadsOnClusterTest {
             recorder,
             /* seed= */ 17,
             /* keepsTables= */ false);
-    for (String name : DrillWorkloads.names()) {
+    List<String> names = new ArrayList<>(DrillWorkloads.names());
+    names.remove("sql-orders"); // It would count the round trips of the others.
+    for (String name : names) {
       DrillWorkload workload = DrillWorkloads.create(name, params).orElseThrow();
       workloads.put(name, workload);
       workload.prepare();
@@ -153,7 +155,7 @@ class WorkloadsOnClusterTest {
       }
     }
     assertThat(verdicts)
-        .hasSize(52)
+        .hasSize(56)
         .allSatisfy((checkName, verdict) -> assertThat(verdict).isInstanceOf(Verdict.Passed.class));
     assertThat(
             List.of(

@@ -106,6 +106,11 @@ final class RoundRun {
         all.add(DrillWorkloads.create("sql-items", clients).orElseThrow());
       }
     }
+    if (params.upgradeTo().isEmpty()
+        && params.deployment().hasSqlPorts()
+        && round.stories().keySet().stream().allMatch(Story::keepsTransactionsWhole)) {
+      all.add(DrillWorkloads.create("sql-tenants", clients).orElseThrow());
+    }
     try (WorkloadGroup workloads = new WorkloadGroup(all)) {
       workloads.prepare();
       boolean hasSettled = play(workloads, rows);

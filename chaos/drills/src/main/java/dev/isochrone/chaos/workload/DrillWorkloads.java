@@ -23,7 +23,9 @@ public final class DrillWorkloads {
           new Kind("counters", 9_000, CounterWorkload::new),
           new Kind("sql-bank", 10_000, SqlBankWorkload::new),
           new Kind("sql-lists", 11_000, SqlListWorkload::new),
-          new Kind("sql-items", 12_000, IndexWorkload::new));
+          new Kind("sql-items", 12_000, IndexWorkload::new),
+          new Kind("sql-orders", 13_000, LocalWorkload::new),
+          new Kind("sql-tenants", 14_000, TenantWorkload::new));
 
   /**
    * A kind of workload.

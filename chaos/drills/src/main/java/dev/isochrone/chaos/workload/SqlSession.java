@@ -97,6 +97,23 @@ final class SqlSession implements AutoCloseable {
     }
   }
 
+  /** Returns the first column of a statement. Another count of rows fails the drill. */
+  @CanIgnoreReturnValue
+  List<Long> numbers(int count, String sql, Object... parameters) throws RefusedException {
+    List<List<String>> rows = execute(sql, parameters);
+    if (rows.size() != count) {
+      String message = "%s returned %s rows instead of %s".formatted(sql, rows.size(), count);
+      throw onError(new SQLException(message, "21000"), /* mayCommit= */ false);
+    }
+    return rows.stream().map(row -> Long.valueOf(row.get(0))).toList();
+  }
+
+  /** The same for one row. */
+  @CanIgnoreReturnValue
+  long number(String sql, Object... parameters) throws RefusedException {
+    return numbers(1, sql, parameters).get(0);
+  }
+
   void commit() throws RefusedException {
     try {
       if (!isAutocommit) {

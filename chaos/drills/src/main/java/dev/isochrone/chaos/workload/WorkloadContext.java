@@ -24,6 +24,7 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
@@ -170,7 +171,12 @@ final class WorkloadContext implements AutoCloseable {
 
   /** Creates a session of SQL for one thread of a worker. It is closed with this context. */
   SqlSession newSession(Region region) {
-    SqlSession session = new SqlSession(this, region, sessions.size(), params.client().timeout());
+    return newSession(region, params.client().timeout());
+  }
+
+  /** The same with another timeout for its statements. */
+  SqlSession newSession(Region region, Duration timeout) {
+    SqlSession session = new SqlSession(this, region, sessions.size(), timeout);
     sessions.add(session);
     return session;
   }

@@ -33,7 +33,9 @@ class DrillWorkloadsTest {
             "counters",
             "sql-bank",
             "sql-lists",
-            "sql-items")
+            "sql-items",
+            "sql-orders",
+            "sql-tenants")
         .allSatisfy(
             name ->
                 assertThat(DrillWorkloads.create(name, unreachableCluster()).orElseThrow().name())

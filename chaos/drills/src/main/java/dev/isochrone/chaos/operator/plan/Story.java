@@ -99,7 +99,8 @@ public enum Story {
       script.run(PATIENTLY, "region leases --off");
       script.add(Verb.KILL, Step.nodesOf(region.name()));
       script.add(Verb.KILL, region.controller());
-      script.failOver(region, script.region(region));
+      script.run(PATIENTLY, "region failover %s", region);
+      script.await(5, 12);
       script.add(Verb.START, Step.nodesOf(region.name()));
       script.await(35, 45);
       script.add(Verb.START, region.controller());
@@ -348,6 +349,11 @@ public enum Story {
         && this != FAILOVER_DURING_MOVE
         && this != RETURN_WITHOUT_CONTROLLER
         && this != FAILOVER;
+  }
+
+  /** Returns whether transactions are lost only whole, because any failover is to the standbys. */
+  public boolean keepsTransactionsWhole() {
+    return keepsWrites() || this == RETURN_WITHOUT_CONTROLLER;
   }
 
   @Override
