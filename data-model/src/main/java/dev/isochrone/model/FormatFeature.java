@@ -108,6 +108,9 @@ public enum FormatFeature {
   TABLES_APART(4),
   /** Leaders read rows in the order of their primary keys, in both directions. */
   ORDERED_READS(4),
+
+  /** Nodes run whole statements for the sessions of other regions. */
+  FORWARDED_STATEMENTS(4),
   /** Definitions of SQL have global tables, and homes outside the primary key. */
   LOCALITIES(4),
   /** A prepare waits for the standbys, and a deputy passes the decision on. */

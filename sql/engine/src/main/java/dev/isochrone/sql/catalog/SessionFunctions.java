@@ -29,7 +29,8 @@ final class SessionFunctions {
     }
     functions.scalar("current_database() name", call -> context(call).schema().database().name());
     functions.scalar("current_catalog() name", call -> context(call).schema().database().name());
-    functions.scalar("current_region() text", call -> context(call).store().region().toString());
+    functions.scalar(
+        "current_region() text", call -> context(call).store().userRegion().toString());
     functions.scalar("home_region(regclass, text) text", SessionFunctions::homeRegion);
     functions.scalar(
         "current_schema() name",

@@ -12,6 +12,7 @@ import dev.isochrone.sql.plan.Subquery;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.write.Sequences;
@@ -23,9 +24,14 @@ import java.util.stream.Collectors;
 /**
  * The regions of the rows that a statement names, as far as they are known without reading any.
  *
+ * @param here the region in which the statement would run
  * @param areRowsHere whether a search for a row's home ends in the near one
  */
-record ExpectedHomes(Execution run, boolean areRowsHere) {
+record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
+  ExpectedHomes(Execution run, boolean areRowsHere) {
+    this(run, run.context().store().region(), areRowsHere);
+  }
+
   Store store() {
     return run.context().store();
   }
@@ -51,7 +57,7 @@ record ExpectedHomes(Execution run, boolean areRowsHere) {
   }
 
   Set<Region> near(Table table) {
-    return named(table, List.of(table.nearHome(store().region())));
+    return named(table, List.of(table.nearHome(here)));
   }
 
   /** The regions in which a row with a unique value is found. */
@@ -64,6 +70,8 @@ record ExpectedHomes(Execution run, boolean areRowsHere) {
     Table table = scan.table();
     if (run.context().transaction().readsCopy(table.spec(), store())) {
       return Set.of(store().region());
+    } else if (table.isGlobal()) {
+      return near(table);
     }
     List<IndexPath> paths = firstWay(scan);
     boolean staysInHomes = paths.stream().allMatch(scan::namesHomes);
@@ -105,12 +113,22 @@ record ExpectedHomes(Execution run, boolean areRowsHere) {
 
   /** The regions that a call of {@code nextval} asks for a block. Empty for other scalars. */
   Set<Region> ofSequence(Scalar value) {
-    return (value instanceof Scalar.Call call
-            && call.routine().name().equals("nextval")
-            && isKnown(call.operands().get(0))
-            && call.operands().get(0).evaluate(run) instanceof Long oid)
-        ? Sequences.regions(run.context(), oid)
-        : Set.of();
+    if (!(isNextval(value) && value.operands().get(0).evaluate(run) instanceof Long oid)) {
+      return Set.of();
+    } else if (here.equals(store().region())) {
+      return Sequences.regions(run.context(), oid);
+    }
+    // A forwarded statement draws only from regional sequences. Other ids come from its gateway.
+    boolean isRegional =
+        run.context().schema().relation(oid.intValue()).orElse(null) instanceof Sequence sequence
+            && sequence.definition().stripes() > 1;
+    return Set.of(isRegional ? here : store().region());
+  }
+
+  static boolean isNextval(Scalar value) {
+    return value instanceof Scalar.Call call
+        && call.routine().name().equals("nextval")
+        && isKnown(call.operands().get(0));
   }
 
   /**

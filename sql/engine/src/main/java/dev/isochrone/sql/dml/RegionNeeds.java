@@ -49,15 +49,20 @@ public record RegionNeeds(Region here, List<Need> all, boolean hasShortCommits) 
    *     home
    */
   public static RegionNeeds of(Command command, Execution run, boolean areRowsHere) {
+    return at(run.context().store().region(), command, run, areRowsHere);
+  }
+
+  /** The same if the statement ran in some region. */
+  static RegionNeeds at(Region here, Command command, Execution run, boolean areRowsHere) {
     List<Need> all = new ArrayList<>();
     List<Command> parts = command instanceof WritesInWith with ? with.parts() : List.of(command);
-    ExpectedHomes near = new ExpectedHomes(run, /* areRowsHere= */ true);
+    ExpectedHomes near = new ExpectedHomes(run, here, /* areRowsHere= */ true);
     // Rows from all homes lead to parents and children in all homes.
     boolean scansAllHomes =
         parts.stream()
             .flatMap(part -> WritesInWith.scansOf(part).all().stream())
             .anyMatch(scan -> scan.readsAllRowHomes() && near.of(scan).size() > 1);
-    ExpectedHomes homes = new ExpectedHomes(run, areRowsHere && !scansAllHomes);
+    ExpectedHomes homes = new ExpectedHomes(run, here, areRowsHere && !scansAllHomes);
     ReadNeeds reads = new ReadNeeds(homes, all);
     for (Command part : parts) {
       if (part instanceof PlannedWrite write) {
@@ -66,8 +71,7 @@ public record RegionNeeds(Region here, List<Need> all, boolean hasShortCommits) 
         reads.addPlan(((PlannedQuery) part).node());
       }
     }
-    return new RegionNeeds(
-        homes.store().region(), List.copyOf(all), homes.store().isOn(FormatFeature.SHORT_COMMITS));
+    return new RegionNeeds(here, List.copyOf(all), homes.store().isOn(FormatFeature.SHORT_COMMITS));
   }
 
   public SortedSet<Region> regions() {

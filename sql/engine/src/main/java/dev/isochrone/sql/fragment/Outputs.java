@@ -24,25 +24,25 @@ public final class Outputs {
   private final ByteWriter rows = new ByteWriter();
   private int count;
 
-  void add(@Nullable Object[] row) {
+  public void add(@Nullable Object[] row) {
     ValueCodec.writeRow(rows, row);
     count++;
   }
 
-  int count() {
+  public int count() {
     return count;
   }
 
-  int size() {
+  public int size() {
     return rows.size();
   }
 
-  Bytes toBytes() {
+  public Bytes toBytes() {
     return new ByteWriter(rows.size() + 8).u8(ROWS).varint(count).raw(rows.toBytes()).toBytes();
   }
 
   /** An error can quote values, so it travels like rows, and not as a refusal. */
-  static Bytes of(SqlException error) {
+  public static Bytes of(SqlException error) {
     ByteWriter out =
         new ByteWriter()
             .u8(ERROR)

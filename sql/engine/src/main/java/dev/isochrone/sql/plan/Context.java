@@ -1,10 +1,12 @@
 package dev.isochrone.sql.plan;
 
 import com.google.common.collect.Multiset;
+import dev.isochrone.model.Region;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -14,6 +16,7 @@ import dev.isochrone.sql.workspace.Workspace;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The session, as its statements see it. */
 public interface Context extends Environment {
@@ -57,6 +60,19 @@ public interface Context extends Environment {
 
   /** Has the OID of a sequence once for each value that the statement got from it. */
   Multiset<Integer> sequenceUses();
+
+  /** The next value that was drawn ahead for a statement that may be forwarded. */
+  default Optional<Long> takeDrawnId(Sequence sequence) {
+    return Optional.empty();
+  }
+
+  /**
+   * The statement's first search for rows tells this listener if they all seem to be in one other
+   * region. The listener may throw to end the run.
+   */
+  default Consumer<Region> takeHomeListener() {
+    return home -> {};
+  }
 
   /** A recent sample. Empty unless this region has all rows, and the user may read them. */
   Optional<Sample> sample(Table table);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -153,10 +154,12 @@ public record HomeSearch(
    * Runs a unique lookup. Its last step alone would find all rows, also those that have just moved.
    */
   Iterator<@Nullable Object[]> find(Lookup lookup, Guard guard) {
+    Consumer<Region> listener = context.takeHomeListener();
     Search search = new Search(lookup, guard);
     search.ask(search.rest().in(List.of(near())));
     if (!search.missing.isEmpty()) {
-      search.ask(search.rest().in(inCopy(search.rest())));
+      List<String> far = inCopy(search.rest());
+      search.ask(search.rest().in(search.found.isEmpty() ? report(far, listener) : far));
     }
     if (!search.missing.isEmpty()) {
       Lookup rest = search.rest();
@@ -179,9 +182,22 @@ public record HomeSearch(
     if (!table.isByRow()) {
       return confine(get, Guard.NONE).keys().iterator();
     }
-    List<Supplier<List<String>>> guesses = List.of(() -> List.of(near()), () -> inCopy(get));
+    Consumer<Region> listener = context.takeHomeListener();
+    List<Supplier<List<String>>> guesses =
+        List.of(() -> List.of(near()), () -> report(inCopy(get), listener));
     return Iterators.concat(
         Iterators.transform(guesses.iterator(), homes -> get.in(homes.get()).keys().iterator()));
+  }
+
+  /** Returns the homes, after the statement has had its chance to travel there. */
+  private List<String> report(List<String> homes, Consumer<Region> listener) {
+    if (homes.size() == 1) {
+      context
+          .store()
+          .homes(table.spec(), TableReader.homeRanges(table, homes).get(0).prefix())
+          .forEach(listener);
+    }
+    return homes;
   }
 
   /**

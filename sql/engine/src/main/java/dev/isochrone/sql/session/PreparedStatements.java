@@ -84,6 +84,18 @@ final class PreparedStatements {
     }
   }
 
+  /** The type of a parameter; 0 means one to infer. */
+  Type type(int oid) {
+    return oid == 0
+        ? Types.UNKNOWN
+        : Types.withOid(oid)
+            .or(() -> context.schema().type(oid))
+            .orElseThrow(
+                () ->
+                    SqlException.notSupported(
+                        "the type with the OID " + Integer.toUnsignedString(oid)));
+  }
+
   private Prepared.Basis basis() {
     return new Prepared.Basis(
         context.schema(), context.searchPath(), context.setting(Planner.REWRITE));

@@ -57,13 +57,13 @@ record Runner(
     } else if (statement instanceof Control control) {
       return control(control, rowsMax);
     }
-    Output output = Output.of(run(prepared, parameters, rowsMax));
+    Output output = run(prepared, parameters, rowsMax);
     return statement instanceof Statement.Explain
         ? new Output(output.rows(), returned -> "EXPLAIN")
         : output;
   }
 
-  private Result run(Prepared prepared, @Nullable Object[] parameters, long rowsMax) {
+  private Output run(Prepared prepared, @Nullable Object[] parameters, long rowsMax) {
     Command command = prepared.command();
     if (command.isWrite()) {
       transactions.checkWritable(
@@ -73,24 +73,34 @@ record Runner(
     }
     transactions.onQuery(command.isWrite(), command.isOneRead());
     command.tableLevel(context.store()).ifPresent(transactions::allowLevel);
-    Memory memory = context.memory();
-    Result result =
-        transactions.attempt(
-            () ->
-                EarlyRows.of(
-                    prepared.command().run(context, parameters),
-                    // A point read runs to its end, so that it needs no pin.
-                    command.isOneRead() ? Long.MAX_VALUE : rowsMax,
-                    command.isWrite(),
-                    transactions::pinSnapshot,
-                    memory),
-            () -> {
-              memory.release();
-              statements.refresh(prepared);
-              lockTables(prepared);
-            });
+    Output output =
+        new Forwarding(context, settings, transactions)
+            .run(
+                prepared,
+                parameters,
+                rowsMax,
+                () -> Output.of(runHere(prepared, parameters, rowsMax)));
     observe(prepared, parameters);
-    return result;
+    return output;
+  }
+
+  private Result runHere(Prepared prepared, @Nullable Object[] parameters, long rowsMax) {
+    Command command = prepared.command();
+    Memory memory = context.memory();
+    return transactions.attempt(
+        () ->
+            EarlyRows.of(
+                prepared.command().run(context, parameters),
+                // A point read runs to its end, so that it needs no pin.
+                command.isOneRead() ? Long.MAX_VALUE : rowsMax,
+                command.isWrite(),
+                transactions::pinSnapshot,
+                memory),
+        () -> {
+          memory.release();
+          statements.refresh(prepared);
+          lockTables(prepared);
+        });
   }
 
   private void observe(Prepared prepared, @Nullable Object[] parameters) {
@@ -139,7 +149,7 @@ record Runner(
   }
 
   private void lockSources(Definition.CreateTableAs create) {
-    Parsed query = new Parsed(create.query(), "", Optional.empty());
+    Parsed query = new Parsed(create.query(), "", "", Optional.empty());
     statements.lockTables(statements.plan("", Optional.of(query), List.of()));
   }
 
@@ -256,7 +266,7 @@ record Runner(
           prepare.name(),
           statements.plan(
               prepare.text(),
-              Optional.of(new Parsed(prepare.statement(), "", Optional.empty())),
+              Optional.of(new Parsed(prepare.statement(), prepare.body(), "", Optional.empty())),
               types));
       return "PREPARE";
     } else if (control instanceof Control.Deallocate deallocate) {
@@ -329,7 +339,7 @@ record Runner(
     Portal cursor = new Portal(prepared, parameters, formats, prepared.command().columns());
     long bytes = prepared.text().length() + Memory.sizeOf(Arrays.asList(parameters));
     // The first row fixes the snapshot.
-    cursor.start(context.renewMemory(), () -> Output.of(run(prepared, parameters, 1)));
+    cursor.start(context.renewMemory(), () -> run(prepared, parameters, 1));
     portals.add(
         declare.name(), new Portals.Open(cursor, transactions.mark(), declare.isWithHold(), bytes));
     return Output.of("DECLARE CURSOR");

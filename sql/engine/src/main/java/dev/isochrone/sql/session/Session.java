@@ -18,8 +18,6 @@ import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Environment;
-import dev.isochrone.sql.type.Type;
-import dev.isochrone.sql.type.Types;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -167,18 +165,8 @@ public final class Session implements AutoCloseable {
     Optional<Parsed> statement = parsed.stream().findFirst();
     enter(statement.map(Parsed::statement));
     statements.add(
-        name, statements.plan(text, statement, parameterOids.stream().map(this::type).toList()));
-  }
-
-  private Type type(int oid) {
-    return oid == 0
-        ? Types.UNKNOWN
-        : Types.withOid(oid)
-            .or(() -> context.schema().type(oid))
-            .orElseThrow(
-                () ->
-                    SqlException.notSupported(
-                        "the type with the OID " + Integer.toUnsignedString(oid)));
+        name,
+        statements.plan(text, statement, parameterOids.stream().map(statements::type).toList()));
   }
 
   /** Returns a prepared statement, planned for the current schema. */
@@ -355,6 +343,7 @@ public final class Session implements AutoCloseable {
             || (error.state() == SqlState.DEADLOCK_DETECTED && !context.locks().hasSessionLocks());
     if (!isConflict
         || !isRepeatable
+        || context.hasRunElsewhere()
         || repeats >= REPEATS_MAX
         || !context.locks().undoSince(lockMark)) {
       return false;

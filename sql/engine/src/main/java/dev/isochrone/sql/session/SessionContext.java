@@ -2,7 +2,10 @@ package dev.isochrone.sql.session;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multiset;
+import dev.isochrone.model.Region;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.error.SqlException;
@@ -13,6 +16,7 @@ import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.LockName;
@@ -35,13 +39,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A session as its statements see it. Only {@link #interrupt} may come from another thread. */
-final class SessionContext implements Context {
+class SessionContext implements Context {
 
   private final Store store;
   private final Engine engine;
@@ -56,6 +61,9 @@ final class SessionContext implements Context {
   private final SessionLocks locks;
   private final Workspace workspace;
   private final Map<LockName, LockMode> neededLocks = new LinkedHashMap<>();
+  private final ListMultimap<Integer, Long> drawnIds = LinkedListMultimap.create();
+  private Consumer<Region> homeListener = home -> {};
+  private boolean hasRunElsewhere;
   private Memory memory;
   private long sampleUses;
   private Instant statementStart;
@@ -113,6 +121,7 @@ final class SessionContext implements Context {
   }
 
   void onTransactionBegun() {
+    hasRunElsewhere = false;
     transactionStart = statementStart;
   }
 
@@ -126,6 +135,16 @@ final class SessionContext implements Context {
 
   void stopTimeout() {
     deadlineNanos = OptionalLong.empty();
+  }
+
+  /** Keeps a transaction that has committed elsewhere from seeming to fail. */
+  void onRunElsewhere() {
+    hasRunElsewhere = true;
+    stopTimeout();
+  }
+
+  boolean hasRunElsewhere() {
+    return hasRunElsewhere;
   }
 
   void interrupt(SqlException reason) {
@@ -146,7 +165,7 @@ final class SessionContext implements Context {
   @Override
   public void checkCancelled() {
     SqlException reason = interruption.get();
-    if (reason != null) {
+    if (reason != null && !hasRunElsewhere) {
       throw reason;
     } else if (deadlineNanos.isPresent()
         && engine.ticker().nanos() - deadlineNanos.getAsLong() > 0) {
@@ -254,6 +273,28 @@ final class SessionContext implements Context {
   @Override
   public Map<Integer, Long> currentValues() {
     return currentValues;
+  }
+
+  ListMultimap<Integer, Long> drawnIds() {
+    return drawnIds;
+  }
+
+  @Override
+  public Optional<Long> takeDrawnId(Sequence sequence) {
+    return drawnIds.containsKey(sequence.oid())
+        ? Optional.of(drawnIds.get(sequence.oid()).remove(0))
+        : Optional.empty();
+  }
+
+  void setHomeListener(Consumer<Region> listener) {
+    homeListener = listener;
+  }
+
+  @Override
+  public Consumer<Region> takeHomeListener() {
+    Consumer<Region> first = homeListener;
+    homeListener = home -> {};
+    return first;
   }
 
   @Override

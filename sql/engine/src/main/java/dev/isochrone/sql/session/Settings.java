@@ -3,7 +3,9 @@ package dev.isochrone.sql.session;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Zones;
@@ -220,6 +222,36 @@ final class Settings {
 
   Snapshot snapshot() {
     return now;
+  }
+
+  /**
+   * The settings for a forwarded statement. Custom ones can hold user data, so only those travel
+   * that it names.
+   */
+  Map<String, String> toForward(String text) {
+    return with(
+        Maps.filterKeys(
+            now.current(),
+            key ->
+                Setting.ALL.containsKey(key)
+                    ? !key.equals("session_authorization")
+                    : text.contains(key)),
+        Setting.READ_ONLY,
+        get(Setting.READ_ONLY));
+  }
+
+  /** Keeps statements in this region and within these times. The texts of the settings stay. */
+  void confine(Duration runMax, Duration lockWaitMax) {
+    now =
+        new Snapshot(
+            now.committed(),
+            now.current(),
+            timeZone(),
+            searchPath(),
+            statementTimeout().isZero() ? runMax : Comparators.min(statementTimeout(), runMax),
+            lockTimeout().isZero() ? lockWaitMax : Comparators.min(lockTimeout(), lockWaitMax),
+            workBytes(),
+            new SessionTransaction.Reach(/* pushesDown= */ true, /* isLocal= */ true));
   }
 
   void restore(Snapshot snapshot) {

@@ -108,6 +108,19 @@ final class TransactionBlocks {
     return roundTrips + (store == null ? 0 : store.roundTrips());
   }
 
+  void onRoundTrip() {
+    roundTrips++;
+  }
+
+  /** Undoes what the running statement has done here, because another node has run all of it. */
+  void discardWork() {
+    if (store != null) {
+      store.rollBack();
+      roundTrips = roundTrips();
+      store = null;
+    }
+  }
+
   /** Begins an implicit transaction, unless one is open. */
   void ensureBegun() {
     if (state == State.IDLE) {
@@ -163,7 +176,7 @@ final class TransactionBlocks {
 
   /** Whether the announced statement has used the store's transaction. */
   boolean hasUsedStore() {
-    return store != null && !needsSnapshot;
+    return !needsSnapshot;
   }
 
   void onDefinition(String tag) {

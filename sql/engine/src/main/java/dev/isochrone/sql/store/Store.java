@@ -3,6 +3,7 @@ package dev.isochrone.sql.store;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.key.Key;
@@ -76,6 +77,22 @@ public interface Store {
 
   /** Counts a statement that writes rows of a tenant which follows its users. */
   default void onTenantWrite(TableSpec tenants, Key tenant) {}
+
+  /** Whether the cluster has other regions that take forwarded statements. */
+  default boolean canForward() {
+    return false;
+  }
+
+  /**
+   * Has a node of another region run a statement, at most once. Fails with 40003 if a write gets no
+   * answer.
+   *
+   * @return empty if nothing was sent; no bytes if the statement has had no effect
+   */
+  default Optional<Bytes> forward(
+      Region home, Bytes statement, boolean isWrite, Runnable checkCancelled) {
+    return Optional.empty();
+  }
 
   /** The time of this node's hybrid clock. */
   HlcTimestamp now();

@@ -47,7 +47,7 @@ public final class RowHomes {
     for (@Nullable Object[] row : rows) {
       row[at] =
           (row[at] == null || locality.isGlobal())
-              ? table.nearHome(context.store().region())
+              ? table.nearHome(context.store().userRegion())
               : homeNamed(table, row[at]);
     }
     if (locality.isInherited()) {

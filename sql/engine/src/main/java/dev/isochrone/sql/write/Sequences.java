@@ -70,6 +70,7 @@ public final class Sequences {
                 .workspace()
                 .positionsFor(sequence)
                 .map(own -> take(own, sequence, context.store().region()))
+                .or(() -> context.takeDrawnId(sequence))
                 .orElseGet(() -> take(context, sequence));
         context.currentValues().put(sequence.oid(), value);
         context.currentValues().put(LAST_USED, oid);

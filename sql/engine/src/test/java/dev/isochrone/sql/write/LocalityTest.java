@@ -108,8 +108,9 @@ class LocalityTest {
     Random random = new Random(seed);
     TestSession model = new TestSession(new MemoryStore(), TestSession.node(3));
     model.run(SCHEMA);
+    List<TestSession> sessions = List.of(europe, europe, america, new TestGateway(store).session);
     for (int i = 0; i < 400; i++) {
-      TestSession session = random.nextBoolean() ? europe : america;
+      TestSession session = sessions.get(random.nextInt(sessions.size()));
       String statement = fill(STATEMENTS.get(random.nextInt(STATEMENTS.size())), random);
       assertThat(answer(session, statement)).as(statement).isEqualTo(answer(model, statement));
       session.run(fill("UPDATE tenants SET sql_home = current_region() WHERE id = #", random));

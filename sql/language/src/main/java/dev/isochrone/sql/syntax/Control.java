@@ -61,7 +61,8 @@ public sealed interface Control extends Statement {
   record Show(Optional<String> name) implements Control {}
 
   /** {@code text} is that of the whole {@code PREPARE} statement. */
-  record Prepare(String name, List<TypeName> parameterTypes, Statement statement, String text)
+  record Prepare(
+      String name, List<TypeName> parameterTypes, Statement statement, String text, String body)
       implements Control {}
 
   record Execute(String name, List<Expr> arguments) implements Control {}

@@ -181,7 +181,9 @@ final class ControlParser {
     String name = in.name();
     List<TypeName> types = in.optionalList(TypeParser::type);
     in.expect("as");
-    return new Control.Prepare(name, types, WriteParser.queryOrWrite(in), in.textFrom(at));
+    int body = in.at();
+    return new Control.Prepare(
+        name, types, WriteParser.queryOrWrite(in), in.textFrom(at), in.textFrom(body));
   }
 
   private static Control declare(Tokens in) {

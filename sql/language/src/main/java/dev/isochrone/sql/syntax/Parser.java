@@ -43,9 +43,11 @@ public final class Parser {
     while (!in.is(Kind.END)) {
       if (!in.accept(";")) {
         int first = in.position();
+        int at = in.at();
         Statement statement = statement(in);
         in.require(in.isAtEndOfStatement());
-        statements.add(new Parsed(statement, in.shapeFrom(first), asOf(statement, in)));
+        statements.add(
+            new Parsed(statement, in.textFrom(at), in.shapeFrom(first), asOf(statement, in)));
       }
     }
     return statements;

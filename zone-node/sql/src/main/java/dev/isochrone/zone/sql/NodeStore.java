@@ -1,9 +1,11 @@
 package dev.isochrone.zone.sql;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Action;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.feed.FeedOrder;
 import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedRequest;
@@ -40,8 +42,11 @@ import dev.isochrone.zone.routing.ScannedHomes;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -65,13 +70,16 @@ final class NodeStore implements Store {
 
   private final AtomicLong usedNanos;
   private final OwnerLocks locks;
+  private final Region userRegion;
 
   NodeStore(
       Supplier<StoredTables> tables,
       TableGrants grants,
       DirectoryChanges changes,
       DiskRoom room,
-      AuditTrail audit) {
+      AuditTrail audit,
+      Region userRegion) {
+    this.userRegion = userRegion;
     this.tables = tables;
     this.context = grants.context();
     this.grants = grants;
@@ -160,6 +168,69 @@ final class NodeStore implements Store {
         .toOptional()
         .ifPresent(
             placed -> context.gateway().traffic().onTenantWrite(placed.place(), userRegion()));
+  }
+
+  @Override
+  public Region userRegion() {
+    return userRegion;
+  }
+
+  SessionToken written() {
+    return Objects.requireNonNull(seen.get());
+  }
+
+  @Override
+  public boolean canForward() {
+    return context.directory().regions().size() > 1 && isOn(FormatFeature.FORWARDED_STATEMENTS);
+  }
+
+  @Override
+  public Optional<Bytes> forward(
+      Region home, Bytes statement, boolean isWrite, Runnable checkCancelled) {
+    return context
+        .statements()
+        .send(home, grants.caller(), statement, isWrite)
+        .map(
+            call ->
+                isWrite
+                    ? awaitWrite(home, call, waiter(checkCancelled))
+                    : waiter(checkCancelled).await(call))
+        .map(outcome -> outcome.fold(this::accept, refusal -> Bytes.EMPTY));
+  }
+
+  /**
+   * Reports a doubt only once the write can no longer begin its commit, and so can't overtake the
+   * session's next one.
+   */
+  private <T> Outcome<T> awaitWrite(
+      Region home, CompletableFuture<Outcome<T>> call, Waiter waiter) {
+    Duration patience = StatementCalls.AGE_MAX.plus(context.node().clock().offsetMax());
+    TimeLimit settled = TimeLimit.in(patience, waiter.ticker());
+    Refusal doubt =
+        Refusal.of(
+            RefusalCode.OUTCOME_UNKNOWN,
+            "region "
+                + home
+                + " has not answered the forwarded statement, which may have committed");
+    Outcome<T> outcome;
+    try {
+      outcome = waiter.await(call);
+    } catch (SqlException cancel) {
+      outcome =
+          call.completeOnTimeout(Outcome.refused(doubt), patience.toMillis(), TimeUnit.MILLISECONDS)
+              .join();
+    }
+    if (outcome instanceof Outcome.Refused<T> refused
+        && refused.refusal().kind() == RefusalKind.UNKNOWN) {
+      waiter.uncancellable().pause(settled.remaining());
+      throw SqlErrors.of(doubt);
+    }
+    return outcome;
+  }
+
+  private Bytes accept(StatementCalls.Answer answer) {
+    seen.updateAndGet(answer.written()::join);
+    return answer.bytes();
   }
 
   @Override
@@ -317,6 +388,9 @@ final class NodeStore implements Store {
 
   @Override
   public NodeCommit stage(Runnable checkCancelled) {
+    if (!userRegion.equals(region())) {
+      throw SqlException.notSupported("a change of tables by a forwarded statement");
+    }
     return new NodeCommit(schema, closed, changes, room, waiter(checkCancelled), seen);
   }
 

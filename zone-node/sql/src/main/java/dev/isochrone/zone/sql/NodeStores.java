@@ -1,6 +1,8 @@
 package dev.isochrone.zone.sql;
 
 import dev.isochrone.model.Delta;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.access.Caller;
@@ -8,6 +10,8 @@ import dev.isochrone.server.audit.AuditTrail;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoredTables;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** Makes the stores of a node, which share its view of the tables. Thread-safe. */
 public final class NodeStores {
@@ -33,7 +37,16 @@ public final class NodeStores {
   }
 
   NodeStore storeOf(TableGrants grants) {
-    return new NodeStore(this::tables, grants, changes, room, audit);
+    return new NodeStore(
+        this::tables, grants, changes, room, audit, context.gateway().localRegion());
+  }
+
+  /** Runs a statement that a node of another region has forwarded. It blocks. */
+  public StatementCalls.Answer runForwarded(
+      Caller caller, Region origin, Function<Store, Bytes> statement) {
+    TableGrants grants = new TableGrants(context, caller, Optional.empty(), "sql from " + origin);
+    NodeStore store = new NodeStore(this::tables, grants, changes, room, audit, origin);
+    return new StatementCalls.Answer(statement.apply(store), store.written());
   }
 
   StoreContext context() {

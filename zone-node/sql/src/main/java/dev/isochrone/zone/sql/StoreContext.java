@@ -52,6 +52,7 @@ public record StoreContext(
     LocalReplicas replicas,
     Coordinator coordinator,
     BackendCalls backends,
+    StatementCalls statements,
     GatewayLocks locks,
     Function<ScanRequest, CompletableFuture<Outcome<ScanPage<ScannedRow>>>> scans,
     Function<FeedRequest, CompletableFuture<Outcome<FeedPage>>> feeds,

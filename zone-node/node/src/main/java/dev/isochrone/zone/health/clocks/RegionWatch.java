@@ -60,6 +60,11 @@ public final class RegionWatch {
     return silence != null && silence.isAway;
   }
 
+  /** Whether the region has missed a measurement, and has not answered since. */
+  public boolean isSilent(Region region) {
+    return silent.containsKey(region);
+  }
+
   public void onAnswer(Region region) {
     silent.remove(region);
   }

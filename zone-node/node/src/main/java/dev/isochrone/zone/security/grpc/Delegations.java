@@ -99,7 +99,7 @@ public record Delegations(NodeParts node, AccessInterceptor access) implements S
               .callerOf(
                   connection(delegation),
                   headers.get(BearerToken.HEADER),
-                  demand -> checkBorder(demand, through));
+                  demand -> checkBorder(node, demand, through));
       return access.intercept(caller, call, headers, next);
     }
     return new ServerCall.Listener<>() {};
@@ -116,7 +116,7 @@ public record Delegations(NodeParts node, AccessInterceptor access) implements S
   }
 
   /** Keeps this region's rows and keys from a node outside their residency domain. */
-  private Optional<Refusal> checkBorder(Demand demand, Region through) {
+  public static Optional<Refusal> checkBorder(NodeParts node, Demand demand, Region through) {
     Directory directory = node.directory().get();
     Region here = node.config().region();
     return demand

@@ -40,6 +40,7 @@ final class StoreFeature implements NodeFeature {
   private final DirectorySpread spread;
   private final GrpcDirectoryChanges changes;
   private final GrpcBackendCalls backends;
+  private final GrpcStatementCalls statements;
   private final GrpcLocks lockCalls;
   private final GatewayLocks locks;
   private final GrpcDiskRoom room;
@@ -74,6 +75,7 @@ final class StoreFeature implements NodeFeature {
             node.channels(),
             new NodeBackends(
                 node.self().id(), engine.activity(), parts.transactions().coordinator()));
+    this.statements = new GrpcStatementCalls(node, parts.access(), engine);
     this.lockCalls = new GrpcLocks(node);
     this.locks = new GatewayLocks(lockCalls);
     parts.transactions().respect(locks);
@@ -85,6 +87,7 @@ final class StoreFeature implements NodeFeature {
             scans.context().replicas(),
             parts.transactions().coordinator(),
             backends,
+            statements,
             locks,
             request -> ScanChunk.read(scans, scanForwarder, node.stats().clients(), request),
             parts.feeds()::read,
@@ -131,6 +134,7 @@ final class StoreFeature implements NodeFeature {
     spread.serve(servers);
     room.serve(servers);
     backends.serve(servers);
+    statements.serve(servers, stores);
     lockCalls.serve(servers, locks.keeper());
   }
 
@@ -145,6 +149,7 @@ final class StoreFeature implements NodeFeature {
 
   @Override
   public void closeReaders() {
+    statements.close();
     fragmentThreads.close();
   }
 
@@ -163,6 +168,7 @@ final class StoreFeature implements NodeFeature {
 
   @Override
   public void kill() {
+    statements.kill();
     recovery.close();
     undrops.close();
     views.close();

@@ -1,0 +1,157 @@
+package dev.isochrone.sql.dml;
+
+import com.google.common.collect.Iterables;
+import dev.isochrone.model.Region;
+import dev.isochrone.sql.bind.PlannedQuery;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.ScanHomes;
+import dev.isochrone.sql.operator.Shortcut;
+import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Command;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Store;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds out whether all that a query or write needs is in one other region. It reads no row. */
+public final class OnlyHome {
+  private final Command command;
+  private final Execution run;
+  private final List<Command> parts;
+  private final List<TableScan> scans = new ArrayList<>();
+
+  /** For an {@code EXPLAIN}, it looks at the explained statement. */
+  public OnlyHome(Command statement, Execution run) {
+    this.command = statement instanceof Explain explain ? explain.command() : statement;
+    this.run = run;
+    this.parts = command instanceof WritesInWith with ? with.parts() : List.of(command);
+    for (Command part : parts) {
+      scans.addAll(WritesInWith.scansOf(part).all());
+      if (part instanceof PlannedWrite write) {
+        scans.add(write.target());
+      }
+    }
+  }
+
+  /**
+   * The home, if no row must be read to know it. Only the first table of a local statement is
+   * looked at.
+   */
+  public Optional<Region> ofPlan() {
+    TableScan first = Iterables.tryFind(scans, scan -> !scan.table().isGlobal()).orNull();
+    if (first == null || first.table().isByRow() || !isCandidate()) {
+      return Optional.empty();
+    }
+    try {
+      ExpectedHomes homes = new ExpectedHomes(run, /* areRowsHere= */ false);
+      Set<Region> regions =
+          parts.get(0) instanceof PlannedWrite write
+              ? WriteNeeds.regionsOf(write, homes)
+              : homes.of(first);
+      return regions.stream()
+          .findFirst()
+          .filter(home -> regions.size() == 1 && fits(home, /* areRowsThere= */ false));
+    } catch (SqlException e) {
+      return Optional.empty(); // The run reports it, if it evaluates that expression at all.
+    }
+  }
+
+  /** Whether a region is the only home, provided that it has the rows which the statement names. */
+  public boolean followsRowsTo(Region home) {
+    try {
+      return isCandidate()
+          && parts.stream().noneMatch(OnlyHome::insertsTenants)
+          && fits(home, /* areRowsThere= */ true);
+    } catch (SqlException e) {
+      return false;
+    }
+  }
+
+  /** The regions to which it would follow its rows. */
+  public SortedSet<Region> homesOfRows() {
+    ExpectedHomes homes = new ExpectedHomes(run, /* areRowsHere= */ false);
+    return scans.stream()
+        .map(TableScan::table)
+        .filter(Table::isByRow)
+        .flatMap(table -> homes.all(table).stream())
+        .filter(this::followsRowsTo)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Each call of {@code nextval} that fills a column in an insert of {@code VALUES}. */
+  public List<Scalar.Call> idCalls() {
+    if (!(command instanceof PlannedWrite write && write.change() instanceof Insert insert)) {
+      return List.of();
+    }
+    Node given = insert.source() instanceof Project project ? project.input() : insert.source();
+    List<Scalar> ofEachRow =
+        insert.source() instanceof Project project ? project.scalars() : List.of();
+    Map<Scalar, Scalar> resolved = new IdentityHashMap<>();
+    return (given instanceof Values values ? values.rows() : List.<List<Scalar>>of())
+        .stream()
+            .flatMap(row -> Stream.concat(row.stream(), ofEachRow.stream()))
+            .map(
+                value ->
+                    resolved.computeIfAbsent(
+                        value, same -> DefaultValue.resolve(value, run.context())))
+            .map(value -> value instanceof Scalar.Conversion cast ? cast.operand() : value)
+            .filter(ExpectedHomes::isNextval)
+            .map(Scalar.Call.class::cast)
+            .toList();
+  }
+
+  /** A single get takes one round trip anyway. */
+  private boolean isCandidate() {
+    return !command.isOneRead()
+        && Iterables.all(
+            scans,
+            scan ->
+                scan.table().spec().attributes().isTransactional()
+                    && (!(scan.knownHomes().orElse(null) instanceof ScanHomes.Named named)
+                        || ExpectedHomes.isKnown(named.values().value())));
+  }
+
+  private static boolean insertsTenants(Command part) {
+    return part instanceof PlannedWrite write
+        && write.change() instanceof Insert insert
+        && insert.table().isByRow()
+        && insert.table().parentPosition().isEmpty();
+  }
+
+  private boolean fits(Region home, boolean areRowsThere) {
+    Store store = run.context().store();
+    if (home.equals(store.region())
+        || !run.context().transaction().isStrong()
+        || !scans.stream().allMatch(scan -> store.hasCopy(scan.table().spec()))) {
+      return false;
+    }
+    List<RegionNeeds.Need> needs = RegionNeeds.at(home, command, run, areRowsThere).all();
+    boolean bringsIds = !areRowsThere && !idCalls().isEmpty();
+    return (command.isWrite() || isSlowLookup(needs))
+        && needs.stream()
+            .allMatch(
+                need ->
+                    Set.of(home).containsAll(need.regions())
+                        || (bringsIds && need.per() == RegionNeeds.Per.SEQUENCE_BLOCK));
+  }
+
+  /** A query that only scans whole tables is left to its fragments. */
+  private boolean isSlowLookup(List<RegionNeeds.Need> needs) {
+    return needs.stream().mapToInt(RegionNeeds.Need::roundTrips).sum() > 1
+        && (scans.stream().anyMatch(scan -> scan.hasKnownRowHomes() || !scan.ways(run).isEmpty())
+            || ((PlannedQuery) command).node().allNodes().anyMatch(Shortcut.class::isInstance));
+  }
+}

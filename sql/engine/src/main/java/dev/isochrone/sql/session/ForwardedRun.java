@@ -1,0 +1,198 @@
+package dev.isochrone.sql.session;
+
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.sql.activity.SessionActivity;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.fragment.Outputs;
+import dev.isochrone.sql.plan.Command;
+import dev.isochrone.sql.schema.Database;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreLocks;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.syntax.Parser;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs and commits the statement of a session in another region, or hands it back without effect
+ * (ADR 0160).
+ */
+public final class ForwardedRun {
+  private static final Duration RUN_MAX = Duration.ofSeconds(1);
+  private static final Duration LOCK_WAIT_MAX = Duration.ofMillis(250);
+
+  /** A commit that fails with one of these has certainly had no effect. */
+  private static final Set<SqlState> REFUSED_COMMITS =
+      Set.of(
+          SqlState.SERIALIZATION_FAILURE,
+          SqlState.DEADLOCK_DETECTED,
+          SqlState.LOCK_NOT_AVAILABLE,
+          SqlState.INSUFFICIENT_PRIVILEGE);
+
+  private final ForwardedStatement statement;
+  private final SessionContext context;
+  private final TransactionBlocks transactions;
+  private final PreparedStatements statements;
+  private boolean isCommitting;
+
+  private ForwardedRun(Store store, Engine engine, ForwardedStatement statement) {
+    this.statement = statement;
+    Settings settings = new Settings(statement.user(), statement.settings());
+    settings.confine(RUN_MAX, LOCK_WAIT_MAX);
+    this.context =
+        new SessionContext(
+            store,
+            weakLocks(store.locks()),
+            engine,
+            all -> all.in(all.database(statement.database()).orElse(Database.DEFAULT)),
+            settings,
+            0,
+            this::storeTransaction,
+            (notice, isWarning) -> {
+              throw needsSession();
+            }) {
+          @Override
+          public SessionActivity activity() {
+            throw needsSession();
+          }
+
+          @Override
+          public void set(String name, String value, boolean isLocal) {
+            throw needsSession();
+          }
+
+          @Override
+          public Optional<String> setting(String name) {
+            return Optional.of(super.setting(name).orElseThrow(ForwardedRun::needsSession));
+          }
+
+          @Override
+          public Optional<Long> takeDrawnId(Sequence sequence) {
+            if (sequence.definition().stripes() == 1 && !drawnIds().containsKey(sequence.oid())) {
+              throw needsSession();
+            }
+            return super.takeDrawnId(sequence);
+          }
+
+          @Override
+          public Instant transactionStart() {
+            return statement.transactionStart();
+          }
+
+          @Override
+          public Instant statementStart() {
+            return statement.statementStart();
+          }
+        };
+    Portals portals = new Portals(0);
+    this.transactions = new TransactionBlocks(context, settings, portals);
+    this.statements = new PreparedStatements(context, portals);
+  }
+
+  /**
+   * Returns the answer for {@link Store#forward}, and closes the store's locks.
+   *
+   * @param isCurrent whether the gateway still waits, and has the same tables and grants
+   */
+  public static Bytes answer(
+      Store store, Engine engine, Bytes statement, BooleanSupplier isCurrent) {
+    ForwardedRun run = new ForwardedRun(store, engine, ForwardedStatement.decode(statement));
+    try {
+      return isCurrent.getAsBoolean() ? run.runAndCommit(isCurrent) : Bytes.EMPTY;
+    } catch (SqlException e) {
+      // A position would refer to another text than the client's.
+      boolean isFinal =
+          run.isCommitting
+              ? !REFUSED_COMMITS.contains(e.state())
+              : (e.isOfData()
+                  && e.refusal().isEmpty()
+                  && e.position().isEmpty()
+                  && isCurrent.getAsBoolean());
+      return isFinal ? run.encode("", Outputs.of(e)) : Bytes.EMPTY;
+    } catch (RuntimeException | StackOverflowError e) {
+      if (run.isCommitting) {
+        throw e;
+      }
+      return Bytes.EMPTY; // The gateway meets the same fault, and reports it.
+    } finally {
+      run.close();
+    }
+  }
+
+  private Bytes runAndCommit(BooleanSupplier isCurrent) {
+    context.startTimeout();
+    statement.ids().forEach(context.drawnIds()::putAll);
+    transactions.ensureBegun();
+    transactions.onStatement(/* isLast= */ true);
+    Prepared prepared =
+        statements.plan(
+            statement.text(),
+            Optional.of(Parser.split(statement.text(), statement.database()).get(0)),
+            statement.parameterOids().stream()
+                .map(oid -> statements.type(oid.intValue()))
+                .toList());
+    statements.lockTables(prepared);
+    transactions.onQuery(prepared.command().isWrite(), /* isOneRead= */ false);
+    Bytes answer = transactions.attempt(() -> run(prepared.command()), context.memory()::release);
+    if (!isCurrent.getAsBoolean()
+        || !ForwardedStatement.resultOids(prepared).equals(statement.resultOids())) {
+      return Bytes.EMPTY;
+    }
+    isCommitting = true;
+    transactions.commit();
+    return answer;
+  }
+
+  private Bytes run(Command command) {
+    Output output = Output.of(command.run(context, statement.parameters().toArray()));
+    int width = command.columns().map(List::size).orElse(0);
+    Outputs rows = new Outputs();
+    while (rows.count() < statement.rowsMax() && output.rows().hasNext()) {
+      context.checkCancelled();
+      rows.add(Arrays.copyOf(output.rows().next(), width));
+      if (rows.size() + rows.count() > ForwardedStatement.BYTES_MAX) {
+        throw needsSession();
+      }
+    }
+    return encode(output.tag().apply(rows.count()), rows.toBytes());
+  }
+
+  private Bytes encode(String tag, Bytes output) {
+    return new ForwardedStatement.Answer(tag, context.currentValues(), output).encode();
+  }
+
+  private StoreTransaction storeTransaction() {
+    return transactions.store();
+  }
+
+  private void close() {
+    try {
+      transactions.rollBack();
+    } finally {
+      context.memory().release();
+      context.workspace().release();
+      context.store().locks().close();
+    }
+  }
+
+  /** Refuses advisory locks, and the closing of tables by a large write. */
+  private static StoreLocks weakLocks(StoreLocks all) {
+    return (lock, patience, checkCancelled) -> {
+      if (lock.mode().isStrong()) {
+        throw needsSession();
+      }
+      return all.acquire(lock, patience, checkCancelled);
+    };
+  }
+
+  private static SqlException needsSession() {
+    return SqlException.notSupported("this statement away from its session");
+  }
+}

@@ -1,0 +1,221 @@
+package dev.isochrone.zone.sql.grpc;
+
+import com.google.protobuf.ByteString;
+import dev.isochrone.api.internal.v1.RunStatementAnswer;
+import dev.isochrone.api.internal.v1.RunStatementRequest;
+import dev.isochrone.api.internal.v1.SqlSessionsGrpc;
+import dev.isochrone.hlc.ClockReading;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.access.Identity;
+import dev.isochrone.model.access.Principal;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.SessionToken;
+import dev.isochrone.server.Services;
+import dev.isochrone.server.Threads;
+import dev.isochrone.server.access.AccessControl;
+import dev.isochrone.server.access.Caller;
+import dev.isochrone.server.access.Demand;
+import dev.isochrone.server.audit.AuditLevel;
+import dev.isochrone.server.directory.ControllerClient;
+import dev.isochrone.server.directory.FetchedDirectory;
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.session.ForwardedRun;
+import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.security.grpc.Delegations;
+import dev.isochrone.zone.sql.NodeStores;
+import dev.isochrone.zone.sql.SqlErrors;
+import dev.isochrone.zone.sql.StatementCalls;
+import io.grpc.ConnectivityState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Both ends of the call by which a statement travels to its only home (ADR 0160). */
+final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
+  private static final int THREADS_MAX = 64;
+  private static final Duration QUERY_MAX = Duration.ofSeconds(3);
+
+  /** Leaves a commit the time to outlast an election. */
+  private static final Duration WRITE_MAX = Duration.ofSeconds(15);
+
+  private static final Refusal BUSY =
+      Refusal.later(
+          RefusalCode.OVERLOADED, "this node takes no further statements now", Duration.ZERO);
+
+  private static final Refusal UNFIT =
+      Refusal.of(
+          RefusalCode.NOT_SUPPORTED, "this node has another cluster, or a lower audit level");
+
+  private final NodeParts node;
+  private final AccessControl access;
+  private final Engine engine;
+  private final ExecutorService threads;
+
+  /** Chooses the node of a home. It begins at random, and moves on when a call fails or is slow. */
+  private final AtomicLong turn;
+
+  GrpcStatementCalls(NodeParts node, AccessControl access, Engine engine) {
+    this.node = node;
+    this.access = access;
+    this.engine = engine;
+    this.threads =
+        Threads.workers(
+            "forwarded-" + node.self().id(), THREADS_MAX, /* waitingMax= */ THREADS_MAX);
+    this.turn = new AtomicLong(node.random().getAsLong());
+  }
+
+  @Override
+  public Optional<CompletableFuture<Outcome<Answer>>> send(
+      Region home, Caller caller, Bytes statement, boolean isWrite) {
+    List<Address> connected =
+        node.directory().get().region(home).stream()
+            .flatMap(region -> region.nodes().values().stream())
+            .map(entry -> Address.of(entry.internal()))
+            .filter(
+                address ->
+                    node.channels().to(address).getState(/* requestConnection= */ true)
+                        == ConnectivityState.READY)
+            .toList();
+    if (connected.isEmpty()
+        || node.clockProber().regions().isSilent(home)
+        || !caller.meets(Demand.KNOWN_CALLER)) {
+      return Optional.empty();
+    }
+    long taken = turn.get();
+    Address chosen = connected.get(Math.floorMod(taken, connected.size()));
+    var call =
+        new ControllerClient(node.channels(), List.of(chosen), isWrite ? WRITE_MAX : QUERY_MAX)
+            .callLeader(SqlSessionsGrpc.getRunStatementMethod(), requestOf(caller, statement));
+    var unused =
+        call.thenApply(Outcome.Done.class::isInstance)
+            .completeOnTimeout(false, AGE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+            .thenAccept(isAnswered -> turn.compareAndSet(taken, isAnswered ? taken : taken + 1));
+    return Optional.of(call.thenApply(outcome -> outcome.map(this::read)));
+  }
+
+  private RunStatementRequest requestOf(Caller caller, Bytes statement) {
+    RunStatementRequest.Builder request =
+        RunStatementRequest.newBuilder()
+            .setStatement(ByteString.copyFrom(statement.shared()))
+            .setClusterId(node.cluster().hex())
+            .setGlobalVersion(globalVersion())
+            .setRegion(node.config().region().name())
+            .setAuditLevels(auditLevels())
+            .setClock(node.clock().now().packed())
+            .setAddress(caller.address());
+    caller
+        .identity()
+        .ifPresent(
+            identity ->
+                request
+                    .setPrincipal(identity.principal().toString())
+                    .addAllGroups(identity.groups().stream().map(Principal::toString).toList())
+                    .setCallerRegion(identity.region().map(Region::name).orElse("")));
+    return request.build();
+  }
+
+  private Answer read(RunStatementAnswer answer) {
+    observe(answer.getClock());
+    return new Answer(
+        Bytes.wrap(answer.getAnswer().toByteArray()),
+        SqlErrors.valueOf(SessionToken.parse(answer.getSessionToken())));
+  }
+
+  void serve(Services servers, NodeStores stores) {
+    servers.add(
+        SqlSessionsGrpc.getRunStatementMethod(),
+        request -> {
+          if (!request.getClusterId().equals(node.cluster().hex())
+              || request.getAuditLevels() > auditLevels()) {
+            throw new RefusedException(UNFIT);
+          }
+          try {
+            return CompletableFuture.supplyAsync(() -> Outcome.done(run(request, stores)), threads);
+          } catch (RejectedExecutionException e) {
+            throw new RefusedException(BUSY);
+          }
+        },
+        (Answer answer) ->
+            RunStatementAnswer.newBuilder()
+                .setAnswer(ByteString.copyFrom(answer.bytes().shared()))
+                .setSessionToken(answer.written().text())
+                .setClock(node.clock().now().packed())
+                .build());
+  }
+
+  private Answer run(RunStatementRequest request, NodeStores stores) {
+    observe(request.getClock());
+    Region origin = new Region(request.getRegion());
+    Optional<Identity> identity =
+        Optional.of(request.getPrincipal())
+            .filter(name -> !name.isEmpty())
+            .map(
+                name ->
+                    new Identity(
+                        Principal.parse(name),
+                        request.getGroupsList().stream()
+                            .map(Principal::parse)
+                            .collect(Collectors.toSet()),
+                        Optional.of(request.getCallerRegion())
+                            .filter(Region::isName)
+                            .map(Region::new)));
+    Caller caller =
+        access.callerOf(
+            new Caller.Connection(request.getAddress(), /* hasTls= */ false, identity),
+            /* authorization= */ null,
+            demand -> Delegations.checkBorder(node, demand, origin));
+    return stores.runForwarded(
+        caller,
+        origin,
+        store ->
+            ForwardedRun.answer(
+                store,
+                engine,
+                Bytes.wrap(request.getStatement().toByteArray()),
+                () -> isCurrent(request)));
+  }
+
+  private boolean isCurrent(RunStatementRequest request) {
+    long ageMillis = node.clock().now().millis() - new HlcTimestamp(request.getClock()).millis();
+    return ageMillis < AGE_MAX.toMillis()
+        && request.getGlobalVersion() == globalVersion()
+        && !threads.isShutdown();
+  }
+
+  /** So the commits of a session have growing times, wherever they run. */
+  private void observe(long clock) {
+    var unused = node.clock().observe(new ClockReading(new HlcTimestamp(clock)));
+  }
+
+  private long globalVersion() {
+    return node.controllers().newestCopy().map(FetchedDirectory::globalVersion).orElse(0L);
+  }
+
+  private int auditLevels() {
+    return (int) Stream.of(AuditLevel.values()).filter(access.audit()::records).count();
+  }
+
+  /** Hands back the statements that have not begun their commits, and waits for the others. */
+  @Override
+  public void close() {
+    kill();
+    Threads.awaitEnd(threads, QUERY_MAX, () -> {});
+  }
+
+  void kill() {
+    threads.shutdown();
+  }
+}
