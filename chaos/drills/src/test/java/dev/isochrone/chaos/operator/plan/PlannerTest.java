@@ -62,7 +62,7 @@ class PlannerTest {
         // A failback to a region that was restored from older disks.
         "copy-disk (\\S+);.* failover \\1 .* revert-disk \\1;.* failback \\1",
         // The nodes of a failed-over region run without its controller, and without leases.
-        "leases --off;.* kill (\\S+)-controller;.* failover \\1 .* start nodes of \\1; wait [34].s",
+        "leases --off;.* kill (\\S+)-controller;.* failover \\1;.* start nodes of \\1; wait [34].s",
         // A failover to a third region while a move waits for its link.
         "pause --from (\\S+) --to (\\S+);.* move \\S+ \\1 --to \\2 .* failover \\1 --to (?!\\2;)",
         // A region with a lease is forgotten while it runs.
