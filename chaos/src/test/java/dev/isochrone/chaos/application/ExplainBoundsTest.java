@@ -134,6 +134,9 @@ class ExplainBoundsTest {
             .mapToInt(
                 count -> Integer.parseInt(count.group(1)) * (count.group(2) == null ? 1 : ROWS_MAX))
             .sum();
+    if (!isHere && plan.stream().anyMatch(line -> line.startsWith("Forwarded to"))) {
+      bound++; // The home may hand it back.
+    }
     sql.run("SELECT pg_stat_statements_reset()", statement);
     int counted =
         Integer.parseInt(sql.rows("SELECT sum(round_trips) FROM pg_stat_statements").get(0));

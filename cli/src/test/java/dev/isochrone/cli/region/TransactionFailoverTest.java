@@ -76,6 +76,14 @@ class TransactionFailoverTest {
         });
     heir = preview().at("/tables/0/heir").asText();
     third = heir.equals(all[0]) ? all[1] : all[0];
+    // This table has no other heir, so the standby is never replaced.
+    done(run("residency create pair --regions %s,%s", FAILED, heir));
+    eventually(
+        () ->
+            done(
+                run(
+                    "table create resident --key id --pinned %s --residency pair --transactional",
+                    FAILED)));
   }
 
   @AfterEach

@@ -25,7 +25,6 @@ import dev.isochrone.region.homes.HomeCommand.FailBack;
 import dev.isochrone.region.homes.HomeCommand.FailOver;
 import dev.isochrone.region.homes.HomeCommand.MoveHome;
 import dev.isochrone.region.tables.CommitChanges;
-import dev.isochrone.wire.failover.Standbys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -170,7 +169,7 @@ final class HomeChanges {
   private HomeVersions mark(FailOver command, List<MovedScope> taken) {
     SortedMap<Region, Integer> open = new TreeMap<>(next.failovers());
     open.put(command.region(), next.current());
-    HomeVersions marked = next.withFailovers(open).withStandbys(avoiding(command.region()));
+    HomeVersions marked = next.withFailovers(open);
     if (marked.openCut(command.region()).isPresent()
         || taken.stream().noneMatch(scopes::isTransactional)) {
       return marked;
@@ -179,15 +178,12 @@ final class HomeChanges {
     return marked.with(command.keepsAll() ? cut.withTime(HlcTimestamp.MAX) : cut);
   }
 
-  /**
-   * A failed standby misses intents, so the end of its failover must not make it a standby again.
-   */
+  /** A failed region misses intents, so the end of its failover must not make it a standby. */
   private SortedMap<Region, StandbyChoice> avoiding(Region failed) {
     SortedMap<Region, StandbyChoice> choices = new TreeMap<>(next.standbys());
     if (StandbyPolicy.hasChoices(state)) {
-      Standbys standbys = new Standbys(checks.directory());
       for (Region other : checks.directory().regions().keySet()) {
-        if (standbys.of(other).stream().anyMatch(standby -> standby.region().equals(failed))) {
+        if (!other.equals(failed)) {
           choices.put(other, next.standbysOf(other).alsoAvoiding(failed));
         }
       }
@@ -236,7 +232,11 @@ final class HomeChanges {
         || homes.versions().openCut(end.region()).isPresent()) {
       return CommandResult.done(state);
     }
-    HomeVersions ended = homes.withoutFailovers(List.of(end.region())).versions();
+    HomeVersions ended =
+        homes
+            .withoutFailovers(List.of(end.region()))
+            .versions()
+            .withStandbys(avoiding(end.region()));
     return unless(
         Operation.END_FAILOVER.check(state),
         () -> commit(ended.cuts().isEmpty() ? ended : ended.next()));

@@ -108,6 +108,19 @@ class StandbyPolicyTest {
   }
 
   @Test
+  void endFailover_anotherRegionGotRowsMeanwhile_isAvoidedThereToo() {
+    apply(
+        new HomeCommand.FailOver(
+            new HomeRequest("r", versions().current(), Instant.EPOCH), FIRST, Optional.empty()));
+    TableSpec table = Places.pinned("later", SECOND).with(TableAttributes.DEFAULT.transactional());
+    apply(new TableCommand.CreateTable("later", table));
+    apply(new HomeCommand.EndFailover(FIRST, versions().current()));
+
+    assertThat(versions().failovers()).isEmpty();
+    assertThat(versions().standbysOf(SECOND).avoided()).containsExactly(FIRST);
+  }
+
+  @Test
   void chooseStandbys_comesLate_changesNothing() {
     long version = state.version();
     replaceFirst();

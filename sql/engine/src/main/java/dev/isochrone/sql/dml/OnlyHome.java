@@ -18,7 +18,6 @@ import dev.isochrone.sql.store.Store;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -99,7 +98,7 @@ public final class OnlyHome {
     Node given = insert.source() instanceof Project project ? project.input() : insert.source();
     List<Scalar> ofEachRow =
         insert.source() instanceof Project project ? project.scalars() : List.of();
-    Map<Scalar, Scalar> resolved = new IdentityHashMap<>();
+    IdentityHashMap<Scalar, Scalar> resolved = new IdentityHashMap<>();
     return (given instanceof Values values ? values.rows() : List.<List<Scalar>>of())
         .stream()
             .flatMap(row -> Stream.concat(row.stream(), ofEachRow.stream()))

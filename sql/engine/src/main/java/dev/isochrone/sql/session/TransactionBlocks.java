@@ -344,7 +344,9 @@ final class TransactionBlocks {
   void commit() {
     state = State.IMPLICIT;
     portals.keepHeld();
-    context.store().locks().checkHeld();
+    if (!context.hasRunElsewhere()) {
+      context.store().locks().checkHeld();
+    }
     context.stopTimeout();
     if (store != null) {
       if (context.workspace().temporary().hasActions()) {

@@ -70,7 +70,7 @@ public final class LossRestorer {
         metadata
             .lineage()
             .loss()
-            .filter(loss -> !loss.isTooOld() && replica.isReadyForWrites())
+            .filter(loss -> replica.isReadyForWrites())
             .map(loss -> new Task(loss, metadata.identity().orElseThrow()));
     if (!due.equals(task)) {
       task = due;
@@ -81,6 +81,12 @@ public final class LossRestorer {
   }
 
   private void advance(Task due) {
+    Lineage.Skipped skipped = due.loss().skipped();
+    HlcTimestamp before = skipped.equals(Lineage.Skipped.UNKNOWN) ? begunAt : skipped.before();
+    boolean isReported = reporter.report(before, replica.metadata());
+    if (due.loss().isTooOld()) {
+      return; // Only an operator can end it.
+    }
     Directory current = directory.get();
     boolean isComplete = true;
     for (RegionEntry region : current.regions().values()) {
@@ -95,9 +101,7 @@ public final class LossRestorer {
       isComplete &= pass.isComplete();
       pass.advance(region);
     }
-    Lineage.Skipped skipped = due.loss().skipped();
-    HlcTimestamp before = skipped.equals(Lineage.Skipped.UNKNOWN) ? begunAt : skipped.before();
-    if (reporter.report(before, replica.metadata()) && isComplete) {
+    if (isReported && isComplete) {
       replica.proposeAndForget(
           new LossCommand.EndRestore(due.loss().position(), due.own().layoutVersion()));
     }

@@ -54,6 +54,7 @@ public class LossRestorerTest {
   private boolean isThirdAnswering = true;
   private boolean isReported = true;
   private int pages;
+  private int reports;
 
   @BeforeEach
   void open() throws IOException {
@@ -182,6 +183,7 @@ public class LossRestorerTest {
   void advance_deletionsMayBeForgotten_waitsForTheOperator() throws IOException {
     loseRow3(Duration.ofDays(8));
     restore();
+    assertThat(reports).isPositive();
     assertThat(regions.home.checkWritable().orElseThrow().message()).contains("region forget");
 
     regions
@@ -248,7 +250,10 @@ public class LossRestorerTest {
                           Outcome.refused(Refusal.of(RefusalCode.HOME_UNREACHABLE, "no answer")))
                       : read(isThird ? third : regions.peer, query);
                 },
-                (before, state) -> isReported));
+                (before, state) -> {
+                  reports++;
+                  return isReported;
+                }));
   }
 
   private static CompletableFuture<Outcome<RestorePage>> read(
