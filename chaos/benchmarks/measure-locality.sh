@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures a schema as an ORM makes it, before and after its conversion (docs/tenants.md).
 #
-#   measure-locality.sh DIR rate   local transactions on both forms in turn, in one region of three nodes
+#   measure-locality.sh DIR rate   local transactions on both forms in turn, at a follower in a region of three nodes
 #   measure-locality.sh DIR size   converts ORDERS=1000000 rows, and moves tenants, from the second of two regions
 #
 # DIR must not exist. ISOCHRONE is the command to measure; by default that of this checkout.
@@ -18,6 +18,11 @@ up() {
   _JAVA_OPTIONS=-Xmx1g "$isochrone" local up --dir cluster --timeout 300 "$@" >log 2>&1
   # shellcheck source=/dev/null
   . cluster/env
+}
+
+# connect NODE
+connect() {
+  PGHOST=$("$isochrone" local status --dir cluster | awk -v name="$1" '$1 == name { sub(/:.*/, "", $5); print $5 }')
 }
 
 # timed TITLE STATEMENTS
@@ -59,21 +64,24 @@ SQL
 
 rate() {
   up --regions eu-west --zones 3
+  connect "$("$isochrone" status | awk '$4 == "follower" { name = $1 } END { print name }')"
   create plain 1000
   create converted 1000
   convert
-  for round in warm-up 1 2 3; do
+  # Short turns even out the noise of a shared machine. The first ones warm up.
+  for round in $(seq -4 15); do
     for schema in plain converted; do
-      PGOPTIONS="-c search_path=$schema" pgbench -n -M prepared -c 8 -T 15 -D tenants=1000 -f order.sql |
-        awk -v title="$round $schema" '$1 == "tps" { printf "%s: %.0f transactions a second\n", title, $3 }'
+      PGOPTIONS="-c search_path=$schema" pgbench -n -M prepared -c 8 -T 4 -D tenants=1000 -f order.sql |
+        sed -n "s/^tps = /$round $schema /p"
     done
-  done
+  done | tee -a log | awk '$1 > 0 { rate[$2] += $3 / 15 }
+    END { printf "transactions a second: %.0f plain, %.0f converted: %.0f %%\n", rate["plain"], rate["converted"], 100 * rate["converted"] / rate["plain"] }'
 }
 
 size() {
   up --regions eu-west,us-east --zones 1
   create shop "${ORDERS:=1000000}"
-  PGHOST=$("$isochrone" local status --dir cluster | awk '$1 == "us-east-a" { sub(/:.*/, "", $5); print $5 }')
+  connect us-east-a
   convert
   for tenant in 2 1; do
     timed "moving tenant $tenant" "UPDATE tenants SET sql_home = 'us-east' WHERE id = $tenant" &

@@ -78,6 +78,21 @@ class LocalApplicationTest {
     serve(1);
   }
 
+  /** The ids from 1024 on have their arbiter in America, where tenant 1 lives. */
+  @Test
+  void insert_idThatAnotherHasOrHolds_failsOrWaits() throws Exception {
+    america.run("INSERT INTO orders VALUES (1024, 1), (1025, 2)");
+    assertThat(america.state("INSERT INTO orders VALUES (1026, 1), (1024, 1)")).isEqualTo("23505");
+    assertThat(america.state("INSERT INTO orders VALUES (1025, 1)")).isEqualTo("23505");
+
+    try (Sql other = cluster.connectSql(US)) {
+      america.run("BEGIN", "INSERT INTO orders VALUES (1026, 1)");
+      var duplicate = cluster.startBlocked(other, "INSERT INTO orders VALUES (1026, 1), (1027, 1)");
+      america.run("INSERT INTO orders VALUES (1027, 1)", "COMMIT");
+      assertThat(duplicate.get()).isEqualTo("23505");
+    }
+  }
+
   /** Replaces the only order of a tenant. */
   private void serve(int tenant) throws SQLException {
     order(america, tenant);

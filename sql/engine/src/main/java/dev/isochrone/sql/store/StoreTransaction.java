@@ -178,6 +178,12 @@ public interface StoreTransaction {
   default void onKeysChanged(TableSpec table, List<Key> former) {}
 
   /**
+   * Locks keys of several tables at once, if all are free and have no rows. It only saves the
+   * requests of later locks.
+   */
+  default void lockAhead(Map<TableSpec, List<Key>> keys) {}
+
+  /**
    * Prepares the search for the children of rows that the transaction has locked and removed. With
    * the guard that it returns, reads find all children, and no further one survives the commit.
    *

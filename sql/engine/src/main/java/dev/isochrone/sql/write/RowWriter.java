@@ -2,6 +2,8 @@ package dev.isochrone.sql.write;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.key.Key;
@@ -323,9 +325,32 @@ public final class RowWriter {
         throw Violations.duplicate(table.primary(), row, context);
       }
     }
+    lockWithClaims(table, rows);
     int taken = new RowLocker(context.transaction(), table).claim(List.copyOf(keys));
     if (taken >= 0) {
       throw Violations.duplicate(table.primary(), rows.get(taken), context);
+    }
+  }
+
+  /**
+   * New local rows with local ids need only one request to a partition for their keys and claims.
+   */
+  private void lockWithClaims(Table table, List<@Nullable Object[]> rows) {
+    Index claims = table.primary().claims().orElse(null);
+    if (claims == null || !context.transaction().canUnlock(table.spec())) {
+      return;
+    }
+    List<Key> keys = Lists.transform(rows, RowCodec::keyOf);
+    List<Key> entries =
+        rows.stream()
+            .flatMap(row -> IndexWriter.newEntry(claims, row, context::checkCancelled).stream())
+            .map(StoreTransaction.Row::key)
+            .toList();
+    String here = context.store().region().name();
+    if (Iterables.all(Iterables.concat(keys, entries), key -> HomeKeys.homeOf(key).equals(here))) {
+      context
+          .transaction()
+          .lockAhead(ImmutableMap.of(table.spec(), keys, claims.entries().spec(), entries));
     }
   }
 

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class SequenceCache {
   private static final long LOCK_WAIT_MILLIS = 50;
   private static final int DRAW_VALUES_MAX = 8_000;
+  private static final int EXPECTED_MAX = 16;
 
   /** Counts the draws that have begun. */
   private final AtomicLong draws = new AtomicLong();
@@ -34,6 +35,9 @@ final class SequenceCache {
   private @Nullable SequenceDefinition definition;
   private ImmutableLongArray values = ImmutableLongArray.of();
   private long lastAnsweredDraw;
+
+  /** How many values a statement draws at first: as many as the last one has used. */
+  private int expected = 1;
 
   /** Returns the next value. {@code stored} gives the sequence under its committed name. */
   long take(Context context, Sequence sequence, Supplier<Sequence> stored) {
@@ -52,7 +56,7 @@ final class SequenceCache {
       while (values.isEmpty() || lastAnsweredDraw < neededDraw) {
         SequenceCounter counter = SequenceCounter.near(context, stored.get());
         if (isPooled) {
-          draw(counter, Math.max(1, used) + lock.getQueueLength());
+          draw(counter, Math.max(expected, used) + lock.getQueueLength());
         } else {
           values = ImmutableLongArray.copyOf(counter.reserve(1));
         }
@@ -60,6 +64,7 @@ final class SequenceCache {
       long value = values.get(0);
       values = values.subArray(1, values.length());
       context.sequenceUses().setCount(sequence.oid(), Math.min(used + 1, DRAW_VALUES_MAX));
+      expected = Math.min(used + 1, EXPECTED_MAX);
       return value;
     } finally {
       lock.unlock();

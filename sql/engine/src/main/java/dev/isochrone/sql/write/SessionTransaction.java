@@ -410,6 +410,16 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   @Override
+  public void lockAhead(Map<TableSpec, List<Key>> keys) {
+    long count = keys.values().stream().mapToLong(List::size).sum();
+    if (keys.keySet().stream()
+        .allMatch(table -> isOrdinary(table) && room(table).orElse(0) > 2 * count)) {
+      keys.forEach((table, some) -> checkLocal(table, Lists.transform(some, ScanRange::of)));
+      inner.lockAhead(keys);
+    }
+  }
+
+  @Override
   public boolean canUnlock(TableSpec table) {
     return workspace.overlayOf(table).isEmpty() && inner.canUnlock(table);
   }

@@ -121,7 +121,7 @@ public final class MemoryStore implements Store {
         Store.class,
         (proxy, method, arguments) -> {
           try {
-            return method.getName().equals("region")
+            return List.of("region", "userRegion").contains(method.getName())
                 ? new Region(region)
                 : method.invoke(this, arguments);
           } catch (InvocationTargetException e) {

@@ -174,6 +174,19 @@ final class NodeLocks {
     return rows;
   }
 
+  /** Locks all keys without a wait, or none if one has a holder or a row. */
+  void lockIfUnused(List<PlacedKey> keys) {
+    List<PlacedKey> further =
+        keys.stream().filter(key -> locking.modeOf(key) == RowLockMode.NONE).toList();
+    if (lockParts(further, RowLockMode.WRITE, LockWait.SKIP_LOCKED).stream()
+        .anyMatch(
+            part ->
+                !part.skipped().isEmpty()
+                    || part.rows().stream().anyMatch(row -> row.document().isPresent()))) {
+      unlock(further);
+    }
+  }
+
   void unlock(List<PlacedKey> keys) {
     if (!keys.isEmpty()) {
       Step.Ok unused = SqlErrors.valueOf(await(locking.unlock(keys, statementMark)));

@@ -330,6 +330,21 @@ final class NodeTransaction implements StoreTransaction {
         placed -> begun().locks().lock(placed, taken, onLocked, view(table, Guard.LOCK)));
   }
 
+  @Override
+  public void lockAhead(Map<TableSpec, List<Key>> keys) {
+    if (keys.keySet().stream().allMatch(this::canUnlock)) {
+      List<PlacedKey> all = new ArrayList<>();
+      keys.forEach(
+          (table, some) -> {
+            grants.get(table, some, Guard.LOCK, options.level());
+            closed.awaitOpen(table, waiter);
+            context.requireCurrent(table);
+            all.addAll(place(table, some));
+          });
+      begun().locks().lockIfUnused(all);
+    }
+  }
+
   private List<LockedRow> lockWithoutModes(TableSpec table, List<Key> keys, LockWait onLocked) {
     if (onLocked.neverWaits()) {
       throw SqlException.notSupported("NOWAIT or SKIP LOCKED during an upgrade")
