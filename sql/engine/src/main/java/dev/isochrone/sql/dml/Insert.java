@@ -1,6 +1,7 @@
 package dev.isochrone.sql.dml;
 
 import com.google.common.collect.Iterators;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Values;
@@ -60,7 +61,7 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
       all.forEach(changed::add);
       insert(all.iterator(), writer, row -> {});
     } else {
-      insert(rows, writer, changed::add);
+      insert(countAhead(rows, run), writer, changed::add);
     }
   }
 
@@ -88,11 +89,34 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
   private RowSpool spool(Iterator<@Nullable Object[]> rows, Execution run) {
     RowSpool all = new RowSpool(run.memory());
     rows.forEachRemaining(all::add);
+    closeIfLarge(all, run);
+    return all;
+  }
+
+  /** Reads until it knows whether the rows close the table. Then they need no locks. */
+  private Iterator<@Nullable Object[]> countAhead(
+      Iterator<@Nullable Object[]> rows, Execution run) {
+    List<@Nullable Object[]> first = Batches.take(rows);
+    if (!rows.hasNext() || run.context().transaction().room(table.spec()).isEmpty()) {
+      return Iterators.concat(first.iterator(), rows);
+    }
+    RowSpool ahead = new RowSpool(run.memory());
+    first.forEach(ahead::add);
+    while (!closeIfLarge(ahead, run) && rows.hasNext()) {
+      Batches.take(rows).forEach(ahead::add);
+    }
+    return Iterators.concat(ahead.iterator(), rows);
+  }
+
+  @CanIgnoreReturnValue
+  private boolean closeIfLarge(RowSpool rows, Execution run) {
     StoreTransaction transaction = run.context().transaction();
-    if (all.size() * table.keysPerRow() > transaction.room(table.spec()).orElse(Long.MAX_VALUE)) {
+    boolean isLarge =
+        rows.size() * table.keysPerRow() > transaction.room(table.spec()).orElse(Long.MAX_VALUE);
+    if (isLarge) {
       transaction.enlarge(List.of(table.spec()));
     }
-    return all;
+    return isLarge;
   }
 
   private void insert(
