@@ -117,8 +117,8 @@ public final class RowWriter {
   }
 
   /**
-   * Takes rows with homes. Reads at once what {@link #findConflict} will read row by row, if the
-   * table is closed.
+   * If the table is closed, reads in one batch what {@link #findConflict} would read row by row.
+   * The homes of the rows must be set.
    */
   public void prefetchConflicts(
       Table planned, List<@Nullable Object[]> rows, List<Index> arbiters) {
@@ -133,8 +133,8 @@ public final class RowWriter {
   }
 
   /**
-   * Finds a row that has the values of a new row with a home in one of these unique indexes, and
-   * locks it in a mode. If there is none, the values stay locked for the insert.
+   * Finds and locks a row that conflicts with a new row in one of these unique indexes. If there is
+   * none, the values stay locked for the insert. The home of the new row must be set.
    */
   public Optional<@Nullable Object[]> findConflict(
       Table planned, @Nullable Object[] row, List<Index> arbiters, RowLockMode mode) {
@@ -205,7 +205,7 @@ public final class RowWriter {
     return table.codec().withKey(row, () -> hiddenKey(table));
   }
 
-  /** Private rows are cheapest in ascending order, so their keys count up from a random one. */
+  /** A random key. In a closed table, later keys count up from it, which is cheaper to write. */
   private KeyPart hiddenKey(Table table) {
     UUID last = lastHiddenKey;
     lastHiddenKey =
@@ -333,7 +333,8 @@ public final class RowWriter {
   }
 
   /**
-   * New local rows with local ids need only one request to a partition for their keys and claims.
+   * If all rows and their claims are in this region, locks both with one request for each
+   * partition.
    */
   private void lockWithClaims(Table table, List<@Nullable Object[]> rows) {
     Index claims = table.primary().claims().orElse(null);

@@ -62,7 +62,7 @@
  * <ul>
  *   <li>Before its PREPARE, each participant waits until its region's standbys have everything that
  *       the transaction has read.
- *   <li>In step 2, it also sends each region's writes to that region's standby, as an
+ *   <li>In step 2, the coordinator also sends each region's writes to that region's standby, as an
  *       <b>intent</b>. An intent locks nothing. After a cut, the heir writes the intents that were
  *       committed. Rows that no other region may inherit have no intent, and wait until their
  *       region returns.
