@@ -26,5 +26,20 @@
       <groupId>dev.isochrone</groupId>
       <artifactId>isochrone-sql-pgwire</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-hlc</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-sql-engine</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-zone-storage</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 </project>

@@ -79,7 +79,8 @@ public final class ScanWire {
                 resume(scan.getResumeToken()),
                 FieldPath.of("domain").optional(scan.getDomain(), DomainName::new),
                 Optional.empty(),
-                scan.getPacked() && !scan.getHeader().getSqlColumns()));
+                scan.getPacked() && !scan.getHeader().getSqlColumns(),
+                /* filter= */ Bytes.EMPTY));
   }
 
   /** Converts a bound. */

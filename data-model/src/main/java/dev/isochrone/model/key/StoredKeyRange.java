@@ -51,6 +51,11 @@ public record StoredKeyRange(Bytes from, Bytes to) {
     return withPrefix(StoredKey.withoutSlot(tableId, prefix)).below(chunks);
   }
 
+  /** The range of a single row. */
+  public static StoredKeyRange ofKey(StoredKey key) {
+    return new StoredKeyRange(key.bytes(), new ByteWriter().raw(key.bytes()).u8(0).toBytes());
+  }
+
   private static ByteWriter slotPrefix(int tableId, int number) {
     return new ByteWriter(8).u32(tableId).u8(StoredKey.ROW_WITH_SLOT).u16(number);
   }

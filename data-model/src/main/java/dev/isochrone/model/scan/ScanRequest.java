@@ -1,6 +1,7 @@
 package dev.isochrone.model.scan;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
@@ -20,6 +21,8 @@ import java.util.Optional;
  * @param domain in a table with residency by home, the domain whose rows to read
  * @param order empty for the order of stored keys
  * @param hasChunks whether the chunks of large values count as rows, as backups need
+ * @param filter lets replicas leave out rows that a lookup of SQL does not need; empty for none.
+ *     Only servers send it
  */
 public record ScanRequest(
     RequestHeader header,
@@ -30,7 +33,8 @@ public record ScanRequest(
     Optional<ResumeToken> resume,
     Optional<DomainName> domain,
     Optional<Order> order,
-    boolean hasChunks) {
+    boolean hasChunks,
+    Bytes filter) {
 
   /** The order of the primary key. */
   public record Order(ScanDirection direction, Optional<Part> part) {
@@ -68,7 +72,8 @@ public record ScanRequest(
         resume,
         domain,
         Optional.empty(),
-        /* hasChunks= */ false);
+        /* hasChunks= */ false,
+        Bytes.EMPTY);
   }
 
   /** A scan that names no domain. */
@@ -99,12 +104,13 @@ public record ScanRequest(
   /** A copy with this consistency. */
   public ScanRequest withLevel(ReadLevel other) {
     return new ScanRequest(
-        header, table, range, Optional.of(other), limits, resume, domain, order, hasChunks);
+        header, table, range, Optional.of(other), limits, resume, domain, order, hasChunks, filter);
   }
 
   /** A copy that reads so many rows after this token. */
   public ScanRequest withRest(Limits rest, Optional<ResumeToken> token) {
-    return new ScanRequest(header, table, range, level, rest, token, domain, order, hasChunks);
+    return new ScanRequest(
+        header, table, range, level, rest, token, domain, order, hasChunks, filter);
   }
 
   /** A copy in the order of the primary key. */
@@ -113,7 +119,13 @@ public record ScanRequest(
   }
 
   public ScanRequest withOrder(Optional<Order> other) {
-    return new ScanRequest(header, table, range, level, limits, resume, domain, other, hasChunks);
+    return new ScanRequest(
+        header, table, range, level, limits, resume, domain, other, hasChunks, filter);
+  }
+
+  public ScanRequest withFilter(Bytes other) {
+    return new ScanRequest(
+        header, table, range, level, limits, resume, domain, order, hasChunks, other);
   }
 
   public Optional<ScanDirection> direction() {

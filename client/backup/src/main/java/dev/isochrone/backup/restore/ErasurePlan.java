@@ -187,7 +187,7 @@ final class ErasurePlan {
   private void findEntries(Table table) throws IOException, FormatException {
     ErasedRows erased = rowsOf(table.spec());
     for (Index index : table.allIndexes()) {
-      if (!erased.isEmpty() && !index.isKey() && !index.isLost()) {
+      if (!erased.isEmpty() && index.hasEntries()) {
         TableSpec entries = index.entries().spec();
         for (Selection.Part part : partsOf(entries)) {
           rowsOf(entries).addEntries(reader, part, erased);

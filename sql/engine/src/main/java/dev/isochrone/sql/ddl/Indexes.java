@@ -189,6 +189,10 @@ final class Indexes {
     before
         .positions(part.shape().plainKeys())
         .forEach(at -> checkIndexable(before.columns().get(at).type()));
+    if (!before.spec().placement().locality().isHomed()) {
+      putPerCopy(edit, before, part);
+      return;
+    }
     Constraints.checkLinkable(edit, before);
     if (!before.codec().keyColumns().containsAll(positions)) {
       checkPlainKeys(edit, allowsPlainKeys, "index \"" + part.name() + "\" would store its values");
@@ -198,6 +202,22 @@ final class Indexes {
         table,
         withEntries(
             edit, table, part, placement(edit, table, part), edit.draft().isNew(table.spec())));
+  }
+
+  /**
+   * Adds or renews an index of a multi-master table. It is valid at once, because replicas scan
+   * until they have filled it.
+   */
+  static void putPerCopy(Edit edit, Table table, Part.Indexed part) {
+    if (part.kind() != Index.Kind.PLAIN) {
+      throw SqlException.notSupported(
+              "unique index \"%s\" on multi-master table \"%s\""
+                  .formatted(part.name(), table.name()))
+          .withHint(
+              "Regions write without asking each other, so two could accept the same value. Use an index that is not unique, or a table with homes.");
+    }
+    Part renewed = part.withEntries(edit.context().random() | 1, Optional.of(part.shape()));
+    edit.change(edit.adopt(table), each -> each.with(renewed));
   }
 
   /** Creates the hidden table of an index. */

@@ -38,6 +38,14 @@ final class Reindexing {
 
   private static void rebuild(Editor editor, Index index) {
     Table table = index.table();
+    if (index.isPerCopy()) {
+      editor.run(
+          edit -> {
+            checkUnchanged(edit.current(table), index.definition());
+            Indexes.putPerCopy(edit, table, index.definition());
+          });
+      return;
+    }
     Part twin =
         editor
             .run(edit -> addTwin(edit, edit.current(table), index.definition()))

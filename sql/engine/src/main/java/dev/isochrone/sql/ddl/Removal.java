@@ -221,7 +221,7 @@ final class Removal {
   static void remove(Edit edit, Table table, Part part) {
     if (part instanceof Part.Indexed) {
       table.allIndexes().stream()
-          .filter(index -> index.definition().equals(part) && !index.isLost())
+          .filter(index -> index.definition().equals(part) && index.hasEntries())
           .forEach(index -> edit.draft().drop(index.entries().spec()));
     }
     edit.put(

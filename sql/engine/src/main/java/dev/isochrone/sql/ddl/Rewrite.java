@@ -127,9 +127,7 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
         partitionKeyColumns);
     Table after = edit.current(table);
     for (Index index : after.allIndexes()) {
-      if (!index.isKey()
-          && !index.isLost()
-          && (hasLocality || !placement.equals(table.spec().placement()))) {
+      if (index.hasEntries() && (hasLocality || !placement.equals(table.spec().placement()))) {
         SqlObject entries = edit.schema().object(index.definition().entries()).orElseThrow();
         TableSpec old = entries.spec();
         TableSpec moved =
@@ -207,7 +205,7 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
     rows.forEach(row -> RowWriter.put(batcher, table, row));
     batcher.flush();
     table.allIndexes().stream()
-        .filter(index -> !index.isKey())
+        .filter(Index::hasEntries)
         .forEach(index -> new IndexWriter(index, transaction, context).fill(rows));
   }
 }

@@ -102,7 +102,7 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
 
   /** The regions of the entries of rows in some regions. */
   Set<Region> ofEntries(Index index, Set<Region> rows) {
-    if (index.isKey() || index.isLost() || index.table().locality().isPresent()) {
+    if (!index.hasEntries() || index.table().locality().isPresent()) {
       return rows;
     }
     TableSpec entries = index.entries().spec();

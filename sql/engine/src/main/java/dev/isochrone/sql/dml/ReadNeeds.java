@@ -229,7 +229,7 @@ final class ReadNeeds {
   }
 
   private void addEntries(Index index, Set<Region> rows, int trips, Per per, int keys) {
-    if (!index.isKey() && !run.context().transaction().readsCopy(index.spec(), homes.store())) {
+    if (index.hasEntries() && !run.context().transaction().readsCopy(index.spec(), homes.store())) {
       addRead("index " + index.name(), homes.ofEntries(index, rows), trips, per, keys);
     }
   }

@@ -192,7 +192,7 @@ final class WriteNeeds {
     for (Set<Region> regions : homes.replicas(table, edit.regions())) {
       addKeys(edit, regions);
       for (Index index : table.allIndexes()) {
-        if (!index.isKey() && (edit.affectsKey() || edit.affects(index.inputs()))) {
+        if (index.hasEntries() && (edit.affectsKey() || edit.affects(index.inputs()))) {
           index.withClaims().forEach(each -> addEntries(edit, each, regions));
         }
       }

@@ -7,6 +7,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.HomeKeys;
+import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import java.util.ArrayList;
@@ -72,7 +73,7 @@ record CopyReads(List<TableScan> scans, List<IndexPath> ordered, Execution run) 
     }
     paths.stream()
         .map(IndexPath::index)
-        .filter(index -> !index.isKey())
+        .filter(Index::hasEntries)
         .forEach(index -> reads.put(index.entries().spec(), List.of()));
     return reads;
   }

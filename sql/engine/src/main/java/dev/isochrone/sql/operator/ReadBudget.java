@@ -7,7 +7,9 @@ import dev.isochrone.sql.plan.Costs;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Sample;
+import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -61,7 +63,9 @@ final class ReadBudget {
       List<IndexPath> union = ways.get(i);
       if (union.stream()
           .allMatch(
-              each -> TableReader.canFindInOrder(each.index(), run.context().transaction()))) {
+              each ->
+                  each.index().isPerCopy()
+                      || TableReader.canFindInOrder(each.index(), run.context().transaction()))) {
         boolean isSame = union.stream().allMatch(each -> each.index().equals(path.index()));
         Iterator<?> entries = entries(union);
         // Only the best lookup is worth a request before the ordered read has been tried.
@@ -78,14 +82,17 @@ final class ReadBudget {
   }
 
   private Iterator<?> entries(List<IndexPath> union) {
-    return Iterators.concat(
-        Iterators.transform(
-            union.iterator(),
-            each ->
-                TableScan.reader(run)
-                    .keysInOrder(
-                        rival.inHomes(each.evaluate(run), run), ScanDirection.ASCENDING, headStart)
-                    .orElse(Collections.emptyIterator())));
+    return Iterators.concat(Iterators.transform(union.iterator(), this::entriesOf));
+  }
+
+  private Iterator<?> entriesOf(IndexPath path) {
+    TableReader reader = TableScan.reader(run);
+    Lookup lookup = rival.inHomes(path.evaluate(run), run);
+    return path.index().isPerCopy()
+        ? reader.find(rival.table(), lookup, StoreTransaction.Guard.NONE)
+        : reader
+            .keysInOrder(lookup, ScanDirection.ASCENDING, headStart)
+            .orElse(Collections.emptyIterator());
   }
 
   /** Returns whether the scan may read another row. */

@@ -148,7 +148,7 @@ public record TableScan(
     Store store = run.context().store();
     Index index = other.index();
     return (namesHomes(other)
-            && (index.isKey() || store.sharesHomes(index.entries().spec(), table.spec())))
+            && (!index.hasEntries() || store.sharesHomes(index.entries().spec(), table.spec())))
         || store.canRead(table.spec());
   }
 

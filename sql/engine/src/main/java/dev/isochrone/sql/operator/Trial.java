@@ -79,11 +79,15 @@ final class Trial {
     return rows;
   }
 
-  /** The range of an index wins without a sample, and if a scan would widen what is validated. */
+  /**
+   * The range of an index wins without a sample, and if a scan would widen what is validated. So
+   * does an index per copy, whose replicas scan if that is cheaper.
+   */
   private boolean seemsNarrow() {
     boolean isIndexRange =
         paths.stream().allMatch(path -> !path.isSpread() && path.boundedSides() > 0);
-    return (isIndexRange && context.transaction().isValidated())
+    return (paths.size() == 1 && paths.get(0).index().isPerCopy())
+        || (isIndexRange && context.transaction().isValidated())
         || context
             .sample(table)
             .filter(sample -> !sample.rows().isEmpty())

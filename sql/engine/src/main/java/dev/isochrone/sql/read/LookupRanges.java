@@ -1,5 +1,6 @@
 package dev.isochrone.sql.read;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
@@ -9,11 +10,13 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.sql.schema.CopyIndex;
 import dev.isochrone.sql.schema.EntryCodec.Bound;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.store.IndexFilter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -59,8 +62,22 @@ public final class LookupRanges {
         : homes.stream().map(home -> HomeKeys.under(home, range));
   }
 
+  /** Selects at least the rows of a lookup in an index per copy. */
+  static IndexFilter filter(Lookup lookup) {
+    return new CopyIndex(lookup.index())
+        .filter(
+            Lists.transform(lookup.prefixes(), prefix -> Arrays.asList(Lookup.values(prefix))),
+            lookup.from(),
+            lookup.to());
+  }
+
   /** Tests whether a row of the table is in the ranges of a lookup. */
   public static Predicate<@Nullable Object[]> matcher(Lookup lookup) {
+    if (lookup.index().isPerCopy()) {
+      CopyIndex index = new CopyIndex(lookup.index());
+      RangeSet<Bytes> positions = filter(lookup).positions();
+      return row -> index.position(row).filter(positions::contains).isPresent();
+    }
     RangeSet<Bytes> keys = TreeRangeSet.create();
     for (ScanRange range : of(lookup)) {
       Bytes prefix = range.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY);

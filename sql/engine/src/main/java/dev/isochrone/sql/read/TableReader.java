@@ -83,6 +83,10 @@ public final class TableReader {
         length > 0 || lookup.from().isPresent() || lookup.to().isPresent() || index.isPartial();
     if (!canUse(index, transaction) || length < index.prefixMin() || !isNarrowed) {
       return scan(table, homeRanges(table, lookup.homes()), guard);
+    } else if (index.isPerCopy()) {
+      Iterator<Row> rows = transaction.scan(table.spec(), LookupRanges.filter(lookup), guard);
+      return Iterators.filter(
+          decode(table, cancellable(rows), guard), LookupRanges.matcher(lookup)::test);
     } else if (!index.isKey()) {
       return findByEntries(table, lookup, guard);
     }
@@ -93,7 +97,9 @@ public final class TableReader {
 
   /** Whether {@link #findInOrder} works, and costs only as much as the rows that are taken. */
   public static boolean canFindInOrder(Index index, StoreTransaction transaction) {
-    return canUse(index, transaction) && transaction.canScanInOrder(spec(index));
+    return !index.isPerCopy()
+        && canUse(index, transaction)
+        && transaction.canScanInOrder(spec(index));
   }
 
   /**
@@ -136,7 +142,7 @@ public final class TableReader {
 
   /** Entries agree with their rows only in a snapshot from after their build. */
   public static boolean canUse(Index index, StoreTransaction transaction) {
-    return index.isKey() || !transaction.isBeforeIndex(spec(index));
+    return index.isKey() || index.isPerCopy() || !transaction.isBeforeIndex(spec(index));
   }
 
   /** Returns the rows in the order of the keys. Each access decodes its row, which may be large. */
@@ -282,8 +288,12 @@ public final class TableReader {
   }
 
   private Iterator<Row> read(TableSpec table, List<ScanRange> ranges, Guard guard) {
+    return cancellable(transaction.scan(table, ranges, guard));
+  }
+
+  private Iterator<Row> cancellable(Iterator<Row> rows) {
     return Iterators.transform(
-        transaction.scan(table, ranges, guard),
+        rows,
         row -> {
           context.checkCancelled();
           return row;

@@ -2,7 +2,7 @@ package dev.isochrone.sql.schema;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.isochrone.model.bytes.ByteWriter;
+import com.google.common.collect.Range;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.Murmur3;
@@ -54,12 +54,6 @@ public final class EntryCodec {
   private static final String ROW_FIELD = "sql_unique_row";
   private static final String COVERED_FIELD = "sql_covered";
 
-  // Each value begins with one of the first three marks.
-  private static final int NULL_FIRST = 0;
-  private static final int VALUE = 1;
-  private static final int NULL_LAST = 2;
-  private static final int ABOVE_ALL = 3;
-
   /**
    * A limit for the keys after a prefix, which are compared as a row. Without values, it only
    * excludes nulls.
@@ -85,7 +79,7 @@ public final class EntryCodec {
 
   private final TableSpec spec;
   private final Space space;
-  private final Supplier<List<Index.KeyPart>> keys;
+  private final IndexValues encoding;
   private final boolean isUnique;
   private final boolean hasLeadingNulls;
 
@@ -104,7 +98,7 @@ public final class EntryCodec {
       boolean hasLeadingNulls) {
     this.spec = spec;
     this.space = space;
-    this.keys = keys;
+    this.encoding = new IndexValues(keys);
     this.isUnique = isUnique;
     this.hasLeadingNulls = hasLeadingNulls;
     this.homes =
@@ -169,7 +163,7 @@ public final class EntryCodec {
     int bucket = (hasLeadingNulls && values.get(hashed) == null) ? hash(rowBytes) : bucket(values);
     return Optional.of(
         new StoreTransaction.Row(
-            key(values, bucket, encode(values).toBytes(), rowBytes),
+            key(values, bucket, encoding.encode(values).toBytes(), rowBytes),
             fields.isEmpty() ? Document.EMPTY : Document.of(fields)));
   }
 
@@ -179,7 +173,7 @@ public final class EntryCodec {
 
   /** The key of the only entry that these values can have in a unique index. */
   public Key uniqueKey(List<? extends @Nullable Object> values) {
-    return key(values, bucket(values), encode(values).toBytes(), Bytes.EMPTY);
+    return key(values, bucket(values), encoding.encode(values).toBytes(), Bytes.EMPTY);
   }
 
   /**
@@ -234,18 +228,8 @@ public final class EntryCodec {
    */
   public List<ScanRange> ranges(
       List<? extends @Nullable Object> prefix, Optional<Bound> lower, Optional<Bound> upper) {
-    ByteWriter start = encode(prefix);
-    ByteWriter end = encode(prefix);
-    if (lower.isEmpty() && upper.isEmpty()) {
-      end.u8(ABOVE_ALL);
-    } else {
-      boolean isDescending = keys.get().get(prefix.size()).isDescending();
-      appendBound(start, prefix.size(), isDescending ? upper : lower, /* isEnd= */ false);
-      appendBound(end, prefix.size(), isDescending ? lower : upper, /* isEnd= */ true);
-    }
-    Bytes from = start.toBytes();
-    Bytes to = end.toBytes();
-    if (from.compareTo(to) >= 0 || homes.stream().anyMatch(home -> prefix.get(home) == null)) {
+    Range<Bytes> range = encoding.range(prefix, lower, upper);
+    if (range.isEmpty() || homes.stream().anyMatch(home -> prefix.get(home) == null)) {
       return List.of();
     }
     IntStream buckets =
@@ -256,39 +240,14 @@ public final class EntryCodec {
         .mapToObj(
             bucket ->
                 ScanRange.of(key(prefix, bucket))
-                    .from(key(prefix, bucket, from))
-                    .to(key(prefix, bucket, to)))
+                    .from(key(prefix, bucket, range.lowerEndpoint()))
+                    .to(key(prefix, bucket, range.upperEndpoint())))
         .toList();
-  }
-
-  /** Appends as many values of a bound as are stored in the direction of the first one. */
-  private void appendBound(ByteWriter out, int first, Optional<Bound> bound, boolean isEnd) {
-    List<Object> values = bound.map(Bound::values).orElse(List.of());
-    List<Index.KeyPart> rest = keys.get().subList(first, keys.get().size());
-    long count =
-        rest.stream()
-            .limit(values.size())
-            .takeWhile(
-                key ->
-                    KeyValues.keepsOrder(key.type())
-                        && key.isDescending() == rest.get(0).isDescending())
-            .count();
-    if (count == 0) {
-      out.u8(isEnd ? NULL_LAST : VALUE);
-      return;
-    }
-    for (int i = 0; i < count; i++) {
-      append(out, first + i, values.get(i));
-    }
-    boolean isInclusive = count < values.size() || bound.orElseThrow().isInclusive();
-    if (isInclusive == isEnd) {
-      out.u8(ABOVE_ALL);
-    }
   }
 
   private Key key(List<? extends @Nullable Object> values, int bucket, Bytes... rest) {
     List<KeyPart> parts = new ArrayList<>();
-    homes.forEach(home -> parts.add(part(home, requireNonNull(values.get(home)))));
+    homes.forEach(home -> parts.add(encoding.part(home, requireNonNull(values.get(home)))));
     parts.add(new KeyPart.Int64(space.firstBucket + bucket));
     Arrays.stream(rest).forEach(bytes -> parts.add(new KeyPart.Binary(bytes)));
     return new Key(parts);
@@ -296,41 +255,10 @@ public final class EntryCodec {
 
   private int bucket(List<? extends @Nullable Object> values) {
     Object value = values.get(hashed);
-    return value == null ? 0 : hash(bytes(hashed, value));
+    return value == null ? 0 : hash(encoding.bytes(hashed, value));
   }
 
   private static int hash(Bytes bytes) {
     return Math.floorMod(Murmur3.of(bytes).low(), BUCKETS);
-  }
-
-  private ByteWriter encode(List<? extends @Nullable Object> values) {
-    ByteWriter out = new ByteWriter();
-    for (int i = 0; i < values.size(); i++) {
-      append(out, i, values.get(i));
-    }
-    return out;
-  }
-
-  /** No encoded value is a prefix of another, so inverting the bytes reverses their order. */
-  private void append(ByteWriter out, int position, @Nullable Object value) {
-    Index.KeyPart key = keys.get().get(position);
-    if (value == null) {
-      out.u8(key.areNullsFirst() ? NULL_FIRST : NULL_LAST);
-    } else if (key.isDescending()) {
-      out.u8(VALUE);
-      for (byte each : bytes(position, value).shared()) {
-        out.u8(~each);
-      }
-    } else {
-      out.u8(VALUE).raw(bytes(position, value));
-    }
-  }
-
-  private Bytes bytes(int position, Object value) {
-    return KeyTuple.encode(Key.of(part(position, value)));
-  }
-
-  private KeyPart part(int position, Object value) {
-    return KeyValues.encode(keys.get().get(position).type(), value);
   }
 }

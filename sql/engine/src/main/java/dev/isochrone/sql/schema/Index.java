@@ -22,7 +22,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** An index: the stored key of a table, or a hidden table of entries. Equal only to itself. */
+/**
+ * An index: the stored key of a table, a hidden table of entries, or a {@link CopyIndex}. Equal
+ * only to itself.
+ */
 public final class Index implements Relation {
   /** All kinds but {@code PLAIN} are unique. */
   public enum Kind {
@@ -251,10 +254,20 @@ public final class Index implements Relation {
 
   /** Whether its hidden table is gone, as after the restore of only the indexed table. */
   public boolean isLost() {
-    return !isKey() && entries.isEmpty();
+    return !isKey() && !isPerCopy() && entries.isEmpty();
   }
 
-  /** The hidden table. Only for an index that is neither the key nor lost. */
+  /** Whether each replica derives the entries from its own rows, as in multi-master tables. */
+  public boolean isPerCopy() {
+    return !isKey() && !spec().placement().locality().isHomed();
+  }
+
+  /** Whether it has a hidden table, which writers maintain. */
+  public boolean hasEntries() {
+    return entries.isPresent();
+  }
+
+  /** The hidden table. Only for an index that {@link #hasEntries}. */
   public EntryCodec entries() {
     return entries.orElseThrow();
   }
@@ -299,7 +312,7 @@ public final class Index implements Relation {
 
   /** Whether {@link #coveredRow} has the values at these positions of a row. */
   public boolean covers(Collection<Integer> positions) {
-    return !isKey()
+    return hasEntries()
         && positions.stream()
             .allMatch(
                 at ->
@@ -329,9 +342,11 @@ public final class Index implements Relation {
    * is 0 if a range of the first column is cheap.
    */
   public int prefixMin() {
-    return entries
-        .map(EntryCodec::prefixMin)
-        .orElse(table.spec().partitionKeyColumns() - (space == Space.PLAIN ? 0 : 1));
+    return isPerCopy()
+        ? 0
+        : entries
+            .map(EntryCodec::prefixMin)
+            .orElse(table.spec().partitionKeyColumns() - (space == Space.PLAIN ? 0 : 1));
   }
 
   @Override

@@ -41,7 +41,8 @@ public sealed interface Part {
    *
    * @param orders for each key, as in {@code pg_index.indoption}: 1 for DESC, plus 2 for NULLS
    *     FIRST
-   * @param entries the id of its hidden table; 0 if the index is the stored key of the table
+   * @param entries the id of its hidden table; 0 if the index is the stored key of the table. A
+   *     {@link CopyIndex} has a random number here
    * @param storedShape empty for the stored key, and for entries of the first format. Both ignore
    *     the orders
    */

@@ -105,9 +105,7 @@ public final class Table implements Relation {
   public List<TableSpec> specs() {
     return Streams.concat(
             Stream.of(spec()),
-            allIndexes.stream()
-                .filter(index -> !index.isKey() && !index.isLost())
-                .map(index -> index.entries().spec()),
+            allIndexes.stream().filter(Index::hasEntries).map(index -> index.entries().spec()),
             materialization.stream().map(view -> view.state().spec()))
         .toList();
   }
@@ -244,7 +242,7 @@ public final class Table implements Relation {
   /** How many keys each new row adds to a transaction, with its index entries and replicas. */
   public long keysPerRow() {
     long entries =
-        allIndexes().stream().filter(index -> !index.isKey() && !index.isPartial()).count();
+        allIndexes().stream().filter(index -> index.hasEntries() && !index.isPartial()).count();
     return (1 + entries) * (isGlobal() ? homes().size() : 1);
   }
 

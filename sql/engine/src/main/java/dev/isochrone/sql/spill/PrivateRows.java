@@ -82,6 +82,17 @@ public final class PrivateRows {
     }
   }
 
+  /** Puts plain bytes in place of a row. An empty value deletes the key. */
+  public void put(Bytes key, Bytes value) {
+    append(new Cell(key, scratch.nextSequence(), value));
+  }
+
+  /** The last values that were {@link #put} from a key up to another, with the empty ones. */
+  public Iterator<Bytes> values(Bytes from, Bytes to) {
+    beforeRead();
+    return Iterators.transform(new Scan(from, to, ASCENDING, lastWrite), Cell::document);
+  }
+
   private void append(Cell cell) {
     scratch.beforeWrite(this);
     add(cell);
@@ -108,7 +119,7 @@ public final class PrivateRows {
     beforeRead();
     return mark < firstWrite
         ? Collections.emptyIterator()
-        : Iterators.transform(new Scan(range, direction, Math.min(mark, lastWrite)), Cell::toWrite);
+        : Iterators.transform(cells(range, direction, Math.min(mark, lastWrite)), Cell::toWrite);
   }
 
   /** Whether some writes are in files. */
@@ -144,7 +155,17 @@ public final class PrivateRows {
   }
 
   private Iterator<Cell> newestCells() {
-    return new Scan(ScanRange.ALL, ASCENDING, lastWrite);
+    return cells(ScanRange.ALL, ASCENDING, lastWrite);
+  }
+
+  private Scan cells(ScanRange range, ScanDirection direction, long mark) {
+    StoredKeyRange keys = range.byTuple(1);
+    int header = ScanRange.ALL.byTuple(1).from().length();
+    return new Scan(
+        keys.from().slice(header, keys.from().length()),
+        keys.to().slice(header, keys.to().length()),
+        direction,
+        mark);
   }
 
   /**
@@ -250,7 +271,7 @@ public final class PrivateRows {
   }
 
   /** Keeps only the present rows. No mark may be older than the last write. */
-  private void compact() {
+  public void compact() {
     Iterator<Cell> present = Iterators.filter(newestCells(), cell -> !cell.document().isEmpty());
     if (bytes() == memoryBytes) {
       List<Cell> cells = Lists.newArrayList(present);
@@ -308,11 +329,9 @@ public final class PrivateRows {
     private @Nullable Cell nextFiled;
     private @Nullable Cell nextInMemory;
 
-    Scan(ScanRange range, ScanDirection direction, long mark) {
-      StoredKeyRange keys = range.byTuple(1);
-      int header = ScanRange.ALL.byTuple(1).from().length();
-      this.low = Cell.before(keys.from().slice(header, keys.from().length()));
-      this.high = Cell.before(keys.to().slice(header, keys.to().length()));
+    Scan(Bytes from, Bytes to, ScanDirection direction, long mark) {
+      this.low = Cell.before(from);
+      this.high = Cell.before(to);
       this.direction = direction;
       this.mark = mark;
     }

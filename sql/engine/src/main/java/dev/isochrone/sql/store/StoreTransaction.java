@@ -209,6 +209,11 @@ public interface StoreTransaction {
         Iterators.transform(ranges.iterator(), range -> scan(table, range, guard)));
   }
 
+  /** Reads at least the rows of a multi-master table that pass a filter, each once. */
+  default Iterator<Row> scan(TableSpec table, IndexFilter filter, Guard guard) {
+    return scan(table, ScanRange.ALL, guard);
+  }
+
   /**
    * How {@link #scanInOrder} orders rows.
    *

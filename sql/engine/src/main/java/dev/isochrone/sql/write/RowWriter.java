@@ -242,7 +242,7 @@ public final class RowWriter {
         postpone(
             PendingChecks.Check.ofDuplicates(index),
             new IndexWriter(index, transaction, context).applyWithDuplicates(changes, phase));
-      } else if (!index.isKey()) {
+      } else if (index.hasEntries()) {
         new IndexWriter(index, transaction, context).apply(changes, phase);
       }
     }

@@ -29,6 +29,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.store.IndexFilter;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -463,6 +464,12 @@ public final class SessionTransaction implements StoreTransaction {
   @Override
   public Iterator<Row> scan(TableSpec table, List<ScanRange> ranges, Guard guard) {
     return scan(table, ranges, guard, taken -> inner.scan(stored(table), ranges, taken));
+  }
+
+  @Override
+  public Iterator<Row> scan(TableSpec table, IndexFilter filter, Guard guard) {
+    return scan(
+        table, List.of(ScanRange.ALL), guard, taken -> inner.scan(stored(table), filter, taken));
   }
 
   private Iterator<Row> scan(

@@ -48,6 +48,11 @@ record LocatedScan(
         .orElse(keys);
   }
 
+  /** Whether its filter applies. Indexes know only the present, and yield keys in stored order. */
+  boolean isFiltered() {
+    return !request.filter().isEmpty() && moment().isEmpty() && request.order().isEmpty();
+  }
+
   /** Whether its rows must be merged from all partitions. */
   boolean isMerged() {
     return request.order().isPresent()

@@ -2,6 +2,8 @@ package dev.isochrone.zone.scan;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
@@ -14,7 +16,9 @@ import dev.isochrone.zone.store.memory.Tombstones;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +55,8 @@ public final class RowCursor {
   private final HlcTimestamp at;
   private final RowHistory.Reader history;
   private final Filter filter;
-  private final SkippingRows stored;
+  private final PeekingIterator<KeyedRow> stored;
+  private final Supplier<Tombstones> skipped;
   private Tombstones hidden = Tombstones.NONE;
   private @Nullable StoredKey last;
 
@@ -65,7 +70,23 @@ public final class RowCursor {
     this.history = source.history().reader(at);
     this.filter = filter;
     HlcTimestamp skippedUpTo = source.showsTombstones() ? HlcTimestamp.MIN : at;
-    this.stored = source.snapshot().skippingRows(range, direction, skippedUpTo);
+    SkippingRows rows = source.snapshot().skippingRows(range, direction, skippedUpTo);
+    this.stored = rows;
+    this.skipped = rows::skipped;
+  }
+
+  /** Walks the newest versions of only these keys. */
+  RowCursor(Source source, SortedSet<StoredKey> keys, Filter filter) {
+    this.source = source;
+    this.at = HlcTimestamp.MAX;
+    this.history = source.history().reader(at);
+    this.filter = filter;
+    this.stored =
+        Iterators.peekingIterator(
+            Iterators.concat(
+                Iterators.transform(
+                    keys.iterator(), key -> source.snapshot().rows(StoredKeyRange.ofKey(key)))));
+    this.skipped = () -> Tombstones.NONE;
   }
 
   public boolean hasKey() {
@@ -91,7 +112,7 @@ public final class RowCursor {
    * far. It may cover others of the table too, but none after the time of the read.
    */
   public Tombstones passed() {
-    return hidden.plus(stored.skipped());
+    return hidden.plus(skipped.get());
   }
 
   private @Nullable KeyedRow version() throws RefusedException {

@@ -65,7 +65,7 @@ public final class Scan implements AutoCloseable {
   /**
    * A segment that is being read.
    *
-   * @param snapshot must be closed by the owner of this segment
+   * @param selection its snapshot must be closed by the owner of this segment
    * @param storedAt the time as of which to read the snapshot; MAX for the newest versions
    * @param freshUntil expires when the rows become staler than requested; empty if the request does
    *     not limit their staleness
@@ -73,10 +73,14 @@ public final class Scan implements AutoCloseable {
   record OpenSegment(
       ScanSegment segment,
       ScanHeader header,
-      StoreSnapshot snapshot,
+      ScanFilters.Selection selection,
       RowHistory history,
       HlcTimestamp storedAt,
-      Optional<TimeLimit> freshUntil) {}
+      Optional<TimeLimit> freshUntil) {
+    StoreSnapshot snapshot() {
+      return selection.snapshot();
+    }
+  }
 
   /** Opens the next segment of a scan. */
   interface SegmentOpener {
@@ -260,17 +264,18 @@ public final class Scan implements AutoCloseable {
 
   private static RowCursor cursor(Params params, OpenSegment open) {
 
-    return new RowCursor(
-        new RowCursor.Source(open.snapshot(), open.history(), open.storedAt()),
-        open.segment().keys(),
-        params.direction(),
-        key -> params.contains(key) && !params.isSkipped().test(key));
+    var source = new RowCursor.Source(open.snapshot(), open.history(), open.storedAt());
+    RowCursor.Filter filter = key -> params.contains(key) && !params.isSkipped().test(key);
+    return open.selection()
+        .keys()
+        .map(keys -> new RowCursor(source, keys, filter))
+        .orElseGet(() -> new RowCursor(source, open.segment().keys(), params.direction(), filter));
   }
 
-  /** Empty if the row is missing, deleted or erased. */
+  /** Empty if the row is missing, deleted, erased or not selected. */
   private Optional<EncodedRow> encode(@Nullable KeyedRow row)
       throws FormatException, RefusedException {
-    if (row == null) {
+    if (row == null || !segment.selection().test().accepts(row)) {
       return Optional.empty();
     }
     return params.isHomed()

@@ -62,6 +62,7 @@ public final class ScanManager implements AutoCloseable {
   private final Map<OpenScan, Scan> openScans = new ConcurrentHashMap<>();
   private final Set<OpenScan> merges = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile ScanFilters filters = ScanFilters.NONE;
 
   /** The parts of a node that scans use. */
   public record Context(
@@ -97,6 +98,11 @@ public final class ScanManager implements AutoCloseable {
                 Threads.daemon(
                     "scan-" + context.localNode().node() + "-" + number.incrementAndGet(), task));
     executor.allowCoreThreadTimeOut(true);
+  }
+
+  /** Sets what applies the filters of later scans. */
+  public void filterBy(ScanFilters others) {
+    filters = others;
   }
 
   /** The parts of a scan that must be merged; empty for a scan to {@link #open}. */
@@ -201,7 +207,7 @@ public final class ScanManager implements AutoCloseable {
     OpenScan entry = new OpenScan(TimeLimit.in(limits.ageMax(), context.ticker()), onEnd);
     Scan.OpenSegment first = null;
     try {
-      Outcome<Scan.OpenSegment> opened = router.open(located, serving);
+      Outcome<Scan.OpenSegment> opened = router.open(located, serving, filters);
       if (opened instanceof Outcome.Refused<Scan.OpenSegment> refused) {
         scanPermits.release();
         return refused.as();
@@ -243,7 +249,7 @@ public final class ScanManager implements AutoCloseable {
     ServingReplica next = ((Outcome.Done<ServingReplica>) serving).value();
     return next.isConfirmationRequired() || router.moments().isAhead(located, next.replica())
         ? Outcome.refused(Scan.tooStale())
-        : router.open(located, next);
+        : router.open(located, next, filters);
   }
 
   private Scan.Params params(LocatedScan located) {

@@ -403,7 +403,7 @@ final class ScanRouter {
    *
    * @throws StoreException the partition's store can't be read at the moment
    */
-  Outcome<Scan.OpenSegment> open(LocatedScan scan, ServingReplica serving) {
+  Outcome<Scan.OpenSegment> open(LocatedScan scan, ServingReplica serving, ScanFilters filters) {
     Optional<Refusal> refusal =
         checkOwned(scan, serving.replica().metadata())
             .or(() -> moments.check(scan, serving.replica()));
@@ -428,7 +428,10 @@ final class ScanRouter {
     if (OwnSlots.checkBegun(serving.replica()).isPresent()) {
       return Outcome.refused(OwnSlots.SPLITTING);
     }
-    StoreSnapshot snapshot = serving.replica().store().snapshot();
+    ScanFilters.Selection selection =
+        (scan.isFiltered() ? filters : ScanFilters.NONE)
+            .select(serving.replica().store(), scan.segment().keys(), scan.request().filter());
+    StoreSnapshot snapshot = selection.snapshot();
     Optional<Refusal> overtaken =
         checkSlots(scan, snapshot.metadata())
             .or(
@@ -454,7 +457,7 @@ final class ScanRouter {
                             scan.partition(), scan.keysInOrder(direction), Optional.empty()))
                 .orElse(scan.segment()),
             header(scan, snapshot.metadata(), staleness),
-            snapshot,
+            selection,
             serving.replica().store().history(),
             moments.storedAt(scan),
             freshUntil));

@@ -164,7 +164,7 @@ final class ScanFixture implements AutoCloseable {
                         stats,
                         id.isEmpty() ? "r-0" : id,
                         request,
-                        order,
+                        asked -> asked.withOrder(order),
                         (ServerCallStreamObserver<ScanPage>) observer);
                   }
                 })

@@ -53,7 +53,7 @@ public final class NodeStores {
     return context;
   }
 
-  StoredTables tables() {
+  public StoredTables tables() {
     Known last = known;
     return last.directoryVersion() == context.directory().version() ? last.tables() : update();
   }

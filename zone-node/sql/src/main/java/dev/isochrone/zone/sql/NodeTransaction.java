@@ -33,6 +33,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.fragment.Fragment;
 import dev.isochrone.sql.fragment.Outputs;
 import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.store.IndexFilter;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
@@ -544,6 +545,15 @@ final class NodeTransaction implements StoreTransaction {
     return Iterators.transform(
         Outputs.read(compute(all, guard), 2),
         row -> decode((Bytes) requireNonNull(row[0]), (Bytes) requireNonNull(row[1])));
+  }
+
+  @Override
+  public Iterator<Row> scan(TableSpec table, IndexFilter filter, Guard guard) {
+    if (!isPlainRead(table)) {
+      return scan(table, ScanRange.ALL, guard);
+    }
+    grants.scan(table, List.of(ScanRange.ALL), guard, options.level());
+    return plain.scan(table, filter, chosenLevel(guard));
   }
 
   @Override

@@ -36,6 +36,7 @@ import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.IndexFilter;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Row;
@@ -56,6 +57,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -109,7 +111,9 @@ final class PlainRows {
 
   /** The moment of a snapshot of a range, from whichever replica serves it. */
   HlcTimestamp safeTime(TableSpec table, ScanRange range) {
-    return page(table, range, ReadLevel.SNAPSHOT, Optional.empty(), Bytes.EMPTY, 1).header().at();
+    return page(table, range, ReadLevel.SNAPSHOT, UnaryOperator.identity(), Bytes.EMPTY, 1)
+        .header()
+        .at();
   }
 
   /** The first rows of the local copy, without those that have siblings. */
@@ -222,7 +226,14 @@ final class PlainRows {
 
   /** Scans a range. An empty level is the table's default, but with the connection's writes. */
   Iterator<Row> scan(TableSpec table, ScanRange range, Optional<ReadLevel> wanted) {
-    return new PagedRows(pages(table, range, wanted, Optional.empty()));
+    return new PagedRows(pages(table, range, wanted, UnaryOperator.identity()));
+  }
+
+  /** The same for at least the rows that pass a filter. */
+  Iterator<Row> scan(TableSpec table, IndexFilter filter, Optional<ReadLevel> wanted) {
+    Bytes encoded = filter.encode();
+    return new PagedRows(
+        pages(table, ScanRange.ALL, wanted, request -> request.withFilter(encoded)));
   }
 
   /** The same for disjoint ranges, in the order of their keys. */
@@ -238,11 +249,7 @@ final class PlainRows {
             range ->
                 new PagedRows(
                     1 + rowsExpected / ranges.size(),
-                    pages(
-                        table,
-                        range,
-                        wanted,
-                        Optional.of(new ScanRequest.Order(order.direction()))))),
+                    pages(table, range, wanted, request -> request.inOrder(order.direction())))),
         order.comparator());
   }
 
@@ -250,7 +257,7 @@ final class PlainRows {
       TableSpec table,
       ScanRange range,
       Optional<ReadLevel> wanted,
-      Optional<ScanRequest.Order> order) {
+      UnaryOperator<ScanRequest> complete) {
     boolean isInPartitionKey =
         range.prefix().filter(key -> key.parts().size() >= table.partitionKeyColumns()).isPresent();
     ReadLevel byDefault = ReadLevel.ofScan(table, isInPartitionKey);
@@ -268,7 +275,7 @@ final class PlainRows {
                     ? ReadLevel.of(Consistency.SESSION)
                     : byDefault);
     return (resume, rowsMax) -> {
-      ScanPage<ScannedRow> page = page(table, range, level, order, resume, rowsMax);
+      ScanPage<ScannedRow> page = page(table, range, level, complete, resume, rowsMax);
       return new PagedRows.Page(Lists.transform(page.rows(), PlainRows::row), page.resume());
     };
   }
@@ -277,20 +284,20 @@ final class PlainRows {
       TableSpec table,
       ScanRange range,
       ReadLevel level,
-      Optional<ScanRequest.Order> order,
+      UnaryOperator<ScanRequest> complete,
       Bytes resume,
       int rowsMax) {
     context.requireCurrent(table);
     requireLoaded(table, level);
     ScanRequest request =
-        new ScanRequest(
+        complete.apply(
+            new ScanRequest(
                 header(Optional.of(level)),
                 table.name(),
                 range,
                 Optional.of(level),
                 new ScanRequest.Limits(rowsMax, 0),
-                token(resume))
-            .withOrder(order);
+                token(resume)));
     long start = waiter.ticker().nanos();
     ScanPage<ScannedRow> page =
         SqlErrors.valueOf(

@@ -39,6 +39,8 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -93,6 +95,7 @@ public final class PartitionStore implements AutoCloseable {
   private final AtomicLong loggedBytes = new AtomicLong();
 
   private volatile Optional<FlushedKeys> watcher = Optional.empty();
+  private final List<RowChanges> subscribers = new CopyOnWriteArrayList<>();
   private volatile boolean isFlushRequested;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -341,6 +344,22 @@ public final class PartitionStore implements AutoCloseable {
     }
     source.readableView().active().put(key, row, replaced, current);
     source.deadRanges().onWrite(key, row, current);
+    for (RowChanges changes : subscribers) {
+      if (changes.tableId() == key.tableId()) {
+        changes.add(new RowChanges.Change(current.number(), key, replaced, row));
+      }
+    }
+  }
+
+  /**
+   * Collects the changes of a table from now on. Every later snapshot contains the earlier ones.
+   *
+   * @param freeBytes the memory that it shares with other queues
+   */
+  public RowChanges subscribe(int tableId, Semaphore freeBytes) {
+    RowChanges changes = new RowChanges(tableId, freeBytes, subscribers::remove);
+    subscribers.add(changes);
+    return changes;
   }
 
   /** Apply thread: adds a record that the store does not have; see {@link Memtable#add}. */
@@ -590,6 +609,7 @@ public final class PartitionStore implements AutoCloseable {
     source.deadRanges().onInstall(snapshotTracker.beginEntry());
     completeEntry(() -> installed);
     watcher.ifPresent(FlushedKeys::onMissed);
+    subscribers.forEach(RowChanges::close);
     flusher.resume(installed);
     return installed;
   }

@@ -240,7 +240,7 @@ public final class DataService extends DataGrpc.DataImplBase {
         stats,
         requestId(request.getHeader()),
         request,
-        order,
+        asked -> asked.withOrder(order),
         (ServerCallStreamObserver<ScanPage>) observer);
   }
 

@@ -12,6 +12,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.server.UnaryResponses;
 import dev.isochrone.wire.EndpointWire;
+import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.ScanOrderWire;
 import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.cluster.ForwardingGateway;
@@ -74,7 +75,7 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
           streams.context().stats().gateways(),
           id,
           scan.build(),
-          order,
+          asked -> asked.withOrder(order).withFilter(ProtoBytes.fromProto(request.getFilter())),
           (ServerCallStreamObserver<ScanPage>) observer);
     } catch (RefusedException e) {
       UnaryResponses.refuse(observer, e.refusal(), id);

@@ -21,6 +21,7 @@ import dev.isochrone.zone.scan.ScanParts;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +36,18 @@ public final class ScanCall {
   private final Optional<ScanForwarder> forwarder;
   private final ScanPages pages;
 
-  @GuardedBy("this") private @Nullable Scan scan;
+  @GuardedBy("this")
+  private @Nullable Scan scan;
 
-  @GuardedBy("this") private boolean isReading;
+  @GuardedBy("this")
+  private boolean isReading;
 
-  @GuardedBy("this") private boolean isEnded;
+  @GuardedBy("this")
+  private boolean isEnded;
 
   /** The refusal that ends the stream after the page that is being read. */
-  @GuardedBy("this") private @Nullable Refusal pendingRefusal;
+  @GuardedBy("this")
+  private @Nullable Refusal pendingRefusal;
 
   private ScanCall(ScanManager scans, Optional<ScanForwarder> forwarder, ScanPages pages) {
     this.scans = scans;
@@ -55,6 +60,7 @@ public final class ScanCall {
    *
    * @param forwarder gets what this node can't read, if the request allows that
    * @param views empty if the caller is a server, which gets stored documents
+   * @param complete adds the order and the filter, which the message lacks
    */
   public static void serve(
       ScanManager scans,
@@ -63,11 +69,11 @@ public final class ScanCall {
       RequestStats stats,
       String requestId,
       dev.isochrone.api.v1.ScanRequest message,
-      Optional<ScanRequest.Order> order,
+      UnaryOperator<ScanRequest> complete,
       ServerCallStreamObserver<ScanPage> observer) {
     ScanRequest asked;
     try {
-      asked = ScanWire.fromProto(message, () -> requestId).orThrow().withOrder(order);
+      asked = complete.apply(ScanWire.fromProto(message, () -> requestId).orThrow());
     } catch (RefusedException e) {
       stats.record(RequestKind.SCAN, RequestOutcome.of(e.refusal().code()), stats.nanos());
       UnaryResponses.refuse(observer, e.refusal(), requestId);

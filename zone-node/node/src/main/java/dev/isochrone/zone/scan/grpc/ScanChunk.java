@@ -26,10 +26,12 @@ public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.
   private final CompletableFuture<Outcome<dev.isochrone.api.v1.ScanPage>> result =
       new CompletableFuture<>();
 
-  @GuardedBy("this") private final dev.isochrone.api.v1.ScanPage.Builder pages =
+  @GuardedBy("this")
+  private final dev.isochrone.api.v1.ScanPage.Builder pages =
       dev.isochrone.api.v1.ScanPage.newBuilder();
 
-  @GuardedBy("this") private long bytes;
+  @GuardedBy("this")
+  private long bytes;
 
   private volatile Runnable onCancel = () -> {};
 
@@ -42,12 +44,7 @@ public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.
   public static CompletableFuture<Outcome<ScanPage<ScannedRow>>> read(
       ScanManager scans, ScanForwarder forwarder, RequestStats stats, ScanRequest request) {
     return collect(
-            scans,
-            Optional.of(forwarder),
-            stats,
-            ScanWire.toProto(request),
-            request.order(),
-            Context.ROOT)
+            scans, Optional.of(forwarder), stats, ScanWire.toProto(request), request, Context.ROOT)
         .thenApply(outcome -> outcome.flatMap(ScanWire::fromProto));
   }
 
@@ -62,7 +59,7 @@ public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.
       ScanPages caller) {
     var message = ScanWire.toProto(part).toBuilder();
     message.setPacked(caller.isPacked()).getHeaderBuilder().setNoForward(false);
-    return collect(scans, forwarder, stats, message.build(), part.order(), caller.context());
+    return collect(scans, forwarder, stats, message.build(), part, caller.context());
   }
 
   private static CompletableFuture<Outcome<dev.isochrone.api.v1.ScanPage>> collect(
@@ -70,7 +67,7 @@ public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.
       Optional<ScanForwarder> forwarder,
       RequestStats stats,
       dev.isochrone.api.v1.ScanRequest message,
-      Optional<ScanRequest.Order> order,
+      ScanRequest request,
       Context parent) {
     ScanChunk chunk = new ScanChunk();
     Context.CancellableContext context = parent.withCancellation();
@@ -83,7 +80,7 @@ public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.
                 stats,
                 message.getHeader().getRequestId(),
                 message,
-                order,
+                asked -> asked.withOrder(request.order()).withFilter(request.filter()),
                 chunk));
     return chunk.result.whenComplete(
         (page, failure) -> {

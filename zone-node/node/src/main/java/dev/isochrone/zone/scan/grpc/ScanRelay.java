@@ -12,6 +12,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.ScanOrderWire;
 import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.cluster.ForwardingGatewayWire;
@@ -137,6 +138,7 @@ final class ScanRelay {
     return forwarded
         .setHeader(ForwardingGatewayWire.toProto(forwarder.self()))
         .setScan(scan)
+        .setFilter(ProtoBytes.toProto(pages.rest().filter()))
         .build();
   }
 

@@ -9,6 +9,7 @@ import dev.isochrone.zone.boot.SqlLayer;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.gateway.grpc.DefinedWrites;
 import dev.isochrone.zone.transaction.grpc.DefinedStatements;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /** The SQL of one node. Pass {@code NodeSql::new} to {@code ZoneNode.start}. */
@@ -60,6 +61,14 @@ public final class NodeSql implements SqlLayer {
   @Override
   public void listen(MeterRegistry registry) throws CannotListenException {
     connections.listen(registry);
+    Gauge.builder("isochrone_sql_unfilled_indexes", this, NodeSql::unfilledIndexes)
+        .description("Indexes of multi-master tables that a replica has yet to fill")
+        .register(registry);
+  }
+
+  /** See {@link dev.isochrone.zone.sql.index.CopyIndexes#unfilled}. */
+  public long unfilledIndexes() {
+    return stores.indexes().unfilled();
   }
 
   @Override

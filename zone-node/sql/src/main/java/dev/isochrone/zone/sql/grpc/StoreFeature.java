@@ -26,6 +26,7 @@ import dev.isochrone.zone.sql.StoreContext;
 import dev.isochrone.zone.sql.Undrops;
 import dev.isochrone.zone.sql.fragment.FragmentThreads;
 import dev.isochrone.zone.sql.fragment.Fragments;
+import dev.isochrone.zone.sql.index.CopyIndexes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -52,6 +53,7 @@ final class StoreFeature implements NodeFeature {
   private final ContinuousViews views;
   private final FragmentThreads fragmentThreads;
   private final Fragments fragments;
+  private final CopyIndexes indexes;
 
   StoreFeature(SqlLayer.Parts parts) {
     NodeParts node = parts.node();
@@ -99,6 +101,8 @@ final class StoreFeature implements NodeFeature {
     this.defined = new DefinedTables(stores, engine);
     this.undrops = new Undrops(stores, engine);
     this.views = new ContinuousViews(stores, engine, parts.access().callerOfNode());
+    this.indexes = new CopyIndexes(parts, stores::tables, engine, spillSpace);
+    scans.filterBy(indexes);
     this.fragmentThreads = new FragmentThreads(node, parts.replicas());
     long keptBytesMax = node.config().memory().writeBytes();
     this.fragments =
@@ -118,6 +122,10 @@ final class StoreFeature implements NodeFeature {
 
   DefinedTables definedTables() {
     return defined;
+  }
+
+  CopyIndexes indexes() {
+    return indexes;
   }
 
   Undrops undrops() {
@@ -142,7 +150,7 @@ final class StoreFeature implements NodeFeature {
   public void schedule(NodeTasks tasks) {
     tasks.every(LOAD_RENEWAL, changes::renewLoads);
     tasks.every(ENGINE_TICK, engine::tick);
-    tasks.every(NodeTasks.TICK, views::tick, fragments::tick, locks.keeper()::tick);
+    tasks.every(NodeTasks.TICK, views::tick, fragments::tick, indexes::tick, locks.keeper()::tick);
     tasks.every(LOCK_RENEWAL, locks::renew, recovery::tick);
     tasks.now(locks.keeper()::tick);
   }
@@ -151,6 +159,7 @@ final class StoreFeature implements NodeFeature {
   public void closeReaders() {
     statements.close();
     fragmentThreads.close();
+    indexes.close();
   }
 
   @Override

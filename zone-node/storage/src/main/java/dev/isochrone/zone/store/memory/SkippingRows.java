@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.memory;
 
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.PeekingIterator;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKeyRange;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * returns the tombstones that it meets there, so that callers can bound their work, and notes each
  * <b>stretch</b> of them for the next reader. Not thread-safe.
  */
-public final class SkippingRows extends AbstractIterator<KeyedRow> {
+public final class SkippingRows extends AbstractIterator<KeyedRow>
+    implements PeekingIterator<KeyedRow> {
   /** Fewer tombstones cost about as much as a seek. They are noted only next to a dead range. */
   private static final int STRETCH_MIN = 16;
 

@@ -180,7 +180,8 @@ public final class StoreSnapshot implements AutoCloseable {
     return !range.isByTuple() || engine.isInRuns(ColumnFamily.ROWS);
   }
 
-  long entryNumber() {
+  /** The number of its last entry; see {@link SnapshotTracker}. */
+  public long entryNumber() {
     return entryNumber;
   }
 

@@ -1,0 +1,113 @@
+package dev.isochrone.sql.schema;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.bytes.Murmur3;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.schema.EntryCodec.Bound;
+import dev.isochrone.sql.store.IndexFilter;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the rows of a multi-master table their <b>positions</b> in an index: their encoded values.
+ * Replicas can't refuse a row of another region, so long values are cut, and a row whose values
+ * can't be computed has a position that every lookup reads. Immutable.
+ */
+public final class CopyIndex {
+  private static final int POSITION_BYTES_MAX = 256;
+  private static final Bytes UNKNOWN = Bytes.wrap(new byte[] {-1});
+
+  private final Index index;
+  private final IndexValues encoding;
+  private final List<Integer> inputs;
+  private final ColumnReader reader;
+  private final long id;
+
+  public CopyIndex(Index index) {
+    this.index = index;
+    this.encoding = new IndexValues(index::keys);
+    this.inputs = index.inputs().stream().distinct().toList();
+    List<ColumnReader.Source> sources = inputs.stream().map(index.table().codec()::source).toList();
+    this.reader = new ColumnReader(sources);
+    ByteWriter meaning = new ByteWriter().u32(tableId()).u64(index.definition().entries());
+    index.shape().texts().forEach(meaning::string);
+    sources.forEach(each -> meaning.u32(each.type().oid()).u32(each.type().modifier()));
+    this.id = Murmur3.of(meaning.toBytes()).low();
+  }
+
+  /**
+   * Changes with {@code REINDEX}, and with every definition that could give a row another position.
+   */
+  public long id() {
+    return id;
+  }
+
+  public int tableId() {
+    return index.spec().id();
+  }
+
+  public String name() {
+    return index.name();
+  }
+
+  /** Empty if a partial index leaves the row out. */
+  public Optional<Bytes> position(@Nullable Object[] row) {
+    try {
+      return index.accepts(row, () -> {})
+          ? Optional.of(cut(encoding.encode(index.values(row, () -> {})).toBytes()))
+          : Optional.empty();
+    } catch (SqlException e) {
+      return Optional.of(UNKNOWN);
+    }
+  }
+
+  /** The same for an encoded key tuple and document. */
+  public Optional<Bytes> position(Bytes tuple, Bytes document) throws FormatException {
+    try {
+      @Nullable Object[] values = reader.read(tuple, document);
+      @Nullable Object[] row = new Object[index.table().columns().size() + 1];
+      for (int i = 0; i < values.length; i++) {
+        row[inputs.get(i)] = values[i];
+      }
+      return position(row);
+    } catch (SqlException | LargeValueException e) {
+      return Optional.of(UNKNOWN);
+    }
+  }
+
+  /** Selects at least the rows that have one of the prefixes, and next values within the bounds. */
+  public IndexFilter filter(
+      List<List<@Nullable Object>> prefixes, Optional<Bound> lower, Optional<Bound> upper) {
+    RangeSet<Bytes> positions = TreeRangeSet.create();
+    positions.add(Range.closedOpen(UNKNOWN, after(UNKNOWN)));
+    for (List<@Nullable Object> prefix : prefixes) {
+      Range<Bytes> range = encoding.range(prefix, lower, upper);
+      Bytes end = range.upperEndpoint();
+      positions.add(
+          Range.closedOpen(
+              cut(range.lowerEndpoint()),
+              end.length() > POSITION_BYTES_MAX ? after(cut(end)) : end));
+    }
+    return new IndexFilter(id, positions);
+  }
+
+  /** The key of a row's entry. It is in each range of a {@link #filter} that has the position. */
+  public static Bytes entry(Bytes position, StoredKey row) {
+    return new ByteWriter().raw(position).u8(0).raw(row.bytes()).toBytes();
+  }
+
+  private static Bytes after(Bytes position) {
+    return new ByteWriter().raw(position).u8(1).toBytes();
+  }
+
+  private static Bytes cut(Bytes values) {
+    return values.length() > POSITION_BYTES_MAX ? values.slice(0, POSITION_BYTES_MAX) : values;
+  }
+}

@@ -1,0 +1,50 @@
+package dev.isochrone.zone.sql.index;
+
+import dev.isochrone.conflict.merge.Elements;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.row.SiblingCodec;
+import dev.isochrone.model.row.SiblingSet;
+import dev.isochrone.model.subject.Subject;
+import dev.isochrone.sql.schema.CopyIndex;
+import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Finds the positions of stored rows in an index. Thread-safe. */
+record RowPositions(CopyIndex index, RowSealer sealer) {
+  /** One position for each document that a scan shows: the merged one, or each sibling. */
+  Set<Bytes> of(StoredKey key, StoredRow row) throws FormatException, RefusedException {
+    Set<Bytes> positions = new HashSet<>();
+    if (!row.isRemoved() && !key.isChunk()) {
+      for (Bytes document : documents(key, SiblingCodec.decode(key, row.record()))) {
+        index.position(key.tuple(), document).ifPresent(positions::add);
+      }
+    }
+    return positions;
+  }
+
+  private List<Bytes> documents(StoredKey key, SiblingSet set)
+      throws FormatException, RefusedException {
+    if (Elements.isIn(set)) {
+      return List.of(DocumentCodec.encode(Elements.of(set).toDocument()));
+    }
+    List<Bytes> documents = new ArrayList<>();
+    for (RowVersion version : set.versions().values()) {
+      sealer.open(key, version).ifPresent(documents::add);
+    }
+    return documents;
+  }
+
+  /** The erasure of a subject takes positions away without changing a row. */
+  long erasedSubjects() {
+    return sealer.keys().subjects().all().stream().filter(Subject::isErased).count();
+  }
+}
