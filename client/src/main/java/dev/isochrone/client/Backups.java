@@ -92,7 +92,7 @@ public final class Backups {
         ? Outcome.done(routes)
         : Outcome.refused(
             Refusal.of(
-                RefusalCode.NO_SUCH_TABLE, table.name() + " was dropped, renamed or replaced"));
+                RefusalCode.NO_SUCH_TABLE, table.label() + " was dropped, renamed or replaced"));
   }
 
   /**

@@ -216,7 +216,7 @@ final class CutSurvey {
                     standby ->
                         warnings.add(
                             "the standby of %s is %s. With %s as its heir, transactions over regions can tear"
-                                .formatted(table.name(), standby, heir)));
+                                .formatted(table.label(), standby, heir)));
           }
         });
     survey.directory().overrides().versions().failovers().keySet().stream()

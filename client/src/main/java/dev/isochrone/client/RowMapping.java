@@ -39,7 +39,7 @@ interface RowMapping<T> {
       if (!components(type).map(view::resolve).toList().containsAll(key)) {
         throw new MappingException(
             "%s needs a component for each key column of %s: %s"
-                .formatted(type.getSimpleName(), table.name(), String.join(", ", key)));
+                .formatted(type.getSimpleName(), table.label(), String.join(", ", key)));
       }
       return new Records<>(type);
     }

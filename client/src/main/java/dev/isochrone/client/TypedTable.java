@@ -183,7 +183,7 @@ public final class TypedTable<T> {
     if (key.parts().size() != spec.key().size()) {
       throw new MappingException(
           "the key of %s has %s columns, not %s"
-              .formatted(spec.name(), spec.key().size(), key.parts().size()));
+              .formatted(spec.label(), spec.key().size(), key.parts().size()));
     }
     return mapping.toRow(views.apply(spec), complete(key), document);
   }

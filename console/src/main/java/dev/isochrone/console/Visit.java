@@ -105,7 +105,7 @@ record Visit(
       throw Refusal.of(
               RefusalCode.NOT_RESIDENT,
               "these rows of %s must not pass through %s; open the console of a node in %s"
-                  .formatted(table.name(), node.region(), String.join(" or ", others)))
+                  .formatted(table.label(), node.region(), String.join(" or ", others)))
           .asException();
     }
   }

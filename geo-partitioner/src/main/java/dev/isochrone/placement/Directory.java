@@ -112,13 +112,13 @@ public record Directory(
       checkRegionsExist(domain.regions(), regions.keySet(), "residency domain " + domain.name());
     }
     for (TableSpec table : new SqlTables(tables.values()).withDistinctHomes()) {
-      checkRegionsExist(table.placement().rule().homes(), regions.keySet(), "" + table.name());
+      checkRegionsExist(table.placement().rule().homes(), regions.keySet(), "" + table.label());
       checkResidency(table, table.placement().rule().homes(), domains);
     }
     for (int id : overrides.byTable().keySet()) {
       TableSpec table = findHomedTable(id, tables);
       Set<Region> homes = overrides.formerHomes(table).keySet();
-      checkRegionsExist(homes, regions.keySet(), "a moved home of " + table.name());
+      checkRegionsExist(homes, regions.keySet(), "a moved home of " + table.label());
       checkResidency(table, homes, domains);
     }
   }
@@ -473,14 +473,14 @@ public record Directory(
       if (domain == null) {
         throw new IllegalArgumentException(
             "%s is bound to the residency domain %s, which is not known; the domains are %s"
-                .formatted(table.name(), name, domains.keySet()));
+                .formatted(table.label(), name, domains.keySet()));
       }
       for (Region region : domain.regions()) {
         DomainName other = inside.put(region, name);
         if (other != null) {
           throw new IllegalArgumentException(
               "%s: %s is in the domains %s and %s, but a home needs exactly one; name domains that don't overlap, as in by-home:eu,us"
-                  .formatted(table.name(), region, other, name));
+                  .formatted(table.label(), region, other, name));
         }
       }
     }
@@ -489,7 +489,7 @@ public record Directory(
         throw new IllegalArgumentException(
             "%s has homes in %s, outside of its domain %s, which is %s"
                 .formatted(
-                    table.name(),
+                    table.label(),
                     home,
                     table.placement().domains().stream()
                         .map(DomainName::name)

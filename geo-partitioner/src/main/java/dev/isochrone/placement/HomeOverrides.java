@@ -159,7 +159,7 @@ public record HomeOverrides(
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
-                        table.name()
+                        table.label()
                             + " has no home rule with a single column, so no home value can be"
                             + " moved"));
     return with(table, token, to);
@@ -179,7 +179,7 @@ public record HomeOverrides(
     if (before != null && before.epoch() >= to.epoch()) {
       throw new IllegalArgumentException(
           "home epoch %s is not greater than %s in %s"
-              .formatted(to.epoch(), before.epoch(), table.name()));
+              .formatted(to.epoch(), before.epoch(), table.label()));
     }
     all.put(table.id(), moved);
     return new HomeOverrides(secret, all, versions);

@@ -52,7 +52,7 @@ final class HomeResolver {
                       Refusal.of(
                           RefusalCode.NO_SINGLE_HOME,
                           "all regions write the rows of "
-                              + table.name()
+                              + table.label()
                               + ", so they have no single home region")));
     }
     HomeOverrides overrides = directory.overrides();
@@ -149,7 +149,7 @@ final class HomeResolver {
 
   private static Outcome<Region> noHome(TableSpec table, String value) {
     return Outcome.refused(
-        Refusal.of(RefusalCode.NO_HOME, table.name() + " has no home for " + value));
+        Refusal.of(RefusalCode.NO_HOME, table.label() + " has no home for " + value));
   }
 
   private static KeyPart component(TableSpec table, Key key, String column) {

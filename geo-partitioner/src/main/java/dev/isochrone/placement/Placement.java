@@ -94,7 +94,7 @@ public final class Placement {
         : Optional.of(
             Refusal.of(
                 RefusalCode.NOT_SUPPORTED,
-                table.name() + " is range-partitioned, which this release does not support"));
+                table.label() + " is range-partitioned, which this release does not support"));
   }
 
   private static Optional<Refusal> checkKey(TableSpec table, Key key) {

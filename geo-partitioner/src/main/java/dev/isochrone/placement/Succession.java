@@ -156,7 +156,7 @@ public final class Succession {
     try {
       return KeyTuple.decode(key.tuple());
     } catch (FormatException e) {
-      throw new IllegalArgumentException("a stored key of " + table.name() + " is damaged", e);
+      throw new IllegalArgumentException("a stored key of " + table.label() + " is damaged", e);
     }
   }
 

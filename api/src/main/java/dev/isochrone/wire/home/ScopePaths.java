@@ -121,7 +121,7 @@ public final class ScopePaths {
     if (!table.placement().locality().isHomed()) {
       throw Refusal.of(
               RefusalCode.NO_SINGLE_HOME,
-              "all regions write the rows of " + table.name() + ", so they have no home to move")
+              "all regions write the rows of " + table.label() + ", so they have no home to move")
           .asException();
     } else if (scope instanceof HomeScope.Value value) {
       return ofValue(value.value());
@@ -141,7 +141,7 @@ public final class ScopePaths {
       throw Refusal.of(
               RefusalCode.INVALID_REQUEST,
               "the home of a row of "
-                  + table.name()
+                  + table.label()
                   + " does not follow from one column, so it has no home value; move a partition key (--key), or all rows of a region (--from)")
           .asException();
     }
@@ -174,7 +174,7 @@ public final class ScopePaths {
       throw Refusal.of(
               RefusalCode.INVALID_KEY,
               "the key is too short; the partition key of "
-                  + table.name()
+                  + table.label()
                   + " is "
                   + table.key().stream()
                       .limit(table.partitionKeyColumns())

@@ -131,7 +131,7 @@ public final class EraseCommand extends ClientCommand {
     for (TableSpec copy : copies) {
       all.add(
           new Remainder(
-              "table " + copy.name(),
+              "table " + copy.label(),
               "rows that a restore has copied",
               "you erase them there too"));
     }

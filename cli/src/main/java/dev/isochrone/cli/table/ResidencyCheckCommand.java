@@ -122,7 +122,7 @@ final class ResidencyCheckCommand extends ClientCommand {
       TableSpec table = directory.table(client.table(name).name()).orElseThrow();
       if (table.placement().domains().isEmpty()) {
         throw new InputException(
-            table.name() + " has no residency domain, so its rows may be anywhere");
+            table.label() + " has no residency domain, so its rows may be anywhere");
       }
       tables.add(table);
     }

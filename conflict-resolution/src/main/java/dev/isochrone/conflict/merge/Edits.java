@@ -76,7 +76,7 @@ public record Edits(TableSpec table) {
     require(
         field.is(MergeType.SET),
         field,
-        "not a set of " + table.name() + ", so nothing can be removed from it");
+        "not a set of " + table.label() + ", so nothing can be removed from it");
     return new Edit.Change(field, /* clears= */ false, operands(field, members), List.of());
   }
 
@@ -85,7 +85,7 @@ public record Edits(TableSpec table) {
         field.type().isPresent(),
         field,
         "not a counter, set, max or min of "
-            + table.name()
+            + table.label()
             + ", so nothing can be added to it; set it instead");
     return new Edit.Change(field, /* clears= */ false, List.of(), operands(field, values));
   }

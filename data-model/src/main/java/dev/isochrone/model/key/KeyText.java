@@ -191,7 +191,7 @@ public final class KeyText {
       columns.add(column.name() + " (" + column.type() + ")");
       example.add(example(column));
     }
-    return "the key of " + table.name() + " is " + columns + ", written like " + example;
+    return "the key of " + table.label() + " is " + columns + ", written like " + example;
   }
 
   private static String example(KeyColumn column) {

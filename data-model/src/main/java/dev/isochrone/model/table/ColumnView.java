@@ -290,7 +290,7 @@ public final class ColumnView {
   }
 
   private RefusedException invalid(String field, String reason) {
-    return Refusal.of(RefusalCode.INVALID_DOCUMENT, field + " of " + stored.name() + ": " + reason)
+    return Refusal.of(RefusalCode.INVALID_DOCUMENT, field + " of " + stored.label() + ": " + reason)
         .asException();
   }
 }

@@ -52,7 +52,7 @@ public final class DeclaredColumns {
             + ": the document has type "
             + typeName(value)
             + ", but "
-            + table.name()
+            + table.label()
             + " declares "
             + name(column.type()));
   }
@@ -70,14 +70,14 @@ public final class DeclaredColumns {
             invalid(
                 prefix
                     + "a key column of "
-                    + table.name()
+                    + table.label()
                     + ", which can't be part of the document"));
       }
       return Optional.of(
           invalid(
               prefix
                   + "not declared by "
-                  + table.name()
+                  + table.label()
                   + ", which declares "
                   + describe(table.columns())
                   + "; remove the field, or add the column first"));

@@ -9,14 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The head of a table's definition, which clients and servers read without the SQL engine:
- * docs/formats.md, "SQL definitions". Later formats must keep this head.
+ * The columns in a table's definition. They follow its {@link DefinitionHead}, and later formats
+ * must keep them too.
  *
  * @param columns without the dropped ones
  * @param knownFields how many of the table's declared columns the definition accounts for
  */
 record SqlColumns(List<Entry> columns, int knownFields) {
-  private static final int TABLE = 1;
 
   /**
    * One column.
@@ -28,14 +27,12 @@ record SqlColumns(List<Entry> columns, int knownFields) {
 
   /** Empty if the definition is absent, damaged, or not that of a table. */
   static Optional<SqlColumns> decode(Bytes definition) {
-    if (definition.length() < 2 || definition.at(1) != TABLE) {
+    if (definition.length() < 2 || definition.at(1) != DefinitionHead.TABLE) {
       return Optional.empty();
     }
     try {
       ByteReader in = new ByteReader(definition);
-      in.skip(2 + Long.BYTES); // Format, kind and id.
-      skipText(in); // The stored name.
-      skipText(in); // The name in SQL.
+      DefinitionHead unused = DefinitionHead.read(in);
       for (int comments = in.count(1); comments > 0; comments--) {
         in.skip(Integer.BYTES);
         skipText(in);

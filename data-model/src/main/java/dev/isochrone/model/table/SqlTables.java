@@ -132,7 +132,7 @@ public record SqlTables(Collection<TableSpec> all) {
             Refusal.of(
                 RefusalCode.NOT_SUPPORTED,
                 "SQL defines %s, and this would bypass its constraints; use %s"
-                    .formatted(table.visibleName(), instead)))
+                    .formatted(table.label(), instead)))
         : Optional.empty();
   }
 }

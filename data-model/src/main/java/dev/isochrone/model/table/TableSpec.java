@@ -531,6 +531,16 @@ public record TableSpec(
     return isHidden() && !isSealed() && load.open().orElseThrow().decidedAt().isEmpty();
   }
 
+  /**
+   * What messages call the table: its name in SQL, or for example "an index of people". A table
+   * without a definition has its {@link #visibleName}. Commands need the {@link #name}.
+   */
+  public String label() {
+    return DefinitionHead.of(this)
+        .map(head -> head.label(this))
+        .orElseGet(() -> visibleName().toString());
+  }
+
   /** The name to which grants apply: that of its owner, or of the table that it will replace. */
   public TableName visibleName() {
     return attributes

@@ -44,7 +44,7 @@ public sealed interface SubjectCommand extends GlobalDirectoryCommand.Feature {
       } else if (table.get().placement().isMerging()) {
         return state.refused(
             RefusalCode.NOT_SUPPORTED,
-            table.get().name()
+            table.get().label()
                 + " has the policy merge, and encrypted rows can't merge; use the policy lww or vector");
       } else if (table.get().load().open().isPresent()) { // The hidden table may have plain rows.
         return new CommandResult<>(state, table.get().checkChangeable());

@@ -211,7 +211,7 @@ record DepartureChanges(GlobalDirectoryState state) {
         return refuse(
             RefusalCode.INVALID_REQUEST,
             "the residency domain of table "
-                + table.name()
+                + table.label()
                 + " has no region left without "
                 + region
                 + (state.homes().versions().failovers().isEmpty()

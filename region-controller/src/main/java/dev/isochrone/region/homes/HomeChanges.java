@@ -84,7 +84,7 @@ final class HomeChanges {
     } else if (!table.placement().locality().isHomed()) {
       return state.refused(
           RefusalCode.NO_SINGLE_HOME,
-          "all regions write the rows of " + table.name() + ", so they have no home to move");
+          "all regions write the rows of " + table.label() + ", so they have no home to move");
     }
     ScopeId scope = move.path().scope();
     Optional<MovedScope> found = scopes.find(table, move.path());
@@ -92,7 +92,7 @@ final class HomeChanges {
       return state.refused(
           RefusalCode.NO_HOME,
           "the rule of %s gives these rows no home; it gives rows to %s"
-              .formatted(table.name(), scopes.ruleHomes(table)));
+              .formatted(table.label(), scopes.ruleHomes(table)));
     }
     MovedScope present = found.get();
     if (present.home().equals(move.to())) {

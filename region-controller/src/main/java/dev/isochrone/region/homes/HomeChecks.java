@@ -75,8 +75,8 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
           RefusalCode.NOT_RESIDENT,
           "%s bound to the residency domain %s, and %s is outside it; choose one of %s%s",
           table.placement().isResidentByHome()
-              ? "these rows of " + table.name() + " are"
-              : table.name() + " is",
+              ? "these rows of " + table.label() + " are"
+              : table.label() + " is",
           domain,
           to,
           regions(region -> directory.mayHold(table, present.home(), region)),

@@ -46,7 +46,7 @@ public record FollowRequests(ControlPlane controlPlane, Supplier<Candidates> lat
       return refused(
           Refusal.of(
               RefusalCode.NO_SINGLE_HOME,
-              "all regions write the rows of " + table.name() + ", so they have no home to move"));
+              "all regions write the rows of " + table.label() + ", so they have no home to move"));
     }
     TableSpec.Placement placement = table.placement().with(settings);
     return controlPlane

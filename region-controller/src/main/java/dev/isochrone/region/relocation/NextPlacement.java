@@ -96,7 +96,7 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
     if (!order.homes().isEmpty()) {
       require(
           rule instanceof HomeRule.ByValue,
-          table.name() + " has no rule by value; move its rows with 'isochrone home move'");
+          table.label() + " has no rule by value; move its rows with 'isochrone home move'");
       HomeRule.ByValue byValue = (HomeRule.ByValue) rule;
       SortedMap<String, Region> homes = new TreeMap<>(byValue.regions());
       homes.putAll(order.homes());
@@ -117,7 +117,7 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
     if (order.pinned().isPresent()) {
       require(
           rule instanceof HomeRule.Pinned,
-          table.name() + " has several homes; move its rows with 'isochrone home move'");
+          table.label() + " has several homes; move its rows with 'isochrone home move'");
       Region to = order.pinned().get();
       MovedScope present = scopes().ofRuleHome(table, rule.homes().first());
       if (!present.home().equals(to) || !rule.homes().contains(to)) {
@@ -194,7 +194,7 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
                 () ->
                     Refusal.of(
                             RefusalCode.NO_HOME,
-                            "the rule of " + table.name() + " gives these rows no home")
+                            "the rule of " + table.label() + " gives these rows no home")
                         .asException());
     // After the removal of a region, its rows would join this scope, and so cross the border
     // without a relocation.

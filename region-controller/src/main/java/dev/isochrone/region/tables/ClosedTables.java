@@ -67,7 +67,7 @@ record ClosedTables(GlobalDirectoryState state) {
       return Optional.of(
           Refusal.of(
               RefusalCode.NOT_SUPPORTED,
-              table.name()
+              table.label()
                   + " is multi-master, so no load can close it to writes; drop it and create it again"));
     }
     return table
@@ -116,7 +116,7 @@ record ClosedTables(GlobalDirectoryState state) {
       return Optional.of(
           Refusal.of(
               RefusalCode.NOT_SUPPORTED,
-              old.name() + " has subjects, so it keeps its key and its placement"));
+              old.label() + " has subjects, so it keeps its key and its placement"));
     }
     return checkRuleSuffices(old, isInherited);
   }
@@ -135,7 +135,7 @@ record ClosedTables(GlobalDirectoryState state) {
                 Refusal.of(
                     RefusalCode.NOT_SUPPORTED,
                     "a load would give the rows of %s (%s) the home of its rule again, which is not in their domain; drop the table and create it again"
-                        .formatted(table.name(), moved.scope())));
+                        .formatted(table.label(), moved.scope())));
   }
 
   /** The old table with the key, columns, placement and attributes of another one. */

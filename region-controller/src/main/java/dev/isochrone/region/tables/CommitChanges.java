@@ -177,7 +177,7 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
               : derive(requireClosable(inUse.get(wanted.table().id())), wanted);
       if (!seen.add(isNew ? table.firstId() : table.id())
           || table.role().orElse(Role.CLOSED) != Role.CLOSED) {
-        throw invalid(table.name() + " can't have two hidden tables");
+        throw invalid(table.label() + " can't have two hidden tables");
       }
       hidden.add(ClosedTables.hide(table, new Open(id, table.name(), hiddenId, wanted.role())));
     }

@@ -56,7 +56,7 @@ public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
           || role == LoadState.Role.CLOSED
           || (role == LoadState.Role.NEW && table.load().firstId() == 0)) {
         throw new IllegalArgumentException(
-            table.name() + " is no replacement, patch, or new table with a first id");
+            table.label() + " is no replacement, patch, or new table with a first id");
       }
     }
   }

@@ -159,15 +159,15 @@ final class DefinitionChanges {
       throws RefusedException {
     List<Column> columns = old.columns();
     if (!before.tables().containsKey(old.name())) {
-      throw invalid(old.name() + " can't be both changed and dropped");
+      throw invalid(old.label() + " can't be both changed and dropped");
     } else if (!isTransaction
         && !wanted.name().equals(old.name())
         && before.tables().containsKey(wanted.name())) {
       throw invalid("table " + wanted.name() + " exists");
     } else if (!wanted.columns().stream().limit(columns.size()).toList().equals(columns)) {
-      throw invalid("only a load can change or remove the declared columns of " + old.name());
+      throw invalid("only a load can change or remove the declared columns of " + old.label());
     } else if (old.attributes().isTransactional() && !wanted.attributes().isTransactional()) {
-      throw invalid(old.name() + " stays transactional");
+      throw invalid(old.label() + " stays transactional");
     }
     require(wanted.checkCreatable());
   }
@@ -210,7 +210,7 @@ final class DefinitionChanges {
       for (TableName name : links.targets()) {
         TableSpec other = next.tables().get(name);
         if (other == null && (isTouched || state.tables().containsKey(name))) {
-          throw invalid(table.name() + " needs the table " + name);
+          throw invalid(table.label() + " needs the table " + name);
         } else if (other != null && isTouched && links.follows(name)) {
           require(checkLinkable(next, other));
         }

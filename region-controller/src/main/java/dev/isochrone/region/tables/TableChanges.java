@@ -94,7 +94,7 @@ record TableChanges(GlobalDirectoryState state) {
     } else if (table.columns().isEmpty()) {
       return state.refused(
           RefusalCode.INVALID_REQUEST,
-          table.name() + " has no declared columns, and existing rows may not match a new one");
+          table.label() + " has no declared columns, and existing rows may not match a new one");
     } else if (NewTables.countNames(state.tables().values()) == DirectoryLimits.of(state).names()) {
       return tooMany(
           DirectoryLimits.of(state).names() + " columns and mapped values in all tables");
@@ -123,7 +123,7 @@ record TableChanges(GlobalDirectoryState state) {
         ? withTable(table.with(placement), state.numbers())
         : state.refused(
             RefusalCode.NOT_SUPPORTED,
-            table.name()
+            table.label()
                 + " may hold rows; change its homes and copies with 'isochrone table relocate', or create a new table");
   }
 
@@ -149,7 +149,7 @@ record TableChanges(GlobalDirectoryState state) {
     } else if (table.attributes().isTransactional() && !attributes.isTransactional()) {
       return state.refused(
           RefusalCode.NOT_SUPPORTED,
-          table.name() + " stays transactional, because transactions may be open on it");
+          table.label() + " stays transactional, because transactions may be open on it");
     }
     try {
       TableSpec next =
@@ -275,7 +275,11 @@ record TableChanges(GlobalDirectoryState state) {
     if (bound.isPresent()) {
       return state.refused(
           RefusalCode.INVALID_REQUEST,
-          "table " + bound.get().name() + " is bound to domain " + name + "; drop the table first");
+          "table "
+              + bound.get().label()
+              + " is bound to domain "
+              + name
+              + "; drop the table first");
     }
     return state.domains().containsKey(name)
         ? state.validated(purged.change(next -> next.domains.remove(name)))

@@ -100,7 +100,7 @@ final class TableCheck {
         : Optional.of(
             Refusal.of(
                 RefusalCode.NOT_SUPPORTED,
-                table.name()
+                table.label()
                     + " is multi-master, so its rows have no single past to keep; use a"
                     + " table with homes"));
   }

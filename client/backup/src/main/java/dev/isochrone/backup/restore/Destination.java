@@ -144,14 +144,14 @@ record Destination(Directory directory, TableSpec table) {
     if (place instanceof Outcome.Refused<RowPlace> refused) {
       throw new BackupException(
           "a row of %s would have no home: %s. Name the successors of regions with --map OLD=NEW"
-              .formatted(table.name(), refused.refusal().message()));
+              .formatted(table.label(), refused.refusal().message()));
     }
     Region home = place.toOptional().orElseThrow().home().region();
     if (domain.isPresent()
         && !directory.domain(table, home).map(ResidencyDomain::name).equals(domain)) {
       throw new BackupException(
           "rows of %s in the domain %s would get their home in %s, outside it, because moved homes are not restored; correct --map, or accept that with --waive domain"
-              .formatted(table.name(), domain.get(), home));
+              .formatted(table.label(), domain.get(), home));
     }
   }
 }

@@ -84,7 +84,7 @@ final class Marks {
     } else if (found.get().moment() != wanted.moment()) {
       throw new BackupException(
           "the table %s exists from a restore to another moment; continue that with --at %s, or drop the table"
-              .formatted(present.name(), new HlcTimestamp(found.get().moment())));
+              .formatted(present.label(), new HlcTimestamp(found.get().moment())));
     }
   }
 

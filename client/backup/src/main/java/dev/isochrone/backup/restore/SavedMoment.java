@@ -140,7 +140,7 @@ final class SavedMoment {
       if (!order.isWhole() && !names.contains(table.visibleName())) {
         throw new BackupException(
             "%s belongs to %s, which is live; restore both, or a copy with --as"
-                .formatted(table.name(), table.visibleName()));
+                .formatted(table.label(), table.label()));
       } else if (copies.containsValue(table.name())) {
         throw new BackupException(
             "the restore needs the name %s; choose another one for --as".formatted(table.name()));
@@ -165,7 +165,7 @@ final class SavedMoment {
     } else if (parts.isEmpty() && !order.isWhole()) {
       throw new BackupException(
           "the tables need %s, which the backup lacks; add the backup of its domain with --from, or restore a copy with --as"
-              .formatted(table.name()));
+              .formatted(table.label()));
     }
     return parts;
   }

@@ -142,7 +142,7 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
                 domain ->
                     notes.add(
                         "not restored: "
-                            + table.name()
+                            + table.label()
                             + domain.map(name -> " in the domain " + name).orElse("")));
       }
     }

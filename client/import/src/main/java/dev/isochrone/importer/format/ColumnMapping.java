@@ -93,7 +93,7 @@ public final class ColumnMapping {
           "--key "
               + String.join(",", key)
               + ": "
-              + table.name()
+              + table.label()
               + " has the key "
               + describeKey(table));
     }
@@ -104,7 +104,7 @@ public final class ColumnMapping {
       if (declared != null && declared != option.getValue()) {
         throw new ConversionException(
             "--types: "
-                + table.name()
+                + table.label()
                 + " declares "
                 + option.getKey()
                 + " as "
@@ -149,7 +149,7 @@ public final class ColumnMapping {
     } else if (!table.columns().isEmpty() && !view.isKnown(column)) {
       throw new InvalidLineException(
               "not declared by table "
-                  + table.name()
+                  + table.label()
                   + ", which declares "
                   + declared()
                   + "; use --ignore to skip it")

@@ -77,7 +77,7 @@ public final class TabularRowWriter implements RowWriter {
       throws ConversionException {
     if (columns.isEmpty() && table.columns().isEmpty() && !ignoreUnlisted) {
       throw new ConversionException(
-          table.name() + " declares no columns; choose them with --columns, or export JSON lines");
+          table.label() + " declares no columns; choose them with --columns, or export JSON lines");
     }
     if (columns.size() != Set.copyOf(columns).size()
         || ColumnView.describe(table).key().stream()

@@ -76,7 +76,7 @@ final class TemplateCopy {
     if (!table.attributes().isTransactional()
         || store.hasSubjects(table)
         || table.placement().isResidentByHome()) {
-      throw SqlException.notSupported("a template with the table " + table.visibleName())
+      throw SqlException.notSupported("a template with the table " + table.label())
           .withDetail(
               "Its tables must be transactional, and have neither subjects nor residency by home.");
     }

@@ -110,9 +110,7 @@ public final class ChunkReader {
 
   private SqlException missing() {
     String message =
-        "a large value of "
-            + table.visibleName()
-            + " has changed during the read, or is incomplete";
+        "a large value of " + table.label() + " has changed during the read, or is incomplete";
     return SqlState.SERIALIZATION_FAILURE
         .error("%s", message)
         .withHint(

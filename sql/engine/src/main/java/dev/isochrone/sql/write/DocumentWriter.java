@@ -291,7 +291,7 @@ public final class DocumentWriter {
             .orElseThrow(
                 () ->
                     SqlState.WRONG_OBJECT_TYPE.error(
-                        "%s is no table whose definition this node can read", spec.name()));
+                        "%s is no table whose definition this node can read", spec.label()));
     if (table.spec().id() != spec.id()) {
       throw SqlState.SERIALIZATION_FAILURE.error(
           "table \"%s\" was replaced meanwhile", table.name());

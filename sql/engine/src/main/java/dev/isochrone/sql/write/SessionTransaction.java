@@ -319,7 +319,7 @@ public final class SessionTransaction implements StoreTransaction {
         .orElseThrow(
             () ->
                 SqlState.SERIALIZATION_FAILURE.error(
-                    "table %s has changed meanwhile", spec.visibleName()));
+                    "table %s has changed meanwhile", spec.label()));
   }
 
   /** Whether the table has no rows but those of this transaction, and none of them is hidden. */

@@ -248,7 +248,7 @@ public final class ConflictView {
                     Refusal.of(
                             RefusalCode.INVALID_REQUEST,
                             "domain: the conflicts of "
-                                + table.name()
+                                + table.label()
                                 + " stay in the domains "
                                 + domains
                                 + "; name one of them")

@@ -102,7 +102,7 @@ public final class ExpiryFeature implements NodeFeature {
         failure = e;
       }
     }
-    stalls.onEnd("the expiry of " + table.name(), /* result= */ null, failure);
+    stalls.onEnd("the expiry of " + table.label(), /* result= */ null, failure);
     return emptySlices;
   }
 

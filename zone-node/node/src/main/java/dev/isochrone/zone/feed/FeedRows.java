@@ -80,7 +80,7 @@ record FeedRows(
               RefusalCode.INVALID_REQUEST,
               needsDomain
                   ? "domain: the rows of %s stay in the domains %s; name one of them, or watch within a partition key"
-                      .formatted(table.name(), domains)
+                      .formatted(table.label(), domains)
                   : "domain: these rows are not spread over several domains; leave the domain out"));
     }
     return isHeldBy(region)
@@ -95,7 +95,7 @@ record FeedRows(
                         Refusal.of(
                             RefusalCode.NOT_SUPPORTED,
                             "no region holds all rows of %s; watch within a partition key"
-                                .formatted(table.name()))));
+                                .formatted(table.label()))));
   }
 
   private boolean isHeldBy(Region other) {

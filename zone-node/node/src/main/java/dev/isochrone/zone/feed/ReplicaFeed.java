@@ -297,7 +297,7 @@ final class ReplicaFeed {
           ? RowHistory.COPYING.asException()
           : gone(
               "the history of %s in %s begins at %s, after the feed's position"
-                  .formatted(rows.table().name(), rows.region(), text(floor)));
+                  .formatted(rows.table().label(), rows.region(), text(floor)));
     }
   }
 

@@ -68,7 +68,7 @@ final class FollowerReads {
             "the copy in "
                 + region
                 + " is staler than requested; every region writes "
-                + row.table().name()
+                + row.table().label()
                 + ", so no other copy is known to be fresher; retry later",
             RETRY_DELAY);
   }

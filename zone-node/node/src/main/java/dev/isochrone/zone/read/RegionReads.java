@@ -41,7 +41,7 @@ record RegionReads(RowRouter router, LocalReader localReader) {
           Outcome.refused(
               Refusal.of(
                   RefusalCode.NOT_SUPPORTED,
-                  row.table().name()
+                  row.table().label()
                       + " has the policy merge, so a read can't combine regions; use consistency session or bounded-staleness")));
     }
     int required = request.levelFor(row.table()).regions();
@@ -58,7 +58,7 @@ record RegionReads(RowRouter router, LocalReader localReader) {
                     "consistency regions="
                         + required
                         + ": the rows of "
-                        + row.table().name()
+                        + row.table().label()
                         + " are only in "
                         + holders))
             : router.checkTransit(row, row.home().region(), request.header().id());
@@ -101,9 +101,11 @@ record RegionReads(RowRouter router, LocalReader localReader) {
     private final int required;
     private final int asked;
 
-    @GuardedBy("this") private final List<ReadAnswer> done = new ArrayList<>();
+    @GuardedBy("this")
+    private final List<ReadAnswer> done = new ArrayList<>();
 
-    @GuardedBy("this") private final List<String> refused = new ArrayList<>();
+    @GuardedBy("this")
+    private final List<String> refused = new ArrayList<>();
 
     Quorum(LocatedRow row, int required, int asked) {
       this.row = row;
@@ -124,7 +126,8 @@ record RegionReads(RowRouter router, LocalReader localReader) {
       end.ifPresent(result::complete); // Without the lock, because the caller continues in here.
     }
 
-    @GuardedBy("this") private Optional<Outcome<ReadAnswer>> end() {
+    @GuardedBy("this")
+    private Optional<Outcome<ReadAnswer>> end() {
       if (done.size() == required) {
         return Optional.of(AnswerMerger.merge(row.table(), row.place().key(), done));
       }

@@ -38,7 +38,7 @@ public final class AwayRefusals {
 
   /** Adds the table to a refusal with {@code HOME_UNREACHABLE}. Other outcomes stay as they are. */
   public static <T> Outcome<T> naming(TableSpec table, Outcome<T> outcome) {
-    return naming(() -> "can't reach rows of " + table.visibleName(), outcome);
+    return naming(() -> "can't reach rows of " + table.label(), outcome);
   }
 
   /** The same with any words about what the request needed. */

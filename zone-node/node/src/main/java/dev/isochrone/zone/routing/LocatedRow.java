@@ -115,7 +115,7 @@ public record LocatedRow(
                 Refusal.of(
                     RefusalCode.RULE_CHANGED,
                     "the request was not routed by the current home rule of "
-                        + table.name()
+                        + table.label()
                         + " (version "
                         + home().ruleVersion()
                         + "); refresh the directory"));

@@ -140,7 +140,7 @@ public final class Moments {
           Refusal.of(
               RefusalCode.NO_SINGLE_HOME,
               "all regions write "
-                  + table.name()
+                  + table.label()
                   + ", so its rows have no single past; read the"
                   + " present, and see 'isochrone conflicts list' for versions that were lost"));
     }
@@ -150,7 +150,7 @@ public final class Moments {
             Refusal.of(
                 RefusalCode.HISTORY_GONE,
                 "%s keeps no history; begin one with 'isochrone table alter %s --history 1d'"
-                    .formatted(table.name(), table.name())));
+                    .formatted(table.label(), table.name())));
   }
 
   /**

@@ -82,7 +82,7 @@ public final class TableLookup {
         RefusalCode.NO_SINGLE_HOME,
         consistency
             + " requires a single home region, but every region writes the rows of "
-            + table.name()
+            + table.label()
             + "; the strongest consistency for this table is region-strong");
   }
 }

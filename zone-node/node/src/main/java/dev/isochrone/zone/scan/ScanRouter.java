@@ -242,9 +242,9 @@ final class ScanRouter {
           Refusal.of(
               RefusalCode.INVALID_REQUEST,
               domains.isEmpty()
-                  ? "domain: " + table.name() + " has no residency by home; leave the domain out"
+                  ? "domain: " + table.label() + " has no residency by home; leave the domain out"
                   : "domain: the rows of "
-                      + table.name()
+                      + table.label()
                       + " stay in the domains "
                       + domains
                       + "; name one of them, or scan within a partition key"));
@@ -293,7 +293,7 @@ final class ScanRouter {
     String message =
         localRegion()
             + " holds only some rows of "
-            + scan.table().name()
+            + scan.table().label()
             + "; scan within one partition key, or in a region that holds all rows: "
             + complete;
     return complete.isEmpty() || scan.request().header().routedBy().isPresent()
@@ -374,7 +374,7 @@ final class ScanRouter {
                 Refusal.of(
                     RefusalCode.RULE_CHANGED,
                     "the request was not routed by the current home rule of "
-                        + scan.table().name()
+                        + scan.table().label()
                         + " (version "
                         + rule
                         + "); refresh the directory"));

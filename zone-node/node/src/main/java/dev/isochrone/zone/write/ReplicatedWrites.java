@@ -108,7 +108,7 @@ public final class ReplicatedWrites {
             Refusal.of(
                 RefusalCode.INVALID_REQUEST,
                 "write concern %s: the rows of %s are only in %s"
-                    .formatted(concern, table.name(), names(writer, peers))));
+                    .formatted(concern, table.label(), names(writer, peers))));
   }
 
   /** Waits until a version that the replica has applied meets the concern. */

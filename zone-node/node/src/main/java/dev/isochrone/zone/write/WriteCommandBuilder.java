@@ -94,7 +94,7 @@ public final class WriteCommandBuilder {
           Refusal.of(
               RefusalCode.INVALID_REQUEST,
               "causal_context: the rows of "
-                  + table.name()
+                  + table.label()
                   + " have a home region; use a condition instead"));
     }
     try {
@@ -124,7 +124,7 @@ public final class WriteCommandBuilder {
             Refusal.of(
                 RefusalCode.INVALID_REQUEST,
                 "a patch needs a table with the policy merge; change fields of "
-                    + table.name()
+                    + table.label()
                     + " with a merge, or in a transaction"));
   }
 

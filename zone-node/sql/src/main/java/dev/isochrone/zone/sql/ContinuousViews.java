@@ -110,7 +110,7 @@ public final class ContinuousViews implements AutoCloseable {
 
     /** It goes on while the view is behind by more than a tick. */
     private void run(Table view) {
-      work = "the continuous view " + view.spec().name();
+      work = "the continuous view " + view.spec().label();
       boolean isBehind = false;
       try {
         TimeLimit tick = TimeLimit.in(NodeTasks.TICK, engine.ticker());

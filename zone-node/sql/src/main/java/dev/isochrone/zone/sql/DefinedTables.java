@@ -139,7 +139,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
     if (header.session().isPresent()) {
       throw Refusal.of(
               header.routedBy().isPresent() ? RefusalCode.RULE_CHANGED : RefusalCode.NOT_SUPPORTED,
-              IN_SESSION.formatted(table.name()))
+              IN_SESSION.formatted(table.label()))
           .asException();
     } else if (request.rows().stream()
         .anyMatch(
@@ -151,7 +151,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
       throw Refusal.of(
               RefusalCode.INVALID_REQUEST,
               "the rows of "
-                  + table.name()
+                  + table.label()
                   + " have a home, so they take no causal context, and a patch can only set columns")
           .asException();
     }
@@ -363,7 +363,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
     if (table.attributes().links().isInternal()
         || table.isHidden()
         || table.dropped().isPresent()) {
-      throw Refusal.of(RefusalCode.NOT_SUPPORTED, "only SQL writes " + table.name()).asException();
+      throw Refusal.of(RefusalCode.NOT_SUPPORTED, "only SQL writes " + table.label()).asException();
     }
   }
 

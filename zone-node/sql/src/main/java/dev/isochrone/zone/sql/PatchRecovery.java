@@ -58,7 +58,7 @@ public final class PatchRecovery implements AutoCloseable {
             if (!domain.containsAll(other) && !other.containsAll(domain)) {
               throw SqlException.notSupported(
                       "a migration or large transaction that writes both %s and %s"
-                          .formatted(its.visibleName(), table.visibleName()))
+                          .formatted(its.visibleName(), table.label()))
                   .withDetail("Their residency domains overlap only in part.")
                   .withHint("Write them in separate transactions.");
             }

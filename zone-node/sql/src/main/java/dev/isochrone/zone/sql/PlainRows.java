@@ -337,7 +337,7 @@ final class PlainRows {
       throw SqlErrors.of(
           Refusal.of(
               RefusalCode.HISTORY_GONE,
-              table.visibleName()
+              table.label()
                   + " was created, truncated or rewritten after the moment of the read; read as of a later time"));
     }
   }
@@ -460,7 +460,7 @@ final class PlainRows {
   }
 
   static SqlException notTransactional(TableSpec table, String what) {
-    return SqlException.notSupported(what + ", because " + table.name() + " is not transactional")
+    return SqlException.notSupported(what + ", because " + table.label() + " is not transactional")
         .withHint(
             table.placement().locality().isHomed()
                 ? "Run 'isochrone table alter " + table.name() + " --transactional'."

@@ -75,8 +75,7 @@ public record StoreContext(
     TableSpec table = directory.table(planned.id()).orElse(planned);
     return Placement.fillRegion(table, key, gateway.localRegion()).isPresent()
         ? Outcome.refused(
-            Refusal.of(
-                RefusalCode.NO_HOME, "the region column of " + table.visibleName() + " is empty"))
+            Refusal.of(RefusalCode.NO_HOME, "the region column of " + table.label() + " is empty"))
         : Placement.place(
                 directory, table, key, directory.servingRegion(table, gateway.localRegion()))
             .map(place -> new PlacedKey(directory, table, key, place));
@@ -160,7 +159,6 @@ public record StoreContext(
   }
 
   private static SqlException outdated(TableSpec table, String how) {
-    return SqlErrors.of(
-        Refusals.conflict(table.visibleName() + " was " + how + " during the statement"));
+    return SqlErrors.of(Refusals.conflict(table.label() + " was " + how + " during the statement"));
   }
 }

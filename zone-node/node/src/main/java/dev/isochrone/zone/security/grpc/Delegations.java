@@ -130,6 +130,6 @@ public record Delegations(NodeParts node, AccessInterceptor access) implements S
                 Refusal.of(
                     RefusalCode.NOT_RESIDENT,
                     "these rows of %s must not pass through %s; ask a node in %s"
-                        .formatted(table.name(), through, here)));
+                        .formatted(table.label(), through, here)));
   }
 }

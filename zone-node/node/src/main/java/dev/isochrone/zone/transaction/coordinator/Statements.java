@@ -171,7 +171,7 @@ record Statements(
       throw Refusal.of(
               RefusalCode.NOT_RESIDENT,
               "a transaction runs in one domain of "
-                  + table.name()
+                  + table.label()
                   + ", so a scan must name the home of its rows")
           .asException();
     }

@@ -233,6 +233,6 @@ record CutRevert(
         : Refusal.of(
             RefusalCode.NOT_READY,
             "the history of %s does not reach back to the cut. To keep parts of transactions, run 'isochrone region failover %s --keep-all'"
-                .formatted(table.name(), cut.region()));
+                .formatted(table.label(), cut.region()));
   }
 }

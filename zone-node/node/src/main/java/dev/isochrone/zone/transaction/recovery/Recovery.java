@@ -150,7 +150,7 @@ public final class Recovery {
     return new Stall(
         blocker.toString(),
         "transaction %s holds locks that have kept writers of %s waiting"
-            .formatted(blocker, table.visibleName()),
+            .formatted(blocker, table.label()),
         age,
         "let its client at %s commit or disconnect. In SQL, pg_blocking_pids finds its session, and pg_terminate_backend ends it, as does the console's page Activity. A transaction of gRPC is rolled back five minutes after its begin. 'isochrone transactions' lists who waits"
             .formatted(blocker.node()),

@@ -1,0 +1,60 @@
+package dev.isochrone.model.table;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.FormatException;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The beginning of every definition, which clients and servers read without the SQL engine:
+ * docs/formats.md, "SQL definitions". Later formats must keep it.
+ *
+ * @param storedName the table for which the definition was written. A restored copy has another one
+ * @param name the name in SQL, without its schema
+ */
+record DefinitionHead(int kind, String storedName, String name) {
+  static final int TABLE = 1;
+  private static final int STATE_OF_VIEW = 7;
+  private static final Pattern UNQUOTED = Pattern.compile("[a-z_][a-z0-9_]*");
+
+  static DefinitionHead read(ByteReader in) throws FormatException {
+    in.skip(1); // The format.
+    int kind = in.u8();
+    in.skip(Long.BYTES); // The id.
+    return new DefinitionHead(kind, in.string(), in.string());
+  }
+
+  /** Empty if the definition is absent or damaged. */
+  static Optional<DefinitionHead> of(TableSpec table) {
+    try {
+      return Optional.of(read(new ByteReader(table.attributes().definition())));
+    } catch (FormatException e) {
+      return Optional.empty();
+    }
+  }
+
+  boolean isStateOfView() {
+    return kind == STATE_OF_VIEW;
+  }
+
+  /** See {@link TableSpec#label}. */
+  String label(TableSpec table) {
+    TableName visible = table.visibleName();
+    if (table.attributes().links().kind() == Links.Kind.INDEX) {
+      return (isStateOfView() ? "the state of " : "an index of ")
+          + qualify(visible, visible.table());
+    } else if (table.dropped().isPresent()) {
+      return qualify(table.dropped().get().name(), name);
+    }
+    boolean isCopy = !table.isHidden() && !storedName.equals(table.name().toString());
+    return qualify(visible, isCopy ? table.name().table() : name);
+  }
+
+  private static String qualify(TableName stored, String name) {
+    String quoted =
+        UNQUOTED.matcher(name).matches() ? name : '"' + name.replace("\"", "\"\"") + '"';
+    return stored.namespace().equals(TableName.DEFAULT_NAMESPACE)
+        ? quoted
+        : stored.namespace().replaceFirst("__", ".") + "." + quoted;
+  }
+}
