@@ -75,7 +75,7 @@ type NodeHealth = {
 };
 type PartitionHealth = { id: number; leader: string | null; replicas: string[]; answering: number; storedBytes: number | null };
 
-type TableSummary = { name: string; home: string; domains: string[]; policy: string | null };
+type TableSummary = { name: string; label: string; home: string; domains: string[]; policy: string | null };
 type TableDefinition = {
   summary: TableSummary;
   key: string;

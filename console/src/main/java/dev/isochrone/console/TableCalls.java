@@ -34,11 +34,19 @@ final class TableCalls {
   private static final int HOT_KEYS_MAX = 20;
 
   record Summary(
-      TableName name, String home, Set<DomainName> domains, Optional<ConflictPolicy> policy) {
+      TableName name,
+      String label,
+      String home,
+      Set<DomainName> domains,
+      Optional<ConflictPolicy> policy) {
     static Summary of(TableSpec table) {
       TableSpec.Placement placement = ColumnView.describe(table).placement();
       return new Summary(
-          table.name(), HomeRuleText.of(placement.rule()), placement.domains(), placement.policy());
+          table.name(),
+          table.label(),
+          HomeRuleText.of(placement.rule()),
+          placement.domains(),
+          placement.policy());
     }
   }
 

@@ -90,6 +90,8 @@ public enum FormatFeature {
   NEW_TABLES_INHERIT(4),
   /** Foreign keys and unique constraints can be deferrable. */
   DEFERRABLE_CONSTRAINTS(4),
+  /** Rows with indexes, foreign keys and views can expire. */
+  EXPIRY_WITH_CONSTRAINTS(4),
   /** Nodes keep table locks and advisory locks. */
   NAMED_LOCKS(4),
   /** Row locks have modes, can be given back one by one, and outlast elections and splits. */

@@ -289,9 +289,7 @@ class SqlClusterTest {
         .contains(RefusalCode.NOT_SUPPORTED);
     assertThat(refusalOf(() -> client.table("tags").erase(Key.of(1))))
         .contains(RefusalCode.NOT_SUPPORTED);
-    for (String command :
-        List.of(
-            "table truncate tags --yes", "table drop tags --yes", "table alter tags --ttl 1d")) {
+    for (String command : List.of("table truncate tags --yes", "table drop tags --yes")) {
       assertThat(cluster.runAs(LOCAL, command).output()).contains("NOT_SUPPORTED");
     }
     assertThat(cluster.administer("table list"))

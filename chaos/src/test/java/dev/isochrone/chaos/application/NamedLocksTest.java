@@ -249,12 +249,13 @@ class NamedLocksTest {
         "INSERT INTO kept (n) SELECT generate_series(1, 50)");
     cluster.run(Cluster.EU, "table alter brief --ttl 3s", any -> {}).requireDone();
     a.run("INSERT INTO brief VALUES (1)", "BEGIN; LOCK brief, kept, gone");
-    Cluster.patiently().until(() -> a.rows("TABLE brief").isEmpty());
+
     cluster.split(Cluster.EU);
     a.run(
         "CREATE UNIQUE INDEX ON kept (n)", "ALTER TABLE kept ALTER n TYPE text", "DROP TABLE gone");
 
     assertThat(a.state("INSERT INTO kept (n) VALUES ('x'); COMMIT")).isEqualTo(DONE);
+    Cluster.patiently().until(() -> a.rows("TABLE brief").isEmpty());
   }
 
   @Test

@@ -96,6 +96,16 @@ public record SqlTables(Collection<TableSpec> all) {
         .high();
   }
 
+  /** Whether only SQL itself writes the table, as an index, a sequence or a materialized view. */
+  public boolean isDerived(TableSpec table) {
+    return table.attributes().links().isInternal()
+        || linkedTo(table.name()).stream()
+            .filter(other -> other.attributes().links().isOwnedBy(table.name()))
+            .anyMatch(
+                owned ->
+                    DefinitionHead.of(owned).filter(DefinitionHead::isStateOfView).isPresent());
+  }
+
   /** Whether the table is an index, has one, or takes part in a foreign key. */
   public boolean isLinked(TableSpec table) {
     Links links = table.attributes().links();

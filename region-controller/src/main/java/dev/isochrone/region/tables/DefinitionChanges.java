@@ -223,7 +223,9 @@ final class DefinitionChanges {
 
   /** Refuses a table that has links, although its rows expire or belong to subjects. */
   static Optional<Refusal> checkLinkable(GlobalDirectoryState state, TableSpec table) {
-    if (!table.attributes().ttl().isNone()) {
+    if (!table.attributes().ttl().isNone()
+        && (!FormatFeature.EXPIRY_WITH_CONSTRAINTS.isOn(state.formatLevel())
+            || state.sqlTables().isDerived(table))) {
       return state.sqlTables().checkUnlinked(table, "a ttl");
     }
     return state.subjects().covers(table)

@@ -286,7 +286,7 @@ class DefinitionsTest {
   }
 
   @Test
-  void create_ofALinkToRowsThatExpire_isRefused() {
+  void create_ofALinkToRowsThatExpire_atLevel3_isRefused() {
     TableSpec visits = table("visits", Links.NONE);
     directory.apply(
         create(

@@ -29,7 +29,7 @@ function Listing({ tables }) {
     table(
       tables,
       [
-        ['Table', (each) => h('a', { href: href('tables', { table: each.name }) }, each.name)],
+        ['Table', (each) => h('a', { href: href('tables', { table: each.name }) }, each.label)],
         ['Home', (each) => each.home],
         ['Residency', (each) => each.domains.join(', ')],
         ['#Rows', rows],
@@ -48,7 +48,7 @@ function AllTables() {
   const turn = (label, to, disabled) =>
     h('button', { type: 'button', disabled, onClick: () => setView({ filter, first: to }) }, label);
   return loaded(useQuery('tables', {}, 10_000), (all) => {
-    const found = all.filter((each) => each.name.includes(filter));
+    const found = all.filter((each) => each.label.includes(filter));
     return card(
       counted(all.length, 'table'),
       all.length === 0
@@ -106,7 +106,7 @@ function HotKeys({ name }) {
 function OneTable({ name }) {
   return loaded(useQuery('table', { table: name }), ({ summary, ...definition }) => [
     card(
-      summary.name,
+      summary.label,
       facts([
         ['Home', summary.home],
         ['Residency', summary.domains.join(', ') || 'anywhere'],

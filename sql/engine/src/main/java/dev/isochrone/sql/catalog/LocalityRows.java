@@ -77,7 +77,6 @@ final class LocalityRows {
     TableSpec spec = table.spec();
     return hasOneHome(spec)
         && spec.attributes().isTransactional()
-        && spec.attributes().ttl().isNone()
         && !store.hasSubjects(spec)
         && table.materialization().isEmpty()
         && table.columns().stream().noneMatch(column -> column.field().isEmpty());

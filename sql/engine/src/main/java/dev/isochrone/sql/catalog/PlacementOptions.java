@@ -6,7 +6,9 @@ import com.google.common.base.Ascii;
 import com.google.common.base.Joiner;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Ttl;
 import dev.isochrone.sql.schema.Locality;
 import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.SqlColumn;
@@ -51,6 +53,9 @@ final class PlacementOptions {
         .reads()
         .stalenessMax()
         .ifPresent(age -> options.add("max_staleness=" + age.toMillis() + "ms"));
+    if (!spec.attributes().ttl().isNone()) {
+      options.add("ttl=" + ttl(table, spec.attributes().ttl()));
+    }
     return options;
   }
 
@@ -67,6 +72,14 @@ final class PlacementOptions {
       options.add("random_ids=true");
     }
     return options;
+  }
+
+  private static String ttl(Table table, Ttl ttl) {
+    return ttl.column()
+            .map(field -> names(table, List.of(new KeyColumn(field, KeyType.TIMESTAMP))) + "+")
+            .orElse("")
+        + ttl.length().toSeconds()
+        + "s";
   }
 
   private static String home(Table table, HomeRule rule) {

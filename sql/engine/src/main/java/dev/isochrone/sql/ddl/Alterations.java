@@ -334,5 +334,6 @@ final class Alterations {
           spec.with(options.applyTo(spec.attributes())),
           edit.schema().object(spec.name()).orElseThrow().definition());
     }
+    options.ttl(table).ifPresent(ttl -> TtlOption.set(edit, edit.adopt(edit.current(table)), ttl));
   }
 }

@@ -36,8 +36,7 @@ final class Constraints {
 
   /** Expiry and erasure remove rows without regard to indexes and foreign keys. */
   static void checkLinkable(Edit edit, Table table) {
-    if (!table.spec().attributes().ttl().isNone()
-        || (!edit.draft().isNew(table.spec()) && edit.store().hasSubjects(table.spec()))) {
+    if (!edit.draft().isNew(table.spec()) && edit.store().hasSubjects(table.spec())) {
       throw SqlException.notSupported(
           "indexes and foreign keys on table \""
               + table.name()

@@ -154,6 +154,7 @@ final class NewTables {
         home.isPresent() ? definition.with(home.get().withNotNull(true)) : definition,
         options.placementOf(table),
         0);
+    options.ttl(table).ifPresent(ttl -> TtlOption.set(edit, edit.current(table), ttl));
     return edit.current(table);
   }
 

@@ -12,6 +12,7 @@ import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableSpec.Placement;
+import dev.isochrone.model.table.Ttl;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.SqlColumn;
@@ -85,7 +86,11 @@ final class TableOptions {
   static TableOptions ofTable(List<Option> options, Environment environment) {
     return new TableOptions(
         options,
-        name -> OF_PLACEMENT.contains(name) || name.equals("history") || name.equals(PLAIN_KEYS),
+        name ->
+            OF_PLACEMENT.contains(name)
+                || name.equals("history")
+                || name.equals("ttl")
+                || name.equals(PLAIN_KEYS),
         environment);
   }
 
@@ -153,6 +158,10 @@ final class TableOptions {
 
   TableAttributes applyTo(TableAttributes attributes) {
     return read("history", text -> attributes.withHistory(duration(text))).orElse(attributes);
+  }
+
+  Optional<Ttl> ttl(Table table) {
+    return read("ttl", text -> TtlOption.parse(table, text.strip(), environment));
   }
 
   Optional<SqlColumn> homeColumn(Table table) {

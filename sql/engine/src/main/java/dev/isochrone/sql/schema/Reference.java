@@ -43,7 +43,6 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
     return key.columns().stream().allMatch(number -> child.definition().column(number).isPresent())
         && parent.uniqueIndex(key.parentColumns()).isPresent()
         && child.spec().placement().domains().equals(parent.spec().placement().domains())
-        && Stream.of(child, parent).allMatch(table -> table.spec().attributes().ttl().isNone())
         && IntStream.range(0, key.columns().size()).allMatch(this::hasMatchingTypes);
   }
 

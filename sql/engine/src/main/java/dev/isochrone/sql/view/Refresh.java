@@ -91,8 +91,7 @@ public final class Refresh {
                 .sourcesOf(table.materialization().orElseThrow().query()));
     Residency.requireKept(sources, table);
     for (Table source : sources) {
-      if (!source.spec().attributes().ttl().isNone()
-          || context.store().hasSubjects(source.spec())) {
+      if (context.store().hasSubjects(source.spec())) {
         throw SqlException.notSupported(
                 "a materialized view of \"" + source.name() + "\", which has a ttl or subjects")
             .withDetail("Its rows would outlive their expiry or erasure.");

@@ -38,6 +38,7 @@ import dev.isochrone.sql.type.Casts;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -151,6 +152,25 @@ public final class DocumentWriter {
         .map(stored -> chunks(table).find(key, stored).orElseGet(() -> Chunks.withNulls(stored)))
         .map(document -> table.codec().decode(key, document))
         .ifPresent(row -> writer.apply(table, List.of(new RowEdit(row, null))));
+  }
+
+  /** The same for locked rows with these documents, with as few round trips as for one. */
+  public void deleteAll(TableSpec spec, Map<Key, Document> stored) {
+    Table table = table(spec);
+    List<@Nullable Object[]> rows = new ArrayList<>();
+    stored.forEach(
+        (key, document) -> {
+          if (Chunks.references(document).isEmpty()) {
+            rows.add(table.codec().decode(key, document));
+          } else {
+            delete(spec, key);
+          }
+        });
+    writer.delete(table, rows);
+  }
+
+  public Deletable lockDeletable(TableSpec spec, Collection<Key> keys) {
+    return Deletable.lock(context, table(spec), keys);
   }
 
   /** See {@link RowWriter#finish}. */

@@ -168,7 +168,13 @@ final class NodeFeatures {
 
   private ExpiryFeature expiry(LocalNode local, Gateway gateway, ReplicaManager replicas) {
     return new ExpiryFeature(
-        local, gateway, node.clock(), replicas::all, node.stalls(), node::formatLevel);
+        local,
+        gateway,
+        node.clock(),
+        replicas::all,
+        node.stalls(),
+        node::formatLevel,
+        sql.writes());
   }
 
   private ClusterView view(

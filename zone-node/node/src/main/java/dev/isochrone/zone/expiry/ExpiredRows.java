@@ -64,17 +64,17 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock, IntSupp
     static final Slice NONE = new Slice(List.of(), Optional.empty());
   }
 
-  Slice read(PartitionReplica leader, StoredKeyRange range)
+  /** Finds nothing if the table has changed. */
+  Slice read(PartitionReplica leader, TableSpec table, StoredKeyRange range)
       throws FormatException, RefusedException {
     Directory directory = gateway.directory();
-    Optional<TableSpec> found = directory.table(range.tableId()).filter(ExpiredRows::canExpire);
-    if (found.isEmpty()
-        || !directory.mayHold(found.get(), gateway.localRegion())
+    if (!directory.table(table.id()).equals(Optional.of(table))
+        || !directory.mayHold(table, gateway.localRegion())
         || !leader.isReadyForWrites()
         || leader.isAdopting()) {
       return Slice.NONE;
     }
-    TableSpec table = found.get();
+
     long now = clock.now().millis();
     try (StoreSnapshot snapshot = leader.store().snapshot()) {
       Optional<Duration> delay = delay(table, snapshot.metadata());

@@ -1,18 +1,28 @@
 package dev.isochrone.zone.expiry;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.Stalls;
 import dev.isochrone.server.Threads;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeTasks;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.gateway.grpc.DefinedWrites;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.RowCommand;
@@ -21,7 +31,10 @@ import dev.isochrone.zone.store.kv.StoreException;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -35,8 +48,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Goes through the tables with a ttl in the partitions that this node leads, and deletes expired
- * rows by ordinary writes. One thread reads one slice at a time and pauses after it, which bounds
- * the load. A slice that is refused waits for the next pass.
+ * rows by ordinary writes, or by transactions if SQL defines the table. One thread reads one slice
+ * at a time and pauses after it, which bounds the load. A slice that is refused waits for the next
+ * pass.
  */
 public final class ExpiryFeature implements NodeFeature {
   private static final Logger LOG = LoggerFactory.getLogger(ExpiryFeature.class);
@@ -44,6 +58,7 @@ public final class ExpiryFeature implements NodeFeature {
   private static final Duration SLICE_PAUSE = Duration.ofMillis(40);
   private static final Duration PASS_PAUSE_MIN = Duration.ofSeconds(2);
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(30);
 
   /** After a pass, the thread rests this many pauses for each slice that had nothing to delete. */
   private static final int REST_FACTOR = 4;
@@ -51,10 +66,14 @@ public final class ExpiryFeature implements NodeFeature {
   private final Gateway gateway;
   private final Supplier<List<PartitionReplica>> replicas;
   private final ExpiredRows expired;
+  private final DefinedWrites defined;
   private final Stalls stalls;
   private final Thread thread;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final LongAdder deleted = new LongAdder();
+
+  /** Why expired rows of the present table stay. Only the thread uses it. */
+  private Optional<Stalls.Cause> obstacle = Optional.empty();
 
   public ExpiryFeature(
       LocalNode node,
@@ -62,7 +81,9 @@ public final class ExpiryFeature implements NodeFeature {
       HybridClock clock,
       Supplier<List<PartitionReplica>> replicas,
       Stalls stalls,
-      IntSupplier formatLevel) {
+      IntSupplier formatLevel,
+      DefinedWrites defined) {
+    this.defined = defined;
     this.stalls = stalls;
     this.gateway = gateway;
     this.replicas = replicas;
@@ -95,6 +116,7 @@ public final class ExpiryFeature implements NodeFeature {
   private long sweep(TableSpec table) {
     long emptySlices = 0;
     Exception failure = null;
+    obstacle = Optional.empty();
     for (PartitionReplica replica : replicas.get()) {
       try {
         emptySlices += replica.isLeader() ? sweep(replica, table) : 0;
@@ -102,7 +124,12 @@ public final class ExpiryFeature implements NodeFeature {
         failure = e;
       }
     }
-    stalls.onEnd("the expiry of " + table.label(), /* result= */ null, failure);
+    String work = "the expiry of " + table.label();
+    if (failure == null && obstacle.isPresent()) {
+      stalls.onFailure(work, obstacle.get());
+    } else {
+      stalls.onEnd(work, /* result= */ null, failure);
+    }
     return emptySlices;
   }
 
@@ -112,13 +139,13 @@ public final class ExpiryFeature implements NodeFeature {
     Optional<StoredKeyRange> rest = Optional.of(StoredKeyRange.ofTable(table.id()));
     try {
       while (rest.isPresent() && pause(SLICE_PAUSE)) {
-        ExpiredRows.Slice slice = expired.read(leader, rest.get());
+        ExpiredRows.Slice slice = expired.read(leader, table, rest.get());
         rest = slice.rest();
+        long before = deleted.sum();
         if (!slice.deletions().isEmpty()) {
-          delete(leader, slice.deletions());
-        } else if (rest.isPresent()) {
-          emptySlices++;
+          delete(leader, table, slice.deletions());
         }
+        emptySlices += (rest.isPresent() && deleted.sum() == before) ? 1 : 0;
       }
     } catch (StoreException | RefusedException e) {
       LOG.debug("expiry of {} waits for the next pass: {}", table.name(), e.getMessage());
@@ -126,7 +153,63 @@ public final class ExpiryFeature implements NodeFeature {
     return emptySlices;
   }
 
-  private void delete(PartitionReplica leader, List<Mutation> deletions) {
+  private void delete(PartitionReplica leader, TableSpec table, List<Mutation> deletions)
+      throws FormatException, RefusedException {
+    boolean isDefined = table.attributes().hasDefinition() && table.attributes().isTransactional();
+    List<Mutation> plain = new ArrayList<>();
+    Map<Key, Version> rows = new LinkedHashMap<>();
+    for (Mutation deletion : deletions) {
+      if (isDefined && !deletion.key().isChunk()) {
+        rows.put(
+            KeyTuple.decode(deletion.key().tuple()),
+            ((Condition.IsVersion) deletion.condition()).version());
+      } else {
+        plain.add(deletion);
+      }
+    }
+    if (!plain.isEmpty()) {
+      write(leader, plain);
+    }
+    if (!rows.isEmpty()) {
+      expire(table, rows);
+    }
+  }
+
+  /** Halves a transaction that its rows make fail, so that one row does not keep the others. */
+  private void expire(TableSpec table, Map<Key, Version> rows) throws RefusedException {
+    var outcome = defined.expire(table, rows, TimeLimit.in(TRANSACTION_TIMEOUT, gateway.ticker()));
+    await(CompletableFuture.anyOf(outcome, stopped), TRANSACTION_TIMEOUT.multipliedBy(2));
+    if (!outcome.isDone()) {
+      return;
+    }
+    try {
+      DefinedWrites.Expired result = outcome.join().orThrow();
+      deleted.add(result.deleted());
+      if (result.referenced() > 0) {
+        onKept(
+            "other rows refer to expired rows",
+            "delete those rows, or give their foreign key ON DELETE CASCADE or SET NULL");
+      }
+    } catch (RefusedException e) {
+      Refusal refusal = e.refusal();
+      if (refusal.kind() != RefusalKind.NEVER && refusal.code() != RefusalCode.DEADLINE_PASSED) {
+        obstacle = Optional.of(Stalls.Cause.waiting(refusal.message()));
+        throw e;
+      } else if (rows.size() == 1) {
+        onKept(refusal.message(), "DELETE the expired rows with SQL");
+        return;
+      }
+      for (var half : Iterables.partition(rows.entrySet(), (rows.size() + 1) / 2)) {
+        expire(table, ImmutableMap.copyOf(half));
+      }
+    }
+  }
+
+  private void onKept(String cause, String next) {
+    obstacle = Optional.of(new Stalls.Cause(cause, next, /* isFailure= */ false));
+  }
+
+  private void write(PartitionReplica leader, List<Mutation> deletions) {
     CompletableFuture<Void> written =
         leader
             .write(

@@ -70,13 +70,15 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
   private final NodeStores stores;
   private final StoreContext context;
   private final Engine engine;
+  private final Caller node;
 
   /** Plain writes that wait for a lock must leave threads to its holder. */
   private final ExecutorService plainWrites;
 
   private final ExecutorService statements;
 
-  public DefinedTables(NodeStores stores, Engine engine) {
+  public DefinedTables(NodeStores stores, Engine engine, Caller node) {
+    this.node = node;
     this.stores = stores;
     this.context = stores.context();
     this.engine = engine;
@@ -101,16 +103,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
           checkWritable(table);
           checkPlain(table, request);
           while (true) {
-            Transaction transaction =
-                context
-                    .coordinator()
-                    .begin(
-                        new Transaction.Options(
-                            request.header().callerRegion(),
-                            /* locksAll= */ false,
-                            /* waivesStandbys= */ false,
-                            /* isReadCommitted= */ true))
-                    .orThrow();
+            Transaction transaction = begin(request.header().callerRegion());
             try {
               return write(
                   new DocumentStatement(
@@ -129,6 +122,36 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
             } finally {
               transaction.rollBack();
             }
+          }
+        });
+  }
+
+  private Transaction begin(Optional<Region> callerRegion) throws RefusedException {
+    return context
+        .coordinator()
+        .begin(
+            new Transaction.Options(
+                callerRegion,
+                /* locksAll= */ false,
+                /* waivesStandbys= */ false,
+                /* isReadCommitted= */ true))
+        .orThrow();
+  }
+
+  @Override
+  public CompletableFuture<Outcome<Expired>> expire(
+      TableSpec table, Map<Key, Version> rows, TimeLimit deadline) {
+    var grants = new TableGrants(context, node.copy(), Optional.of(table.name()), "expiry");
+    return on(
+        plainWrites,
+        () -> {
+          Transaction transaction = begin(Optional.empty());
+          try {
+            return new DocumentStatement(
+                    engine, stores.storeOf(grants), table.name(), transaction, deadline)
+                .expire(table, rows);
+          } finally {
+            transaction.rollBack();
           }
         });
   }

@@ -2,11 +2,13 @@ package dev.isochrone.zone.sql;
 
 import com.google.common.collect.Streams;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.TransactionLimits;
@@ -18,12 +20,17 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.store.LockName;
+import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.write.Deletable;
 import dev.isochrone.sql.write.DocumentWriter;
+import dev.isochrone.zone.gateway.grpc.DefinedWrites;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,6 +114,27 @@ final class DocumentStatement {
           }
           writer.putAll(table, rows);
         });
+  }
+
+  /** See {@link DefinedWrites#expire}. It commits. */
+  DefinedWrites.Expired expire(TableSpec table, Map<Key, Version> versions) {
+    var tableLock = new NamedLock(LockName.ofTable(table.id()), LockMode.ROW_EXCLUSIVE);
+    if (!locks.lockForTransaction(tableLock, /* waits= */ false)) {
+      throw SqlErrors.of(Refusal.of(RefusalCode.LOCKED, "a session has locked the table"));
+    }
+    Deletable candidates = writer.lockDeletable(table, versions.keySet());
+    if (candidates.locked().isEmpty()) {
+      return new DefinedWrites.Expired(0, candidates.referenced());
+    }
+    Map<Key, Document> unchanged = new LinkedHashMap<>();
+    for (Transaction.Row row : lock(table, candidates.locked())) {
+      if (row.version().equals(Optional.ofNullable(versions.get(row.key())))) {
+        row.document().ifPresent(document -> unchanged.put(row.key(), document));
+      }
+    }
+    atomically(table, () -> writer.deleteAll(table, unchanged));
+    Transaction.Committed unused = commit(WriteConcern.HOME);
+    return new DefinedWrites.Expired(unchanged.size(), candidates.referenced());
   }
 
   private void admitReplicas(TableSpec table, Key key, Action action) {

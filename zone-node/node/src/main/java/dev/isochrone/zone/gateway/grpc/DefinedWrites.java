@@ -1,12 +1,15 @@
 package dev.isochrone.zone.gateway.grpc;
 
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.zone.routing.RowViews;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -26,4 +29,15 @@ public interface DefinedWrites {
       boolean isMerge,
       boolean isByColumn,
       TimeLimit deadline);
+
+  /**
+   * What became of expired rows.
+   *
+   * @param referenced how many stay, because a foreign key forbids their deletion
+   */
+  record Expired(int deleted, int referenced) {}
+
+  /** Deletes the rows that still have these versions, in one transaction. It skips locked rows. */
+  CompletableFuture<Outcome<Expired>> expire(
+      TableSpec table, Map<Key, Version> rows, TimeLimit deadline);
 }

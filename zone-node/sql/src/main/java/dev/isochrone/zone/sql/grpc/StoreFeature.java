@@ -98,7 +98,7 @@ final class StoreFeature implements NodeFeature {
     this.recovery = new PatchRecovery(context, changes);
     this.stores = new NodeStores(context, changes, room, parts.access().audit());
     context.coordinator().spillTo(() -> new SpilledWrites(spillSpace, node.random()));
-    this.defined = new DefinedTables(stores, engine);
+    this.defined = new DefinedTables(stores, engine, parts.access().callerOfNode());
     this.undrops = new Undrops(stores, engine);
     this.views = new ContinuousViews(stores, engine, parts.access().callerOfNode());
     this.indexes = new CopyIndexes(parts, stores::tables, engine, spillSpace);
