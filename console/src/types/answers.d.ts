@@ -16,7 +16,7 @@ interface Answers {
   history: { versions: { at: number; region: string | null; row: Fields | null }[]; hasOlder: boolean; completeFrom: number };
   conflicts: { conflicts: Pair[]; domain: string | null; next: string };
   settle: boolean;
-  preview: FailoverPreview;
+  preview: { preview: FailoverPreview; labels: Record<string, string> };
   sql: SqlAnswer;
   transactions: Transactions;
   feeds: Record<string, Outcome<{ table: string; members: number; lag: number }>>;

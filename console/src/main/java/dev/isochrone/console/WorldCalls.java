@@ -1,10 +1,13 @@
 package dev.isochrone.console;
 
+import com.google.common.collect.Maps;
 import dev.isochrone.client.FailoverPreview;
 import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Regions, the links between them, and what a failover would lose. */
@@ -80,9 +84,13 @@ final class WorldCalls {
         List.copyOf(directory.domains().values()));
   }
 
-  static FailoverPreview previewFailover(Visit visit)
-      throws RefusedException, InterruptedException {
-    return visit.client().failovers().preview(visit.parse("region", Region::new), Optional.empty());
+  record Preview(FailoverPreview preview, Map<TableName, String> labels) {}
+
+  static Preview previewFailover(Visit visit) throws RefusedException, InterruptedException {
+    FailoverPreview preview =
+        visit.client().failovers().preview(visit.parse("region", Region::new), Optional.empty());
+    return new Preview(
+        preview, Maps.transformValues(visit.client().directory().tables(), TableSpec::label));
   }
 
   private static RegionState describe(

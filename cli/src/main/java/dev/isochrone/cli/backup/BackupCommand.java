@@ -92,7 +92,8 @@ public final class BackupCommand extends CommandGroup {
       ToLongFunction<SavedTable> bytes =
           table -> table.chains().stream().mapToLong(chain -> chain.files().bytes()).sum();
       return new TableColumns<SavedTable>()
-          .add("TABLE", "table", table -> table.spec().name())
+          .text("TABLE", table -> table.spec().label())
+          .json("table", table -> table.spec().name())
           .add("ID", "id", table -> table.spec().id())
           .add("STATE", "state", ListMoments::state)
           .add("BASES", "bases", table -> table.chains().stream().filter(Chain::hasBase).count())

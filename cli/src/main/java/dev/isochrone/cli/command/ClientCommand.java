@@ -28,6 +28,7 @@ public abstract class ClientCommand extends PrintingCommand {
   protected final IsochroneClient connect() throws InputException, RefusedException {
     if (client == null) {
       client = connection.connect();
+      output.labelTablesOf(client);
     }
     return client;
   }

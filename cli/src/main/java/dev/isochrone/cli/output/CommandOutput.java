@@ -3,17 +3,23 @@ package dev.isochrone.cli.output;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.model.document.ControlCharacters;
+import dev.isochrone.model.table.TableName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * What a command prints, as text for people and as one JSON object for programs. Fields and tables
  * appear in the order in which they are added. Not thread-safe.
  */
 public final class CommandOutput {
-  private final List<String> text = new ArrayList<>();
+  private interface Lines {
+    List<String> with(Function<TableName, String> labels);
+  }
+
+  private final List<Lines> text = new ArrayList<>();
 
   /** Fields whose labels are aligned with each other; moved to {@link #text} by the next table. */
   private final List<Map.Entry<String, String>> fields = new ArrayList<>();
@@ -51,28 +57,36 @@ public final class CommandOutput {
 
   /** Adds a table, which is an array of objects in JSON. */
   public <T> CommandOutput table(String member, TableColumns<T> columns, Collection<T> rows) {
-    return table(columns.headers(), rows.stream().map(columns::cells).toList())
-        .json(member, columns.toJson(rows));
+    alignFields();
+    text.add(
+        labels ->
+            TextTable.of(
+                columns.headers(), rows.stream().map(row -> columns.cells(row, labels)).toList()));
+    return json(member, columns.toJson(rows));
   }
 
   /** Adds a table that only appears in the text. */
   public CommandOutput table(List<String> headers, List<List<String>> rows) {
     alignFields();
-    text.addAll(TextTable.of(headers, rows));
+    text.add(labels -> TextTable.of(headers, rows));
     return this;
   }
 
   /** Adds a line that only appears in the text. */
   public CommandOutput line(String line) {
     alignFields();
-    text.add(ControlCharacters.escape(line));
+    text.add(labels -> List.of(ControlCharacters.escape(line)));
     return this;
   }
 
   /** Returns the lines of the text, with control characters escaped. */
   public List<String> toText() {
+    return toText(TableName::toString);
+  }
+
+  List<String> toText(Function<TableName, String> labels) {
     alignFields();
-    return List.copyOf(text);
+    return text.stream().flatMap(lines -> lines.with(labels).stream()).toList();
   }
 
   /** Returns the JSON object. */
@@ -84,7 +98,8 @@ public final class CommandOutput {
     int width = fields.stream().mapToInt(field -> field.getKey().length()).max().orElse(0);
     for (Map.Entry<String, String> field : fields) {
       String space = " ".repeat(width - field.getKey().length());
-      text.add((field.getKey() + space + "  " + field.getValue()).stripTrailing());
+      text.add(
+          labels -> List.of((field.getKey() + space + "  " + field.getValue()).stripTrailing()));
     }
     fields.clear();
   }

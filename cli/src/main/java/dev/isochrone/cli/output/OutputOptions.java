@@ -1,8 +1,12 @@
 package dev.isochrone.cli.output;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.importer.format.DocumentJson;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import java.io.PrintWriter;
+import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -25,6 +29,20 @@ public final class OutputOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
+  private Function<TableName, String> labels = TableName::toString;
+
+  /** Makes columns of text name the tables of this cluster as SQL does. JSON keeps stored names. */
+  public void labelTablesOf(IsochroneClient client) {
+    labels =
+        name ->
+            client
+                .directory()
+                .table(name)
+                .filter(table -> table.attributes().hasDefinition())
+                .map(TableSpec::label)
+                .orElseGet(name::toString);
+  }
+
   /** Prints the output of a command, in JSON as one line. */
   public void print(CommandOutput output) {
     print(output, command.commandLine().getOut());
@@ -39,7 +57,7 @@ public final class OutputOptions {
     if (form == Form.JSON) {
       writer.println(DocumentJson.text(output.toJson()));
     } else {
-      output.toText().forEach(writer::println);
+      output.toText(labels).forEach(writer::println);
     }
   }
 

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.isochrone.model.table.TableName;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Converts printed values to text and JSON. */
@@ -19,8 +21,14 @@ public final class OutputValue {
    * Formats a value. Elements of a collection are separated by commas; nothing becomes a hyphen.
    */
   public static String text(Object value) {
-    if (value instanceof Optional<?> optional) {
-      return optional.isPresent() ? text(optional.get()) : "-";
+    return text(value, TableName::toString);
+  }
+
+  static String text(Object value, Function<TableName, String> labels) {
+    if (value instanceof TableName table) {
+      return labels.apply(table);
+    } else if (value instanceof Optional<?> optional) {
+      return optional.isPresent() ? text(optional.get(), labels) : "-";
     } else if (value instanceof Collection<?> values) {
       return values.isEmpty()
           ? "-"

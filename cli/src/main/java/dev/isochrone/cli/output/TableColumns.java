@@ -2,6 +2,7 @@ package dev.isochrone.cli.output;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.isochrone.importer.format.DocumentJson;
+import dev.isochrone.model.table.TableName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -17,7 +18,7 @@ import java.util.function.Function;
  */
 public final class TableColumns<T> {
   private final List<String> headers = new ArrayList<>();
-  private final List<Function<T, String>> cells = new ArrayList<>();
+  private final List<Function<T, ?>> cells = new ArrayList<>();
   private final Map<String, Function<T, ?>> members = new LinkedHashMap<>();
 
   /** Adds a column that has the same value in text and JSON. */
@@ -38,7 +39,7 @@ public final class TableColumns<T> {
   /** Adds a column that only appears in the text. */
   public TableColumns<T> text(String header, Function<T, ?> value) {
     headers.add(header);
-    cells.add(row -> OutputValue.text(value.apply(row)));
+    cells.add(value);
     return this;
   }
 
@@ -59,7 +60,12 @@ public final class TableColumns<T> {
 
   /** Returns the cells of a row of the text. */
   public List<String> cells(T row) {
-    return cells.stream().map(cell -> cell.apply(row)).toList();
+    return cells(row, TableName::toString);
+  }
+
+  /** The same, with these labels in the place of the names of tables. */
+  List<String> cells(T row, Function<TableName, String> labels) {
+    return cells.stream().map(cell -> OutputValue.text(cell.apply(row), labels)).toList();
   }
 
   /** Returns the JSON object of a row. */

@@ -102,6 +102,7 @@ public final class HotCommand extends PrintingCommand {
         region == null ? Optional.empty() : Optional.of(Inputs.region("--region ", region));
     Inputs.requirePositive("--limit", limit);
     try (IsochroneClient client = cluster.connect()) {
+      output.labelTablesOf(client);
       Optional<TableName> name =
           table == null ? Optional.empty() : Optional.of(client.table(table).name());
       List<RegionTraffic> regions = client.traffic().hot(name, only);

@@ -63,7 +63,7 @@ final class ListCommand extends ClientCommand {
 
   private static TableColumns<TableSpec> droppedColumns(KeptUntil keptUntil) {
     return new TableColumns<TableSpec>()
-        .add("TABLE", "table", table -> table.undropped().name())
+        .add("TABLE", "table", table -> table.undropped().name().toString())
         .add("ID", "id", TableSpec::id)
         .add("DROPPED", "dropped_at", table -> MomentText.time(table.dropped().orElseThrow().at()))
         .text("KEPT UNTIL", keptUntil::text)
@@ -72,7 +72,7 @@ final class ListCommand extends ClientCommand {
 
   private static TableColumns<TableSpec> columns(RowCounts live) {
     return new TableColumns<TableSpec>()
-        .add("TABLE", "table", TableSpec::name)
+        .add("TABLE", "table", table -> table.name().toString())
         .json("id", TableSpec::id)
         .add("LOCALITY", "locality", table -> OptionValues.format(table.placement().locality()))
         .add(

@@ -12,7 +12,7 @@ const lost = (loss) => (loss.isExact ? count(loss.count) : loss.count > 0 ? `at 
 /** @param {{ region: string }} props */
 function Preview({ region }) {
   const query = useQuery('preview', { region });
-  return loaded(query, (preview) =>
+  return loaded(query, ({ preview, labels }) =>
     preview.isAlreadyFailedOver
       ? empty('The region is failed over already.')
       : [
@@ -25,7 +25,7 @@ function Preview({ region }) {
           table(
             [...preview.tables].sort((one, other) => other.lost.count - one.lost.count),
             [
-              ['Table', (change) => change.table],
+              ['Table', (change) => labels[change.table] ?? change.table],
               ['Heir', (change) => change.heir ?? `stays: ${change.staysBecause}`],
               ['Has all writes up to', (change) => (change.completeUpTo === null ? '?' : moment(change.completeUpTo))],
               ['#Lost writes', (change) => lost(change.lost)],

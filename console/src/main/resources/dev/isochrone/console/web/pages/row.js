@@ -20,7 +20,9 @@ export const tableField = (tables, chosen) =>
     h(
       'select',
       { name: 'table' },
-      tables.map(({ name }) => h('option', { selected: name === chosen || name === `default.${chosen}` }, name)),
+      tables.map(({ name, label }) =>
+        h('option', { value: name, selected: name === chosen || name === `default.${chosen}` }, label),
+      ),
     ),
   );
 
