@@ -89,7 +89,7 @@ public final class AnswerWire {
     return proto.build();
   }
 
-  private static dev.isochrone.api.v1.Sibling toProto(Sibling sibling, boolean packed) {
+  static dev.isochrone.api.v1.Sibling toProto(Sibling sibling, boolean packed) {
     dev.isochrone.api.v1.Sibling.Builder proto =
         dev.isochrone.api.v1.Sibling.newBuilder()
             .setVersion(VersionWire.toProto(sibling.version()))
@@ -145,9 +145,14 @@ public final class AnswerWire {
   static ReadAnswer read(GetAnswer answer, AnswerHeader header) throws RefusedException {
     Optional<ContextToken> context =
         RequestWire.context(answer.getCausalContext(), FieldPath.of("causal_context"));
+    Optional<HlcTimestamp> moment =
+        answer.getAsOfHlc() == 0
+            ? Optional.empty()
+            : Optional.of(FieldPath.of("as_of_hlc").hlc(answer.getAsOfHlc()));
     if (answer.getSiblingCount() > 0) {
       List<Sibling> siblings = SIBLING.list(answer.getSiblingList(), AnswerWire::sibling);
-      return SIBLING.construct(() -> new ReadAnswer(header, Optional.empty(), siblings, context));
+      return SIBLING.construct(
+          () -> new ReadAnswer(header, Optional.empty(), siblings, context, moment));
     }
     return new ReadAnswer(
         header,
@@ -156,9 +161,7 @@ public final class AnswerWire {
             : Optional.empty(),
         List.of(),
         context,
-        answer.getAsOfHlc() == 0
-            ? Optional.empty()
-            : Optional.of(FieldPath.of("as_of_hlc").hlc(answer.getAsOfHlc())));
+        moment);
   }
 
   static Sibling sibling(dev.isochrone.api.v1.Sibling sibling, FieldPath path)

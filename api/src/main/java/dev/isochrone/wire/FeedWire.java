@@ -108,6 +108,7 @@ public final class FeedWire {
               .setRegion(change.region().name());
       change.before().ifPresent(row -> proto.setBefore(AnswerWire.toDocument(row, packed)));
       change.after().ifPresent(row -> proto.setAfter(AnswerWire.toDocument(row, packed)));
+      change.siblings().forEach(sibling -> proto.addSibling(AnswerWire.toProto(sibling, packed)));
     }
     return answer.build();
   }
@@ -141,6 +142,7 @@ public final class FeedWire {
             : none,
         VersionWire.read(change.getVersion(), path.field("version")),
         path.field("hlc").hlc(change.getHlc()),
-        path.field("region").region(change.getRegion()));
+        path.field("region").region(change.getRegion()),
+        path.field("sibling").list(change.getSiblingList(), AnswerWire::sibling));
   }
 }

@@ -6,6 +6,7 @@ import dev.isochrone.api.v1.RestoreUserRequest;
 import dev.isochrone.api.v1.SetAttributesRequest;
 import dev.isochrone.api.v1.TablesGrpc;
 import dev.isochrone.client.routing.RoutingTable;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.access.AccessChange;
 import dev.isochrone.model.access.AccessCodec;
 import dev.isochrone.model.access.PasswordKey;
@@ -101,6 +102,11 @@ public final class Backups {
    */
   public Feed feed(TableName table, FeedScope scope, FeedStart start) {
     return client.feed(table, scope, start).stored();
+  }
+
+  /** The region whose copy of a multi-master table this client reads. */
+  public Region servingRegion(TableSpec table) {
+    return directories.routingTable().servingRegion(table);
   }
 
   /** A table for restored rows. No write reaches another table that takes its name meanwhile. */

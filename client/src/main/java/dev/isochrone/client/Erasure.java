@@ -70,6 +70,11 @@ final class Erasure {
     Optional<Document> earlier = records.get(key).document(); // This also checks the rights.
     boolean needsName = isRestoredWithoutAncestry();
     eraseEverywhere();
+    if (!table.placement().locality().isHomed() && table.attributes().hasHistory()) {
+      // History and backups date a version by its arrival, which can follow the first pass's
+      // stamps.
+      eraseEverywhere();
+    }
 
     recordByScope(records);
     Document byName =

@@ -217,11 +217,19 @@ public final class Feed {
     if (table.namespace().equals(Dropped.NAMESPACE)) {
       return dispatcher.directories().routingTable().allNodes(dispatcher.nextRotation());
     }
+    RoutingTable routes = dispatcher.directories().routingTable();
+    boolean continuesSnapshotOfCopy =
+        start instanceof FeedStart.Moment
+            && routes
+                .directory()
+                .table(table)
+                .filter(it -> !it.placement().locality().isHomed())
+                .isPresent();
     return ScanRoute.find(
-            dispatcher.directories().routingTable(),
+            routes,
             table,
             scope.range(),
-            Optional.of(ReadLevel.EVENTUAL),
+            Optional.of(continuesSnapshotOfCopy ? ReadLevel.SNAPSHOT : ReadLevel.EVENTUAL),
             scope.domain(),
             scope.shard().first(),
             dispatcher.rotation())

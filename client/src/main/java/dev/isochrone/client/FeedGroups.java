@@ -122,7 +122,11 @@ public final class FeedGroups {
     Directory directory = client.directory();
     TableSpec table = client.findTable(feed.table());
     Optional<DomainName> domain =
-        RangePlacement.place(directory, table, feed.scope().range())
+        RangePlacement.place(
+                directory,
+                table,
+                feed.scope().range(),
+                directory.servingRegion(table, client.region()))
             .orThrow()
             .partitionKey()
             .flatMap(key -> directory.domain(table, key.home().region()))

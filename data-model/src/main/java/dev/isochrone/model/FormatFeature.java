@@ -121,6 +121,8 @@ public enum FormatFeature {
   STANDBY_CHOICES(4),
   /** An index records when it was filled, and fragments run on copies. */
   WEAK_READS(4),
+  /** Multi-master tables have history: that of each region's copy. */
+  MULTI_MASTER_HISTORY(4),
   /** SQL creates databases, and a grant can name the namespaces with a prefix. */
   DATABASES(4),
 

@@ -101,7 +101,7 @@ final class RunCommand extends ClientCommand {
       paramLabel = "DURATION",
       defaultValue = "1h",
       description =
-          "How often to copy a multi-master table, which has no feed (default: ${DEFAULT-VALUE}).")
+          "How often to copy a multi-master table without history (default: ${DEFAULT-VALUE}).")
   private String scanEvery = "";
 
   @Option(

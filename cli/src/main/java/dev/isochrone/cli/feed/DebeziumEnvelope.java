@@ -114,6 +114,9 @@ record DebeziumEnvelope(
             .put("home_epoch", change.version().homeEpoch())
             .put("hlc", hlc)
             .put("hlc_text", Long.toString(hlc)); // A double can't hold the number.
+    if (!change.siblings().isEmpty()) {
+      source.put("siblings", change.siblings().size());
+    }
     return omitted == Omitted.NOTHING
         ? source
         : source.put("omitted", omitted.name().toLowerCase(Locale.ROOT));

@@ -7,6 +7,7 @@ import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.InterruptHandler;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.row.MomentText;
+import dev.isochrone.cli.row.RowPrinter;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.model.feed.RowChange;
@@ -86,6 +87,11 @@ abstract class FollowingCommand extends ClientCommand {
             .json("as_of", change.time().toString())
             .json("time", MomentText.time(change.time()))
             .json("region", change.region())
+            .json(
+                "siblings",
+                Optional.of(change.siblings())
+                    .filter(all -> !all.isEmpty())
+                    .map(RowPrinter.siblings()::toJson))
             .toJson();
     String rows =
         Stream.concat(change.before().stream(), change.after().stream())
@@ -98,7 +104,8 @@ abstract class FollowingCommand extends ClientCommand {
                 change.region().name(),
                 kind,
                 KeyText.forTerminal(key),
-                rows)
+                rows,
+                change.siblings().isEmpty() ? "" : change.siblings().size() + " siblings")
             .stripTrailing(),
         json);
     count(1);

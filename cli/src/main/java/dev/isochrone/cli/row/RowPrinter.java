@@ -114,7 +114,7 @@ public final class RowPrinter {
   }
 
   /** Returns the JSON members of siblings that don't need the directory. */
-  static TableColumns<Sibling> siblings() {
+  public static TableColumns<Sibling> siblings() {
     return new TableColumns<Sibling>()
         .json("version", Sibling::version)
         .json("deleted", sibling -> sibling.document().isEmpty())

@@ -14,7 +14,7 @@ final class AttributeOptions {
       paramLabel = "DURATION|none",
       description =
           "How long replaced and deleted rows stay readable, such as 30m or 3d (default for a new"
-              + " table: 1d; none if it is multi-master).")
+              + " table: 1d).")
   @Nullable String history;
 
   @Option(

@@ -88,11 +88,11 @@ class RowHistoryCommandsTest {
     assertRefused("table alter pages --history 5m", "at least 10m");
     assertRefused("table alter pages --history 7d", "retention.deleted-rows");
     assertRefused("table alter pages --transactional=false", "stays transactional");
-    assertRefused("table alter carts --history 1h", "multi-master");
-    assertRefused("get carts 1 --as-of -1s", "NO_SINGLE_HOME");
+
+    assertRefused("history carts 1", "NO_SINGLE_HOME");
     done(run(EU, "table create plain --key id --pinned eu-west --history none"));
     assertRefused("scan plain -c snapshot", "keeps no history");
-    assertThat(json(EU, "table describe carts").get("history_millis").asLong()).isZero();
+    assertThat(json(EU, "table describe carts").get("history_millis").asLong()).isPositive();
   }
 
   @Test

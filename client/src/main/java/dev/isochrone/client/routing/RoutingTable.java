@@ -114,7 +114,7 @@ public final class RoutingTable {
    * first region by name that may. The nearest other one stands in for a region that is failed
    * over.
    */
-  Region servingRegion(TableSpec table) {
+  public Region servingRegion(TableSpec table) {
     Region region = directory.servingRegion(table, localRegion);
     return isFailedOver(region)
         ? Succession.heir(directory, table, region, Optional.empty()).orElse(region)

@@ -69,11 +69,23 @@ public record ScanRoute(
                   readLevel.orElseGet(
                       () ->
                           ReadLevel.ofScan(table.get(), rangeLocation.partitionKey().isPresent()));
-              return rangeLocation.partitionKey().isEmpty()
-                  ? forTable(routes, table.get(), level, domain, next, rotation)
-                  : forPartitionKey(
-                      routes, table.get(), rangeLocation.partitionKey().get(), level, rotation);
+              ScanRoute route =
+                  rangeLocation.partitionKey().isEmpty()
+                      ? forTable(routes, table.get(), level, domain, next, rotation)
+                      : forPartitionKey(
+                          routes, table.get(), rangeLocation.partitionKey().get(), level, rotation);
+              return level.isPast() && !table.get().placement().locality().isHomed()
+                  ? route.within(routes.servingNodes(table.get(), 0))
+                  : route;
             });
+  }
+
+  /**
+   * Each region's copy of a multi-master table has its own past, and a reader must not mix them.
+   */
+  private ScanRoute within(List<Endpoint> region) {
+    return new ScanRoute(
+        routedBy, leaderReplicas, candidates.stream().filter(region::contains).toList());
   }
 
   /** Any replica of the next partition, the nearest first. */

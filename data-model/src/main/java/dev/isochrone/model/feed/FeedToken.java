@@ -7,13 +7,15 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.ChecksummedFormat;
 import dev.isochrone.model.bytes.FormatException;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
  * How far a consumer has read a feed: docs/formats.md, section 26. It names no partition or node,
- * so it is valid everywhere.
+ * so it is valid everywhere, unless it follows the copy of one region.
  *
  * @param scope {@link FeedScope#fingerprint}
  * @param since the feed has the versions with later times
@@ -21,6 +23,8 @@ import java.util.TreeMap;
  * @param homeVersion the failovers up to this version have lost nothing that the consumer has read
  * @param positions in the changes of each region
  * @param replaced present while the consumer gets the replacement with which the table began
+ * @param safeOrigins the loss of these regions takes away nothing that the consumer has read
+ * @param copy present for a multi-master table
  */
 public record FeedToken(
     int tableId,
@@ -29,12 +33,24 @@ public record FeedToken(
     HlcTimestamp lastChange,
     int homeVersion,
     SortedMap<Origin, FeedPosition> positions,
-    Optional<ReplacedRow> replaced) {
+    Optional<ReplacedRow> replaced,
+    Set<Origin> safeOrigins,
+    Optional<FollowedCopy> copy) {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("token of a feed", 1);
   private static final int POSITION_BYTES = 16;
 
+  /**
+   * The position of a safe origin is stored a second time, under its number plus this. Clients and
+   * nodes of 0.3.0 pass that on, and it counts only while both positions are equal.
+   */
+  private static final int SAFE = 1 << 30;
+
+  /** Stands for the home version, which follows with the {@link FollowedCopy}. */
+  private static final int OF_COPY = -1;
+
   public FeedToken {
     positions = Collections.unmodifiableSortedMap(new TreeMap<>(positions));
+    safeOrigins = Set.copyOf(safeOrigins);
   }
 
   /** A token outside a replacement. */
@@ -45,47 +61,104 @@ public record FeedToken(
       HlcTimestamp lastChange,
       int homeVersion,
       SortedMap<Origin, FeedPosition> positions) {
-    this(tableId, scope, since, lastChange, homeVersion, positions, Optional.empty());
+    this(
+        tableId,
+        scope,
+        since,
+        lastChange,
+        homeVersion,
+        positions,
+        Optional.empty(),
+        Set.of(),
+        Optional.empty());
   }
 
   /** The same token at another row of its replacement, or after all of them. */
   public FeedToken atRow(Optional<ReplacedRow> row) {
-    return new FeedToken(tableId, scope, since, lastChange, homeVersion, positions, row);
+    return new FeedToken(
+        tableId, scope, since, lastChange, homeVersion, positions, row, safeOrigins, copy);
   }
 
   /** The same token, at other positions. */
   public FeedToken at(SortedMap<Origin, FeedPosition> others) {
-    return new FeedToken(tableId, scope, since, lastChange, homeVersion, others, replaced);
+    return new FeedToken(
+        tableId, scope, since, lastChange, homeVersion, others, replaced, safeOrigins, copy);
   }
 
   /** The same token for a scope with this fingerprint. */
   public FeedToken inScope(int other) {
-    return new FeedToken(tableId, other, since, lastChange, homeVersion, positions, replaced);
+    return new FeedToken(
+        tableId, other, since, lastChange, homeVersion, positions, replaced, safeOrigins, copy);
   }
 
   /** The token of the feed's start, as of this token's home version. */
   public FeedToken rewound() {
     SortedMap<Origin, FeedPosition> first = new TreeMap<>(positions);
     first.replaceAll((origin, position) -> FeedPosition.endOf(since));
-    return new FeedToken(tableId, scope, since, since, homeVersion, first);
+    return new FeedToken(
+        tableId,
+        scope,
+        since,
+        since,
+        homeVersion,
+        first,
+        Optional.empty(),
+        safeOrigins,
+        copy.map(it -> it.rewoundTo(since)));
   }
 
   /** The same token, after a page that was read at this home version. */
   public FeedToken after(int version, HlcTimestamp change) {
     return new FeedToken(
-        tableId, scope, since, lastChange.max(change), version, positions, replaced);
+        tableId,
+        scope,
+        since,
+        lastChange.max(change),
+        version,
+        positions,
+        replaced,
+        safeOrigins,
+        copy);
+  }
+
+  public FeedToken withSafeOrigins(Set<Origin> safe) {
+    return new FeedToken(
+        tableId, scope, since, lastChange, homeVersion, positions, replaced, safe, copy);
+  }
+
+  public FeedToken following(FollowedCopy other) {
+    return new FeedToken(
+        tableId,
+        scope,
+        since,
+        lastChange,
+        homeVersion,
+        positions,
+        replaced,
+        Set.of(),
+        Optional.of(other));
   }
 
   public Bytes encode() {
+    SortedMap<Origin, FeedPosition> stored = new TreeMap<>(positions);
+    positions.forEach(
+        (origin, position) -> {
+          if (safeOrigins.contains(origin)) {
+            stored.put(new Origin(origin.number() + SAFE), position);
+          }
+        });
     return FORMAT.encode(
         out -> {
-          out.u32(tableId)
-              .u32(scope)
-              .hlc(since)
-              .hlc(lastChange)
-              .u32(homeVersion)
-              .varint(positions.size());
-          positions.forEach((origin, position) -> position.encode(out.origin(origin)));
+          out.u32(tableId).u32(scope).hlc(since).hlc(lastChange);
+          copy.ifPresent(
+              it ->
+                  out.u32(OF_COPY)
+                      .origin(it.origin())
+                      .hlc(it.complete())
+                      .hlc(it.next())
+                      .hlc(it.nextAt()));
+          out.u32(homeVersion).varint(stored.size());
+          stored.forEach((origin, position) -> position.encode(out.origin(origin)));
           replaced.ifPresent(row -> row.encode(out));
         });
   }
@@ -96,13 +169,30 @@ public record FeedToken(
     int scope = in.u32();
     HlcTimestamp since = in.hlc();
     HlcTimestamp lastChange = in.hlc();
-    int homeVersion = in.nonNegativeInt("home version");
+    int homeVersion = in.u32();
+    Optional<FollowedCopy> copy = Optional.empty();
+    if (homeVersion == OF_COPY) {
+      copy = Optional.of(new FollowedCopy(in.origin(), in.hlc(), in.hlc(), in.hlc()));
+      homeVersion = in.u32();
+    }
+    if (homeVersion < 0) {
+      throw FormatException.malformed("the home version is negative");
+    }
+    Set<Origin> safe = new HashSet<>();
     SortedMap<Origin, FeedPosition> positions = new TreeMap<>();
     for (int left = in.count(POSITION_BYTES); left > 0; left--) {
-      positions.put(in.origin(), FeedPosition.decode(in));
+      Origin origin = in.origin();
+      FeedPosition position = FeedPosition.decode(in);
+      if (origin.number() < SAFE) {
+        positions.put(origin, position);
+      } else if (origin.number() > SAFE
+          && position.equals(positions.get(new Origin(origin.number() - SAFE)))) {
+        safe.add(new Origin(origin.number() - SAFE));
+      }
     }
     Optional<ReplacedRow> replaced = ReplacedRow.decodeRest(in);
     in.checkEnd(FORMAT.name());
-    return new FeedToken(tableId, scope, since, lastChange, homeVersion, positions, replaced);
+    return new FeedToken(
+        tableId, scope, since, lastChange, homeVersion, positions, replaced, safe, copy);
   }
 }

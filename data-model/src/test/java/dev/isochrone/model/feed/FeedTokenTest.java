@@ -11,7 +11,9 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Slot;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 class FeedTokenTest {
@@ -30,6 +32,38 @@ class FeedTokenTest {
                   FeedPosition.endOf(HlcTimestamp.of(3, 0)))));
 
   /** Consumers store tokens, so their bytes never change. */
+  @Test
+  void decode_safeOriginsAndCopies_areKept() throws Exception {
+    Origin origin = new Origin(2);
+    HlcTimestamp at = HlcTimestamp.of(5, 0);
+    var token =
+        new FeedToken(1, 2, at, at, 3, new TreeMap<>(Map.of(origin, FeedPosition.endOf(at))));
+    FeedToken safe = token.withSafeOrigins(Set.of(origin));
+    FeedToken ofCopy = token.following(FollowedCopy.startingAt(origin, at));
+    FeedToken advancedByOldNode =
+        token.at(
+            new TreeMap<>(
+                Map.of(
+                    origin, FeedPosition.END, new Origin(2 + (1 << 30)), FeedPosition.endOf(at))));
+
+    assertThat(FeedToken.decode(safe.encode())).isEqualTo(safe);
+    assertThat(FeedToken.decode(ofCopy.encode())).isEqualTo(ofCopy);
+    assertThat(FeedToken.decode(advancedByOldNode.encode()).safeOrigins()).isEmpty();
+  }
+
+  @Test
+  void after_consumerBehindItsCopy_claimsOnlyWhatItHasRead() {
+    LongFunction<HlcTimestamp> at = HlcTimestamp::new;
+    FollowedCopy first =
+        FollowedCopy.startingAt(new Origin(1), at.apply(10))
+            .after(at.apply(20), at.apply(90), at.apply(100));
+
+    assertThat(first.after(at.apply(99), at.apply(190), at.apply(200)).complete())
+        .isEqualTo(at.apply(10));
+    assertThat(first.after(at.apply(100), at.apply(190), at.apply(200)).complete())
+        .isEqualTo(at.apply(90));
+  }
+
   @Test
   void encode_followsTheFormat() throws Exception {
     String body =

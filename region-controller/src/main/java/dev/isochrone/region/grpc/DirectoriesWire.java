@@ -256,9 +256,11 @@ public final class DirectoriesWire {
     if (existing != null) {
       return existing.attributes();
     }
-    return FormatFeature.HISTORY.isOn(state.formatLevel()) && table.placement().locality().isHomed()
-        ? TableAttributes.DEFAULT
-        : TableAttributes.NONE;
+    FormatFeature history =
+        table.placement().locality().isHomed()
+            ? FormatFeature.HISTORY
+            : FormatFeature.MULTI_MASTER_HISTORY;
+    return history.isOn(state.formatLevel()) ? TableAttributes.DEFAULT : TableAttributes.NONE;
   }
 
   static TableCommand.SetAttributes setAttributes(

@@ -38,7 +38,7 @@ final class TableCheck {
     } else if (command instanceof TableCommand.SetAttributes set) {
       Optional<TableSpec> table = Optional.ofNullable(state.tables().get(set.table()));
       return checkAttributesOn(state)
-          .or(() -> table.flatMap(found -> checkReadable(found, set.attributes())));
+          .or(() -> table.flatMap(found -> checkHistory(state, found, set.attributes())));
     }
     return command instanceof TableCommand.AddColumn add
         ? check(state, add.column())
@@ -50,7 +50,7 @@ final class TableCheck {
         .checkCreatable()
         .or(() -> check(state, table.placement()))
         .or(() -> check(state, table.attributes()))
-        .or(() -> checkReadable(table, table.attributes()))
+        .or(() -> checkHistory(state, table, table.attributes()))
         .or(() -> table.load().equals(LoadState.NONE) ? Optional.empty() : checkAttributesOn(state))
         .or(() -> table.key().stream().flatMap(key -> check(state, key).stream()).findFirst())
         .or(() -> table.columns().stream().flatMap(c -> check(state, c).stream()).findFirst());
@@ -93,16 +93,16 @@ final class TableCheck {
     return attributes.equals(TableAttributes.NONE) ? Optional.empty() : checkAttributesOn(state);
   }
 
-  /** A history that no read can use would only keep deleted content. */
-  private static Optional<Refusal> checkReadable(TableSpec table, TableAttributes attributes) {
-    return table.placement().locality().isHomed() || !attributes.hasHistory()
+  private static Optional<Refusal> checkHistory(
+      GlobalDirectoryState state, TableSpec table, TableAttributes attributes) {
+    return table.placement().locality().isHomed()
+            || !attributes.hasHistory()
+            || FormatFeature.MULTI_MASTER_HISTORY.isOn(state.formatLevel())
         ? Optional.empty()
         : Optional.of(
             Refusal.of(
                 RefusalCode.NOT_SUPPORTED,
-                table.label()
-                    + " is multi-master, so its rows have no single past to keep; use a"
-                    + " table with homes"));
+                "servers may still go back to 0.3.0, whose multi-master tables have no history. Upgrade all servers, then run 'isochrone upgrade finalize'"));
   }
 
   private static Optional<Refusal> checkAttributesOn(GlobalDirectoryState state) {

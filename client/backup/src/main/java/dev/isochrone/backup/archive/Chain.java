@@ -3,6 +3,7 @@ package dev.isochrone.backup.archive;
 import com.google.common.collect.Range;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.table.TableSpec;
 import java.util.List;
 
 /**
@@ -15,13 +16,14 @@ import java.util.List;
  *   ENDED      it has a successor, its feed has ended, or its table is gone
  * </pre>
  *
- * A multi-master table has no feed. Its base is a scan of the present, and stands for all moments
- * from the end of that scan until the end of the next one.
+ * A multi-master table without history has no feed. Its base is a scan of the present, and stands
+ * for all moments from the end of that scan until the end of the next one.
  *
  * @param id unique in its backup
  * @param from the moment of the base
  * @param upTo the files have all changes up to this time
- * @param lastChange the time of the last change in the files; MIN if there is none
+ * @param lastChange the time of the last change in the files; MIN if there is none. For a
+ *     multi-master table it is MIN only if the chain has no feed
  * @param resume continues the scan of the base
  * @param token continues the feed; empty if that begins at {@code from}
  */
@@ -95,6 +97,13 @@ public record Chain(
 
   public Chain with(ChainFiles other) {
     return new Chain(id, stage, from, upTo, lastChange, resume, token, other);
+  }
+
+  /** Whether its base is complete, and is a scan of the present that no feed continues. */
+  public boolean isScanOf(TableSpec table) {
+    return hasBase()
+        && !table.placement().locality().isHomed()
+        && lastChange.equals(HlcTimestamp.MIN);
   }
 
   public boolean hasBase() {

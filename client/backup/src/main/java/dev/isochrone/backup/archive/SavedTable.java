@@ -27,8 +27,9 @@ public record SavedTable(
     chains = List.copyOf(chains);
   }
 
+  /** Whether its next chain gets a feed. */
   public boolean hasFeed() {
-    return spec.placement().locality().isHomed();
+    return spec.placement().locality().isHomed() || spec.attributes().hasHistory();
   }
 
   public boolean isGone() {

@@ -52,7 +52,7 @@ final class PartReader {
       throws IOException, FormatException {
     SavedRows saved = part.backup().archive().readRows(file);
     TableSpec table = part.table().spec();
-    HlcTimestamp last = part.table().hasFeed() ? moment : HlcTimestamp.MAX;
+    HlcTimestamp last = part.chain().isScanOf(table) ? HlcTimestamp.MAX : moment;
     Map<Key, List<Document>> rows = new LinkedHashMap<>();
     int erased = 0;
     for (SavedRows.Row row : saved.rows()) {

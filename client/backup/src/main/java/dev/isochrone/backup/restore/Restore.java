@@ -55,7 +55,8 @@ public final class Restore {
   /**
    * A table that was restored, or its part in one domain.
    *
-   * @param asOf the restore's moment, or the end of the scan of a multi-master table
+   * @param asOf the restore's moment, or the end of the scan of a multi-master table without
+   *     history
    * @param writes the rows and changes that this run has written
    * @param erased the versions that it has left out
    */
@@ -391,7 +392,8 @@ public final class Restore {
         client.backups().restoreTtl(job.part.name(), ttl);
       }
       marks.save(markOf(job).done());
-      HlcTimestamp asOf = job.part.table().hasFeed() ? moment() : job.part.chain().from();
+      HlcTimestamp asOf =
+          job.part.chain().isScanOf(job.part.table().spec()) ? job.part.chain().from() : moment();
       restored.add(
           new Restored(
               job.part.name(),

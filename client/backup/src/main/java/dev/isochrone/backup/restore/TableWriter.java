@@ -58,16 +58,35 @@ record TableWriter(Table table, TableSpec spec) {
 
   private CompletableFuture<?> replace(Key key, List<Document> documents) {
     KeyForm typed = new KeyForm.Typed(key);
-    if (documents.isEmpty()) {
-      return completedFuture(null); // The row of an erased subject.
-    }
     return table
         .getAsync(typed, Consistency.REGION_STRONG)
         .thenCompose(
-            read ->
-                spec.placement().isMerging()
-                    ? merge(typed, documents.get(0), read)
-                    : putSiblings(typed, documents, read));
+            read -> {
+              if (documents.isEmpty()) {
+                return delete(typed, read);
+              } else if (!spec.placement().isMerging()) {
+                return putSiblings(typed, documents, read);
+              }
+              Document document = documents.get(0);
+              // Only a deletion removes a counter.
+              return document
+                      .fields()
+                      .keySet()
+                      .containsAll(read.document().orElse(Document.EMPTY).fields().keySet())
+                  ? merge(typed, document, read)
+                  : delete(typed, read).thenCompose(any -> mergeAgain(typed, document));
+            });
+  }
+
+  private CompletableFuture<Void> delete(KeyForm key, ReadAnswer read) {
+    RowWrite deletion = new RowWrite(key, Optional.empty(), Condition.None.NONE, read.context());
+    return table.writeAsync(List.of(deletion)).thenRun(() -> {});
+  }
+
+  private CompletableFuture<Void> mergeAgain(KeyForm key, Document document) {
+    return table
+        .getAsync(key, Consistency.REGION_STRONG)
+        .thenCompose(read -> merge(key, document, read));
   }
 
   /** Puts with the same context replace what was read, but not each other. */
@@ -106,13 +125,7 @@ record TableWriter(Table table, TableSpec spec) {
                 patch.equals(Patch.EMPTY)
                     ? completedFuture(put)
                     : table.writeAsync(List.of(RowWrite.patch(key, patch))))
-        .thenCompose(
-            any ->
-                isDone
-                    ? completedFuture(null)
-                    : table
-                        .getAsync(key, Consistency.REGION_STRONG)
-                        .thenCompose(again -> merge(key, document, again)));
+        .thenCompose(any -> isDone ? completedFuture(null) : mergeAgain(key, document));
   }
 
   /** A sum beyond the range of int64 is a decimal. */

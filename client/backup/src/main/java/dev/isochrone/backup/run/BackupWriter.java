@@ -211,7 +211,7 @@ public final class BackupWriter {
       round.onProblem(reader, "the rows of a subject can't be sealed, because " + e.getMessage());
       return 0;
     }
-    if (!reader.hasFeed() && chain.hasBase() && !chain.upTo().equals(HlcTimestamp.MAX)) {
+    if (chain.isScanOf(reader.table()) && !chain.upTo().equals(HlcTimestamp.MAX)) {
       chain = chain.scanned(catalog.at());
     }
     if (chain.hasBase()
@@ -287,13 +287,13 @@ public final class BackupWriter {
     Optional<Chain> chain = table.lastWithBase();
     if (table.isGone()
         && chain
-            .filter(last -> table.hasFeed() && last.stage() == Chain.Stage.FOLLOWING)
+            .filter(last -> !last.isScanOf(table.spec()) && last.stage() == Chain.Stage.FOLLOWING)
             .isEmpty()) {
       return HlcTimestamp.MAX;
     } else if (chain.isEmpty()) {
       return table.since().max(manifest.floor());
     }
-    return table.hasFeed()
+    return !chain.get().isScanOf(table.spec())
         ? chain.get().upTo()
         : HlcTimestamp.endOf(
             chain.get().from().millis() + 2 * context.schedule.scanEvery().toMillis());

@@ -160,7 +160,14 @@ final class ChainPlan {
     }
     // The next chain continues without a hole if history still has that moment.
     HlcTimestamp start = nextStart(next);
-    boolean isNow = isBroken || !table.hasFeed() || start.equals(HlcTimestamp.MIN);
+    // The copy of a multi-master table in another region may have it even if the feed has ended.
+    boolean isGone =
+        isBroken && (table.spec().placement().locality().isHomed() || table.isCopying());
+    boolean isNow =
+        isGone
+            || !table.hasFeed()
+            || newest.filter(chain -> chain.isScanOf(table.spec())).isPresent()
+            || start.equals(HlcTimestamp.MIN);
     return next.plus(Chain.startingAt(++lastId, isNow ? catalog.at() : start));
   }
 
@@ -173,6 +180,6 @@ final class ChainPlan {
     if (newest.id() == chain.id() && !brokenChains.contains(chain.id())) {
       return chain;
     }
-    return chain.endedBy(table.hasFeed() ? chain.upTo() : newest.from());
+    return chain.endedBy(chain.isScanOf(table.spec()) ? newest.from() : chain.upTo());
   }
 }

@@ -73,7 +73,7 @@ final class ChainReader {
     if (!chain.hasBase()) {
       add(source.copy(chain));
       return Optional.of(Duration.ZERO);
-    } else if (!hasFeed()) {
+    } else if (chain.isScanOf(table)) {
       return Optional.empty();
     }
     HlcTimestamp before = chain.upTo();
@@ -90,9 +90,5 @@ final class ChainReader {
     rows.addAll(page.rows());
     bytes += page.rows().stream().mapToLong(SavedRows.Row::bytes).sum();
     chain = page.chain();
-  }
-
-  boolean hasFeed() {
-    return table.placement().locality().isHomed();
   }
 }

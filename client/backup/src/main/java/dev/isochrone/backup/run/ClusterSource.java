@@ -9,6 +9,7 @@ import dev.isochrone.client.RowScan;
 import dev.isochrone.client.ScanOptions;
 import dev.isochrone.client.Transit;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.backup.BackupTables;
 import dev.isochrone.model.backup.Coverage;
 import dev.isochrone.model.bytes.Bytes;
@@ -20,6 +21,7 @@ import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.feed.FeedToken;
+import dev.isochrone.model.feed.FollowedCopy;
 import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
@@ -79,35 +81,41 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
   private final class TableRows implements Rows {
     private final Catalog catalog;
     private final TableSpec table;
-    private final boolean hasFeed;
+    private final boolean isHomed;
     private final Optional<DomainName> homeDomain;
     private @Nullable Feed feed;
 
     TableRows(Catalog catalog, TableSpec table) {
       this.catalog = catalog;
       this.table = table;
-      this.hasFeed = table.placement().locality().isHomed();
+      this.isHomed = table.placement().locality().isHomed();
       this.homeDomain = domain.filter(any -> table.placement().isResidentByHome());
     }
 
     @Override
     public Page copy(Chain chain) throws RefusedException, InterruptedException, FormatException {
+      boolean hasFeed =
+          isHomed
+              || !chain.token().isEmpty()
+              || (chain.resume().isEmpty() && table.attributes().hasHistory());
       // The feed is opened first, so that it fails if a failover loses rows of the base.
       Bytes token =
           chain.token().isEmpty() && hasFeed
               ? ownToken(openFeed(chain).poll()).rewound().encode()
               : chain.token();
       List<SavedRows.Row> rows = new ArrayList<>();
-      Bytes resume = scan(chain, rows);
+      Bytes resume = scan(chain, hasFeed, rows);
+      requireSameCopy(token);
       return new Page(
           rows,
           resume.isEmpty()
-              ? chain.following(token, chain.from(), HlcTimestamp.MIN)
+              ? chain.following(
+                  token, chain.from(), isHomed || !hasFeed ? HlcTimestamp.MIN : chain.from())
               : chain.copying(resume, token));
     }
 
     /** Adds whole pages, and returns the token of the next one. */
-    private Bytes scan(Chain chain, List<SavedRows.Row> read)
+    private Bytes scan(Chain chain, boolean hasFeed, List<SavedRows.Row> read)
         throws RefusedException, FormatException {
       ScanOptions options =
           ScanOptions.DEFAULT
@@ -139,18 +147,37 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
 
     @Override
     public Page follow(Chain chain) throws RefusedException, InterruptedException, FormatException {
+      requireSameCopy(chain.token());
       if (feed == null) {
         feed = openFeed(chain);
       }
       FeedPage page = feed.poll();
+      requireSameCopy(chain.token(), page.served().region());
       List<SavedRows.Row> rows = new ArrayList<>();
       HlcTimestamp last = HlcTimestamp.MIN;
       for (RowChange change : page.changes()) {
-        rows.add(
-            toRow(change.key(), change.time(), change.after().map(List::of).orElse(List.of())));
+        rows.add(toRow(change.key(), change.time(), change.documents()));
         last = last.max(change.time());
       }
       return new Page(rows, chain.following(ownToken(page).encode(), page.upTo(), last));
+    }
+
+    /** A chain of a multi-master table has the past of one region's copy. */
+    private void requireSameCopy(Bytes token) throws RefusedException, FormatException {
+      if (!isHomed) {
+        requireSameCopy(token, client.backups().servingRegion(table));
+      }
+    }
+
+    private void requireSameCopy(Bytes token, Region read)
+        throws RefusedException, FormatException {
+      Optional<FollowedCopy> copy =
+          token.isEmpty() ? Optional.empty() : FeedToken.decode(token).copy();
+      if (copy.isPresent()
+          && !catalog.directory().regionName(copy.get().origin()).equals(Optional.of(read))) {
+        throw Refusal.of(RefusalCode.HISTORY_GONE, "the backup continues with the copy in " + read)
+            .asException();
+      }
     }
 
     private Feed openFeed(Chain chain) {

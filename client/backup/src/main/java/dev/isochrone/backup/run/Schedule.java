@@ -9,15 +9,15 @@ import java.time.Duration;
  * How often a backup begins a new chain.
  *
  * @param baseEvery for tables with a feed. It bounds the changes that a restore replays
- * @param scanEvery for multi-master tables, which lose up to this much in a restore
+ * @param scanEvery for multi-master tables without history, which lose up to this much in a restore
  * @param scansAfter earlier scans are repeated at once
  */
 public record Schedule(Duration baseEvery, Duration scanEvery, HlcTimestamp scansAfter) {
   /** Whether the table needs a successor of this chain by now. */
   boolean isDue(SavedTable table, Chain chain, HlcTimestamp now) {
     long ageMillis = chain.upTo().min(now).millis() - chain.from().millis();
-    return table.hasFeed()
+    return !chain.isScanOf(table.spec())
         ? ageMillis >= baseEvery.toMillis()
-        : ageMillis >= scanEvery.toMillis() || scansAfter.isAfter(chain.from());
+        : table.hasFeed() || ageMillis >= scanEvery.toMillis() || scansAfter.isAfter(chain.from());
   }
 }

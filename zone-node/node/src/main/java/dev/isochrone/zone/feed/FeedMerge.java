@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -22,19 +23,37 @@ import java.util.function.Predicate;
  * @param upTo the page has passed this time in all regions
  * @param isExact whether the consumer then has no change after {@code upTo}
  * @param heldUpTo the time of the last change that waits for another partition; MIN if none does
+ * @param reaches those of all parts together
  */
 record FeedMerge(
     List<StoredChange> changes,
     SortedMap<Origin, FeedPosition> positions,
     HlcTimestamp upTo,
     boolean isExact,
-    HlcTimestamp heldUpTo) {
+    HlcTimestamp heldUpTo,
+    Map<Origin, Reach> reaches) {
 
   static FeedMerge of(
       FeedOrder order,
       SortedMap<Origin, FeedPosition> from,
       List<FeedPart> parts,
       ChangeRun.Limit limit) {
+    return of(order, from, parts, limit, StoredChange::origin);
+  }
+
+  /** In the copy of a multi-master table, all changes have positions of the copy's region. */
+  static FeedMerge ofCopy(
+      Origin origin, FeedPosition from, List<FeedPart> parts, ChangeRun.Limit limit) {
+    return of(
+        FeedOrder.TRANSACTION, new TreeMap<>(Map.of(origin, from)), parts, limit, any -> origin);
+  }
+
+  private static FeedMerge of(
+      FeedOrder order,
+      SortedMap<Origin, FeedPosition> from,
+      List<FeedPart> parts,
+      ChangeRun.Limit limit,
+      Function<StoredChange, Origin> originOf) {
     Map<Origin, Reach> reaches = new TreeMap<>();
     parts.forEach(
         part -> part.reaches().forEach((origin, it) -> reaches.merge(origin, it, Reach::join)));
@@ -49,7 +68,7 @@ record FeedMerge(
       waitForOldHomes(all, from, reaches);
     }
     Predicate<StoredChange> isDue =
-        change -> !change.position().isAfter(reachOf(reaches, change.origin()).bound());
+        change -> !change.position().isAfter(reachOf(reaches, originOf.apply(change)).bound());
     HlcTimestamp heldUpTo =
         all.stream()
             .filter(isDue.negate())
@@ -64,7 +83,7 @@ record FeedMerge(
     FeedPosition least = leastBound(reaches);
     boolean isExact =
         least.isEndOfTime() && next.values().stream().noneMatch(it -> it.isAfter(least));
-    return new FeedMerge(run.changes(), next, least.wholeUpTo(), isExact, heldUpTo);
+    return new FeedMerge(run.changes(), next, least.wholeUpTo(), isExact, heldUpTo, reaches);
   }
 
   /** The time of the last change; MIN if there is none. */

@@ -33,6 +33,7 @@ record FeedPatches(Visibility visibility) {
                         span.from(),
                         token.homeVersion(),
                         token.positions())
+                    .withSafeOrigins(token.safeOrigins())
                     .rewound())
         .orElse(token);
   }

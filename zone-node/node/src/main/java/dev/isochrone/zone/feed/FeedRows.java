@@ -1,5 +1,6 @@
 package dev.isochrone.zone.feed;
 
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.key.Slot;
@@ -48,14 +49,17 @@ record FeedRows(
 
   static FeedRows locate(Directory directory, Region region, TableSpec table, FeedScope scope)
       throws RefusedException {
-    Optional<Refusal> refusal = Moments.check(table);
+    Optional<Refusal> refusal = Moments.checkWindow(table);
     if (refusal.isPresent()) {
       throw refusal.get().asException();
     }
     if (table.sealedAt().isPresent()) {
       throw SEALED.asException();
     }
-    RangeLocation place = RangePlacement.place(directory, table, scope.range()).orThrow();
+    RangeLocation place =
+        RangePlacement.place(
+                directory, table, scope.range(), directory.servingRegion(table, region))
+            .orThrow();
     List<Home> homes =
         place
             .partitionKey()
@@ -145,6 +149,14 @@ record FeedRows(
   boolean mayBeWrittenBy(Region other) {
     return homes.stream()
         .anyMatch(home -> home.region().equals(other) || home.former().containsKey(other));
+  }
+
+  boolean isMultiMaster() {
+    return !table.placement().locality().isHomed();
+  }
+
+  Origin origin() {
+    return directory.region(region).orElseThrow().origin();
   }
 
   Visibility visibility() {

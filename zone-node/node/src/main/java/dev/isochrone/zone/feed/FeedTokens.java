@@ -2,6 +2,7 @@ package dev.isochrone.zone.feed;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.feed.FeedPosition;
@@ -10,28 +11,76 @@ import dev.isochrone.model.feed.FeedToken;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
+import java.time.Instant;
 import java.util.Comparator;
-import java.util.Optional;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Turns the start of a feed into a token with a position for each region. Pure. */
+/**
+ * Turns the start of a feed into a token with a position for each region, and advances it. Pure.
+ */
 final class FeedTokens {
   private FeedTokens() {}
 
   static FeedToken open(FeedRows rows, FeedStart start, HlcTimestamp now) throws RefusedException {
     int scope = rows.scope().fingerprint(rows.directory().cluster().id());
+    HlcTimestamp since = Feeds.momentOf(start).orElse(now);
+    FeedToken token =
+        new FeedToken(
+            rows.table().id(), scope, since, since, rows.homeVersions().current(), new TreeMap<>());
     if (start instanceof FeedStart.Token given) {
-      FeedToken token = decode(given.token());
+      token = decode(given.token());
       check(token, rows, scope);
-      return withAllRegions(token, rows);
     }
-    HlcTimestamp since = start instanceof FeedStart.Moment at ? at.moment() : now;
-    int homeVersion = rows.homeVersions().current();
-    return withAllRegions(
-        new FeedToken(rows.table().id(), scope, since, since, homeVersion, new TreeMap<>()), rows);
+    token = withAllRegions(token, rows, start instanceof FeedStart.Moment);
+    return rows.isMultiMaster() ? CopyTokens.open(token, rows) : token;
+  }
+
+  /**
+   * The token after a page. A region is safe until the consumer gets one of its changes, and again
+   * once its failover or loss has turned out harmless: docs/adr/0166.
+   */
+  static FeedToken advance(FeedToken token, FeedRows rows, FeedMerge page) throws RefusedException {
+    if (rows.isMultiMaster()) {
+      return CopyTokens.advance(token, rows, page);
+    }
+    Directory directory = rows.directory();
+    Set<Origin> checked = new HashSet<>();
+    for (Region failed : rows.homeVersions().failovers().keySet()) { // By the heir's replicas.
+      directory.region(failed).map(RegionEntry::origin).ifPresent(checked::add);
+    }
+    for (Departure departure : directory.departures()) {
+      FeedPart.Reach reach = page.reaches().get(departure.origin());
+      if (departure.wasLost() && reach != null && checked.add(departure.origin())) {
+        requireKept(token, departure, reach.frontier().max(departure.sharedUpTo()));
+      }
+    }
+    Set<Origin> safe = new HashSet<>(token.safeOrigins());
+    page.changes().forEach(change -> safe.remove(change.origin()));
+    checked.remove(rows.origin());
+    safe.addAll(checked);
+    return token.at(page.positions()).withSafeOrigins(safe);
+  }
+
+  private static void requireKept(FeedToken token, Departure loss, HlcTimestamp keptUpTo)
+      throws RefusedException {
+    FeedPosition read = token.positions().get(loss.origin());
+    if (read != null
+        && !token.safeOrigins().contains(loss.origin())
+        && read.time().min(token.lastChange()).isAfter(keptUpTo)) {
+      throw lost(loss, keptUpTo);
+    }
+  }
+
+  static RefusedException lost(Departure loss, HlcTimestamp keptUpTo) {
+    return ReplicaFeed.gone(
+        "%s was lost with its changes after %s, and the consumer has read further"
+            .formatted(loss.region(), Instant.ofEpochMilli(keptUpTo.millis())));
   }
 
   static FeedToken decode(Bytes token) throws RefusedException {
@@ -60,25 +109,15 @@ final class FeedTokens {
         && rows.table().isRelocated()) {
       throw ReplicaFeed.gone("a relocation may have brought rows into the domain, or out of it");
     }
-    Optional<String> removal = findRemoval(token, rows.directory());
-    if (removal.isPresent()) {
-      throw ReplicaFeed.gone(removal.get());
-    }
-  }
-
-  /** Names a region of the token that was removed, and whose history is therefore gone. */
-  static Optional<String> findRemoval(FeedToken token, Directory directory) {
-    return directory.departures().stream()
-        .filter(each -> !each.isPending() && token.positions().containsKey(each.origin()))
-        .findFirst()
-        .map(departure -> "region " + departure.region() + " was removed");
   }
 
   /**
    * A region that the token lacks has joined since its last page. The directory does not say when,
    * so the feed goes back for it as far as history safely reaches.
+   *
+   * @param hasSnapshot whether the consumer may have rows of these regions
    */
-  private static FeedToken withAllRegions(FeedToken token, FeedRows rows) {
+  private static FeedToken withAllRegions(FeedToken token, FeedRows rows, boolean hasSnapshot) {
     long marginMillis = rows.table().attributes().history().toMillis() / 2;
     HlcTimestamp joined =
         token.positions().values().stream()
@@ -88,10 +127,14 @@ final class FeedTokens {
             .max(token.since());
     SortedMap<Origin, FeedPosition> positions = new TreeMap<>(token.positions());
 
+    Set<Origin> safe = new HashSet<>(token.safeOrigins());
     for (RegionEntry region : rows.directory().regions().values()) {
-      positions.putIfAbsent(region.origin(), FeedPosition.endOf(joined));
+      if (positions.putIfAbsent(region.origin(), FeedPosition.endOf(joined)) == null
+          && !(hasSnapshot && rows.mayBeWrittenBy(region.region()))) {
+        safe.add(region.origin());
+      }
     }
-    return token.at(positions);
+    return token.at(positions).withSafeOrigins(safe);
   }
 
   private static RefusedException invalid(String why) {

@@ -2,6 +2,7 @@ package dev.isochrone.zone.feed;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.common.collect.Streams;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
@@ -23,7 +24,6 @@ import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.row.RecordCodec;
-import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
@@ -31,17 +31,18 @@ import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.read.HistoryThreads;
+import dev.isochrone.zone.read.LocalRowReader;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.TableLookup;
 import dev.isochrone.zone.store.history.ChangeRun;
 import dev.isochrone.zone.store.history.StoredChange;
-import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -287,7 +288,14 @@ public record Feeds(
     }
     FeedOrder order = request.scope().order();
     var limit = new ChangeRun.Limit(request.changesMax(), PAGE_BYTES_MAX);
-    FeedMerge merged = FeedMerge.of(order, token.positions(), parts, limit);
+    FeedMerge merged =
+        rows.isMultiMaster()
+            ? FeedMerge.ofCopy(
+                rows.origin(),
+                Objects.requireNonNull(token.positions().get(rows.origin())),
+                parts,
+                limit)
+            : FeedMerge.of(order, token.positions(), parts, limit);
     List<RowChange> changes = new ArrayList<>();
     for (StoredChange change : merged.changes()) {
       open(change, rows).ifPresent(changes::add);
@@ -300,7 +308,7 @@ public record Feeds(
         new FeedPage(
             changes,
             rows.patches()
-                .hold(token.at(merged.positions()))
+                .hold(FeedTokens.advance(token, rows, merged))
                 .after(rows.homeVersions().current(), merged.lastChange())
                 .encode(),
             merged.upTo().max(token.since()),
@@ -313,22 +321,32 @@ public record Feeds(
   private Optional<RowChange> open(StoredChange change, FeedRows rows)
       throws FormatException, RefusedException {
     StoredKey key = change.key();
-    RowVersion after = RecordCodec.decode(key, change.after().record());
-    Optional<Document> document = node.sealer().document(key, after);
-    Optional<StoredRow> before = change.before();
-    if (document.isEmpty() && !after.tombstone()) {
+    var reader = new LocalRowReader(node.sealer());
+    LocalRowReader.RowContent after = reader.decode(rows.table(), key, Optional.of(change.after()));
+    if (newestDocument(after).isEmpty() && !RecordCodec.isTombstone(change.after().record())) {
       return Optional.empty();
     }
     return Optional.of(
         new RowChange(
             KeyTuple.decode(key.tuple()),
-            before.isEmpty()
-                ? Optional.empty()
-                : node.sealer().document(key, RecordCodec.decode(key, before.get().record())),
-            document,
-            after.version(),
-            rows.visibility().shownAt(after.time()),
-            rows.directory().regionName(change.origin()).orElseThrow()));
+            newestDocument(reader.decode(rows.table(), key, change.before())),
+            newestDocument(after),
+            change.after().version(),
+            rows.isMultiMaster()
+                ? change.position().time()
+                : rows.visibility().shownAt(change.after().time()),
+            rows.directory()
+                .regionName(change.origin())
+                .orElseThrow(ReplicaFeed.UNSETTLED::asException),
+            after.siblings()));
+  }
+
+  private static Optional<Document> newestDocument(LocalRowReader.RowContent row) {
+    return row.document()
+        .or(
+            () ->
+                Streams.findLast(
+                    row.siblings().stream().flatMap(sibling -> sibling.document().stream())));
   }
 
   private static Executor after(int millis) {

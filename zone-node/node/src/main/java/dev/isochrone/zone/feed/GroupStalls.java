@@ -78,7 +78,7 @@ public final class GroupStalls {
       return Optional.of(
           "its position is older than the history of " + table.get().undropped().name());
     }
-    return FeedTokens.findRemoval(token, directory);
+    return Optional.empty();
   }
 
   private static boolean isContinued(Directory directory, TableSpec kept) {

@@ -14,6 +14,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.zone.routing.Predecessors;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * A kept table that a truncation, load or rewrite has replaced. Its tokens get its last changes
@@ -59,6 +60,7 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
                 !next.load().loadedAt().isAfter(kept.dropped().orElseThrow().at())
                     && next.load().loadedAt().isAfter(kept.load().loadedAt())
                     && next.partitionKeyColumns() == kept.partitionKeyColumns()
+                    && next.placement().locality().isHomed()
                     && !next.load().hasLostMoves());
   }
 
@@ -78,6 +80,15 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
       token =
           new FeedToken(
                   next.id(), token.scope(), time, time, token.homeVersion(), token.positions())
+              .withSafeOrigins(
+                  token.safeOrigins().stream()
+                      .filter(
+                          origin ->
+                              rows.directory()
+                                  .origin(origin)
+                                  .filter(it -> rows.mayBeWrittenBy(it.region()))
+                                  .isEmpty())
+                      .collect(Collectors.toSet()))
               .rewound()
               .atRow(Optional.of(first));
     }

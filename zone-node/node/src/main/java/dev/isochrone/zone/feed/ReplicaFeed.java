@@ -10,6 +10,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.RegionEntry;
@@ -51,9 +52,12 @@ import java.util.TreeSet;
  *   may write the rows       its frontier                        its frontier
  *   does not, or no longer   the end: they are all here          its frontier, or its last change
  *   was failed over          the end: the heir takes no others   the frontiers of the writers
+ *   was removed              the end: they are all here          this region's frontier
  * </pre>
  *
  * The regions of rows that move also wait for the old home, and by transaction all wait for all.
+ * All wait for removed regions. The changes of a multi-master table are those of this region's
+ * copy.
  */
 final class ReplicaFeed {
   static final Refusal UNSETTLED =
@@ -128,12 +132,65 @@ final class ReplicaFeed {
   }
 
   private FeedPart searchAll() throws RefusedException {
-    findWriters();
     SortedMap<Origin, Reach> reaches = new TreeMap<>();
+    if (rows.isMultiMaster()) {
+      reaches.put(rows.origin(), searchCopy());
+      return new FeedPart(changes, reaches);
+    }
+    findWriters();
+    for (Departure departure : rows.directory().departures()) {
+      if (!departure.isPending()) {
+        searchRemoved(departure).ifPresent(reach -> reaches.put(departure.origin(), reach));
+      }
+    }
+    FeedPosition end =
+        reaches.values().stream().map(Reach::bound).reduce(FeedPosition.END, FeedPosition::min);
     for (RegionEntry region : rows.directory().regions().values()) {
       reaches.put(region.origin(), search(region));
     }
+    reaches.replaceAll((origin, reach) -> reach.upTo(end));
     return new FeedPart(changes, reaches);
+  }
+
+  /**
+   * The reach says that the copy had the versions of all regions up to its frontier when the log
+   * was at {@code seen}.
+   */
+  private Reach searchCopy() throws RefusedException {
+    HlcTimestamp closed = metadata.time().closed();
+    HlcTimestamp complete =
+        gateway.replicaStaleness().writersOf(rows.table()).stream()
+            .filter(rows.directory().regions()::containsKey)
+            .map(this::frontier)
+            .reduce(closed, HlcTimestamp::min);
+    ChangeSearch.Found found =
+        find(rows.origin(), position(rows.region()), closed, closed, /* needsHistory= */ true);
+    return new Reach(found.run().upTo(), complete, FeedPosition.endOf(metadata.time().last()));
+  }
+
+  /**
+   * A token gets a position for a removed region only if it needs one, because nodes of 0.3.0
+   * refuse such a token. Until then, the consumer has that region's changes as far as any other's.
+   */
+  private Optional<Reach> searchRemoved(Departure removal) throws RefusedException {
+    Origin origin = removal.origin();
+    FeedPosition known = query.token().positions().get(origin);
+    FeedPosition after = known == null ? position(rows.region()) : known;
+    // Relays bring versions of a lost region that are beyond its frontier.
+    HlcTimestamp last =
+        rows.visibility()
+            .hiddenAfter()
+            .min(removal.wasLost() ? HlcTimestamp.MAX : OriginFrontier.greatest(metadata, origin));
+    HlcTimestamp now = metadata.time().closed();
+    ChangeSearch.Found found = find(origin, after, last, now, /* needsHistory= */ true);
+    boolean hasMore = FeedPosition.endOf(last).isAfter(found.run().upTo());
+    return known == null && !hasMore && found.run().changes().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Reach(
+                hasMore ? found.run().upTo() : FeedPosition.END,
+                frontier(origin),
+                found.seen().max(FeedPosition.endOf(now))));
   }
 
   private void requireSettled(PartitionMetadata state) throws RefusedException {
@@ -249,38 +306,56 @@ final class ReplicaFeed {
     if (!FeedPosition.endOf(last).isAfter(after)) {
       return new Reach(FeedPosition.endOf(bound), frontier, after);
     }
+    ChangeSearch.Found found =
+        find(
+            entry.origin(),
+            after,
+            last,
+            frontier,
+            region.equals(rows.region()) || rows.mayBeWrittenBy(region));
+    boolean hasMore = FeedPosition.endOf(last).isAfter(found.run().upTo());
+    return new Reach(
+        hasMore ? found.run().upTo() : FeedPosition.endOf(bound), frontier, found.seen());
+  }
+
+  /** Adds the changes that a {@link ChangeSearch} finds. */
+  private ChangeSearch.Found find(
+      Origin origin,
+      FeedPosition after,
+      HlcTimestamp last,
+      HlcTimestamp skipsUpTo,
+      boolean needsHistory)
+      throws RefusedException {
     PartitionIdentity own = metadata.identity().orElseThrow();
     var search =
         new ChangeSearch.Query(
             rows.table().id(),
-            entry.origin(),
+            origin,
             query.scope().order(),
             after,
             last,
             query.token().since(),
-            frontier,
+            skipsUpTo,
             key -> own.contains(key) && rows.contains(key),
             query.limit());
-    requireHistory(region);
+    FeedPosition needed = needsHistory ? after : FeedPosition.END;
+    requireHistory(needed);
     ChangeSearch.Found found = replica.store().history().findChanges(search).orThrow();
-    requireHistory(region); // The floor may have risen meanwhile.
+    requireHistory(needed); // The floor may have risen meanwhile.
     changes.addAll(found.run().changes());
-    boolean hasMore = FeedPosition.endOf(last).isAfter(found.run().upTo());
-    return new Reach(
-        hasMore ? found.run().upTo() : FeedPosition.endOf(bound), frontier, found.seen());
+    return found;
   }
 
   /**
    * The time up to which the replica has all changes of a region, in the feed's order. A region
    * that has restarted may bring earlier changes back, until its peers have confirmed its disks.
    */
-  private HlcTimestamp frontier(Region region) {
+  private HlcTimestamp frontier(Origin origin) {
     boolean isByStamp = query.scope().order() == FeedOrder.REGION;
-    if (region.equals(rows.region())) {
+    if (origin.equals(rows.origin())) {
       HlcTimestamp own = isByStamp ? metadata.time().closed() : metadata.time().resolved();
       return replica.mayLackOwnWrites() ? HlcTimestamp.MIN : own;
     }
-    Origin origin = originOf(region);
     return OriginFrontier.unverifiedAfter(metadata.parts().cursors(), origin)
         .min(
             isByStamp
@@ -288,11 +363,14 @@ final class ReplicaFeed {
                 : OriginFrontier.resolved(metadata, origin));
   }
 
-  private void requireHistory(Region region) throws RefusedException {
+  private HlcTimestamp frontier(Region region) {
+    return frontier(originOf(region));
+  }
+
+  private void requireHistory(FeedPosition after) throws RefusedException {
     boolean isCopying = replica.store().history().isCopying(rows.table().id());
     HlcTimestamp floor = gateway.moments().floor(rows.table(), replica);
-    if ((region.equals(rows.region()) || rows.mayBeWrittenBy(region))
-        && floor.isAfter(position(region).wholeUpTo())) {
+    if (floor.isAfter(after.wholeUpTo())) {
       throw isCopying
           ? RowHistory.COPYING.asException()
           : gone(

@@ -8,6 +8,7 @@ import dev.isochrone.model.feed.FeedToken;
 import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Sibling;
 import dev.isochrone.zone.routing.RowViews;
 import dev.isochrone.zone.routing.ShownRows;
 import java.util.List;
@@ -81,6 +82,9 @@ public record ShownChanges(ShownRows before, ShownRows after, boolean isReplacem
                 row.after().map(ofNew),
                 row.version(),
                 row.time(),
-                row.region()));
+                row.region(),
+                row.siblings().stream()
+                    .map(it -> new Sibling(it.version(), it.document().map(ofNew)))
+                    .toList()));
   }
 }

@@ -17,6 +17,7 @@ import dev.isochrone.model.request.Sibling;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.row.SiblingCodec;
 import dev.isochrone.model.row.SiblingSet;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.partition.DroppedTable;
@@ -32,7 +33,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads a row from a replica and decodes it for the client. */
-record LocalRowReader(RowSealer sealer) {
+public record LocalRowReader(RowSealer sealer) {
   static final Refusal CORRUPT =
       Refusal.of(RefusalCode.CORRUPT, "the stored document is corrupt; read from another replica");
 
@@ -41,7 +42,7 @@ record LocalRowReader(RowSealer sealer) {
    *
    * @param version the greatest version of the row; empty if it was never written
    */
-  record RowContent(
+  public record RowContent(
       Optional<Version> version,
       Optional<Document> document,
       List<Sibling> siblings,
@@ -123,6 +124,17 @@ record LocalRowReader(RowSealer sealer) {
     return old.isEmpty()
         ? Optional.empty()
         : Optional.of(RecordCodec.decode(key, old.get().record()));
+  }
+
+  /** Decodes a row of the store or of history. */
+  public RowContent decode(TableSpec table, StoredKey key, Optional<StoredRow> row)
+      throws FormatException, RefusedException {
+    if (row.isEmpty()) {
+      return RowContent.NEVER_WRITTEN;
+    }
+    return table.placement().locality().isHomed()
+        ? homedContent(key, Optional.of(RecordCodec.decode(key, row.get().record())))
+        : multiMasterContent(table, key, Optional.of(SiblingCodec.decode(key, row.get().record())));
   }
 
   private RowContent homedContent(StoredKey key, Optional<RowVersion> version)

@@ -3,7 +3,6 @@ package dev.isochrone.zone.read;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.FormatException;
-import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -81,11 +80,7 @@ record PastReads(
     AnswerHeader header =
         answers.header(
             row, request.header(), then.map(StoredRow::version), Optional.of(moments.age(moment)));
-    Optional<Document> document =
-        then.isEmpty()
-            ? Optional.empty()
-            : sealer.document(key, RecordCodec.decode(key, then.get().record()));
-    return new ReadAnswer(header, document).asOf(moment);
+    return new LocalRowReader(sealer).decode(row.table(), key, then).toAnswer(header).asOf(moment);
   }
 
   /**

@@ -30,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Decides which moments of the past this node's replicas can serve. Thread-safe; never blocks.
@@ -85,10 +86,22 @@ public final class Moments {
     /** The cuts that may have changed the rows. */
     public List<Cut> cuts() {
       return table.attributes().isTransactional()
-          ? homes.stream()
-              .flatMap(home -> directory.overrides().versions().cutsOf(home.former()).stream())
+          ? Stream.concat(
+                  homes.stream()
+                      .flatMap(
+                          home -> directory.overrides().versions().cutsOf(home.former()).stream()),
+                  cutsOfRemovedRegions())
               .toList()
           : List.of();
+    }
+
+    /** Rows that have moved don't name a removed region as their former home. */
+    private Stream<Cut> cutsOfRemovedRegions() {
+      return directory.overrides().versions().cuts().stream()
+          .filter(
+              cut ->
+                  directory.region(cut.region()).isEmpty()
+                      && directory.overrides().byTable().containsKey(table.id()));
     }
   }
 
@@ -133,17 +146,19 @@ public final class Moments {
     }
   }
 
-  /** Refuses a table whose past no replica can serve. */
+  /** Refuses a table that has no past on which all regions agree. */
   public static Optional<Refusal> check(TableSpec table) {
-    if (!table.placement().locality().isHomed()) {
-      return Optional.of(
-          Refusal.of(
-              RefusalCode.NO_SINGLE_HOME,
-              "all regions write "
-                  + table.label()
-                  + ", so its rows have no single past; read the"
-                  + " present, and see 'isochrone conflicts list' for versions that were lost"));
-    }
+    return table.placement().locality().isHomed()
+        ? checkWindow(table)
+        : Optional.of(
+            Refusal.of(
+                RefusalCode.NO_SINGLE_HOME,
+                "all regions write %s, so its rows have no single past; 'isochrone watch TABLE KEY --from -1h --until now' shows that of this region's copy"
+                    .formatted(table.name())));
+  }
+
+  /** Refuses a table without history. */
+  public static Optional<Refusal> checkWindow(TableSpec table) {
     return table.attributes().hasHistory()
         ? Optional.empty()
         : Optional.of(
@@ -159,7 +174,7 @@ public final class Moments {
    * @param moment empty for a snapshot
    */
   public Optional<Refusal> check(TableSpec table, Optional<HlcTimestamp> moment) {
-    return check(table).or(() -> moment.flatMap(at -> checkRange(table, at)));
+    return checkWindow(table).or(() -> moment.flatMap(at -> checkRange(table, at)));
   }
 
   private Optional<Refusal> checkRange(TableSpec table, HlcTimestamp moment) {

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * Computes the safe time of a replica: it has every version of some rows up to that time, and no
- * other can follow. It is the least resolved time of the regions that may write the rows.
+ * other can follow. It is the least resolved time of the regions that may write the rows. The past
+ * of a multi-master table is that of this region's copy, which waits for no other region.
  *
  * <p>Closed timestamps, frontiers and idle notices don't count, because a prepared transaction
  * commits below them. Thread-safe; never blocks.
@@ -27,6 +28,10 @@ record SafeTime(RowRouter router, ReplicaStaleness staleness) {
         || rows.homes().stream()
             .anyMatch(home -> ownership.mayHaveLostVersions(rows.table(), home))) {
       return HlcTimestamp.MIN;
+    } else if (!rows.table().placement().locality().isHomed()) {
+      return staleness.hasCopy(staleness.writersOf(rows.table()), replica)
+          ? metadata.time().closed()
+          : HlcTimestamp.MIN;
     } else if (rows.homes().isEmpty()) { // A residency domain that is home to nothing.
       return metadata.time().resolved();
     }

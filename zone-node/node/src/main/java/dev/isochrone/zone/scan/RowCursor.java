@@ -13,6 +13,7 @@ import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.memory.SkippingRows;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.memory.Tombstones;
+import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Optional;
@@ -55,6 +56,10 @@ public final class RowCursor {
   private final HlcTimestamp at;
   private final RowHistory.Reader history;
   private final Filter filter;
+
+  /** The stamps of multi-master rows don't tell since when this region has them. */
+  private final boolean isPastOfCopy;
+
   private final PeekingIterator<KeyedRow> stored;
   private final Supplier<Tombstones> skipped;
   private Tombstones hidden = Tombstones.NONE;
@@ -69,7 +74,9 @@ public final class RowCursor {
     this.at = source.times().apply(range.tableId());
     this.history = source.history().reader(at);
     this.filter = filter;
-    HlcTimestamp skippedUpTo = source.showsTombstones() ? HlcTimestamp.MIN : at;
+    ActiveRule rule = source.snapshot().metadata().parts().rules().get(range.tableId());
+    this.isPastOfCopy = !at.equals(HlcTimestamp.MAX) && rule != null && rule.policy().isPresent();
+    HlcTimestamp skippedUpTo = source.showsTombstones() || isPastOfCopy ? HlcTimestamp.MIN : at;
     SkippingRows rows = source.snapshot().skippingRows(range, direction, skippedUpTo);
     this.stored = rows;
     this.skipped = rows::skipped;
@@ -79,6 +86,7 @@ public final class RowCursor {
   RowCursor(Source source, SortedSet<StoredKey> keys, Filter filter) {
     this.source = source;
     this.at = HlcTimestamp.MAX;
+    this.isPastOfCopy = false;
     this.history = source.history().reader(at);
     this.filter = filter;
     this.stored =
@@ -121,10 +129,13 @@ public final class RowCursor {
 
     if (!filter.test(key)) {
       return null;
-    } else if (at.equals(HlcTimestamp.MAX) || !newest.row().time().isAfter(at)) {
+    } else if (at.equals(HlcTimestamp.MAX) || (!isPastOfCopy && !newest.row().time().isAfter(at))) {
       return newest;
     }
-    Optional<StoredRow> old = history.findOld(key, newest.row()).orThrow();
+    Optional<StoredRow> old =
+        isPastOfCopy
+            ? source.history().asOf(key, Optional.of(newest.row()), at).orThrow()
+            : history.findOld(key, newest.row()).orThrow();
     return old.map(row -> new KeyedRow(key, row)).orElse(null);
   }
 

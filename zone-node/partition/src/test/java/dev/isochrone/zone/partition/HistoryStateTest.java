@@ -10,6 +10,7 @@ import static dev.isochrone.zone.partition.Entries.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
@@ -135,14 +136,16 @@ class HistoryStateTest {
   }
 
   @Test
-  void region_isRemoved_raisesTheFloor() {
+  void region_isLostAndRelayed_keepsTheFloor() {
     Departure lost = new Departure(new Region("gone"), REMOTE, Departure.Stage.LOST, at(1));
 
     replica.apply(new OwnershipCommand.Depart(lost));
-    assertThat(floor(replica)).isEqualTo(HlcTimestamp.MIN);
-
+    Bytes relayed = Entries.change(1, 1, version(700, REMOTE), 2).record();
+    replica.apply(Entries.from(new Origin(9), 0, 700, Change.copy(1, key(1), relayed)));
     replica.apply(new OwnershipCommand.Depart(lost.ended()));
-    assertThat(floor(replica)).isEqualTo(at(now.get()));
+
+    assertThat(changedKeys(replica, HlcTimestamp.MIN)).containsExactly(key(1));
+    assertThat(floor(replica)).isEqualTo(HlcTimestamp.MIN);
   }
 
   @Test

@@ -157,6 +157,7 @@ final class LocalCopies {
   private boolean hasMomentFor(TableSpec table) {
     return moment().isPresent()
         && context.hasCopy(table)
+        && Moments.check(table).isEmpty()
         && moments.check(table, moment()).isEmpty();
   }
 

@@ -22,8 +22,8 @@ import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.partition.OwnSlots;
-import dev.isochrone.zone.store.history.OldVersion;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.Lineage;
@@ -86,7 +86,7 @@ public record RowApplier(
       }
       StoredRow row = newRow(mutation, version, mutation.cause(), newest, rules);
       if (keepsHistory) {
-        rows.history().append(OldVersion.replaced(key, newest, row));
+        rows.history().append(key, newest, row);
       } else {
         rows.history().raiseFloor(key.tableId(), at);
       }
@@ -308,23 +308,37 @@ public record RowApplier(
     if (arrived.isEmpty() || outdated.isPresent()) {
       return arrived.isEmpty() ? Optional.empty() : outdated;
     } else if (remote.late().candidates().isEmpty()) {
-      return applyChanges(remote.batch(), arrived, rules, at);
+      return applyChanges(remote.batch(), arrived, rules, before, at);
     }
     RowChangeSet late = new RowChangeSet(rows, outbox, rules.hasPeers());
     Optional<List<Change>> others = new LateRows(late, rules, before, at).add(remote, arrived);
     late.apply();
     return others.isPresent()
-        ? applyChanges(remote.batch(), others.get(), rules, at)
+        ? applyChanges(remote.batch(), others.get(), rules, before, at)
         : Optional.of(MORE_LATE_CHANGES);
   }
 
   private Optional<Refusal> applyChanges(
-      ChangeBatch batch, List<Change> arrived, RoutingRules rules, HlcTimestamp at)
+      ChangeBatch batch,
+      List<Change> arrived,
+      RoutingRules rules,
+      PartitionMetadata before,
+      HlcTimestamp at)
       throws FormatException {
     Origin sender = batch.source().origin().origin();
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
+    boolean isPartOfCopy = batch.interval().isPartOfCopy();
+    boolean isFirstCopy =
+        isPartOfCopy
+            && sender.compareTo(rules.identity().self().origin()) < 0
+            && OriginFrontier.of(before, sender).frontier().equals(HlcTimestamp.MIN);
     for (Change change : arrived) {
-      noteSkippedVersions(changes, rules, change, batch.interval().isPartOfCopy());
+      noteSkippedVersions(
+          changes,
+          rules,
+          change,
+          isPartOfCopy && isMultiMaster(change, rules) ? isFirstCopy : isPartOfCopy,
+          at);
       Optional<Refusal> refusal =
           addRemoteChange(changes, sender, batch.freeze(), change, rules, at);
       if (refusal.isPresent()) {
@@ -337,20 +351,39 @@ public record RowApplier(
 
   /**
    * A copy brings only a row's newest version. If that is news here, earlier ones may be too. A new
-   * holder can have got it as a change already, but none before it.
+   * holder can have got it as a change already, but none before it. The history of a multi-master
+   * table is that of this copy, so it only must not show a copy that was incomplete. A relay ends
+   * no history: docs/adr/0166.
    */
   private static void noteSkippedVersions(
-      RowChangeSet changes, RoutingRules rules, Change change, boolean isPartOfCopy)
+      RowChangeSet changes,
+      RoutingRules rules,
+      Change change,
+      boolean isPartOfCopy,
+      HlcTimestamp at)
       throws FormatException {
-    if (change.kind() == Change.Kind.COPY || (isPartOfCopy && change.kind() == Change.Kind.ROW)) {
-      if (rules.isRelocated(change.key())
-          || changes
-              .newest(change.key())
-              .filter(row -> row.record().equals(change.record()))
-              .isEmpty()) {
-        changes.skipHistory(change.key(), change.subject().latest());
-      }
+    if (change.kind() != Change.Kind.COPY && !(isPartOfCopy && change.kind() == Change.Kind.ROW)) {
+      return;
     }
+    StoredKey key = change.key();
+    Optional<StoredRow> stored = changes.newest(key);
+    boolean isNews = stored.filter(row -> row.record().equals(change.record())).isEmpty();
+    Origin writer = change.subject().version().origin();
+    boolean isRelayed =
+        !isPartOfCopy
+            && rules.departures().wasLost(writer)
+            && !rules.departures().isRemoved(writer);
+    if (isMultiMaster(change, rules)) {
+      if (isPartOfCopy ? isNews : !isRelayed && stored.isEmpty() && rules.isRelocated(key)) {
+        changes.skipHistory(key, at);
+      }
+    } else if (!isRelayed && (isNews || rules.isRelocated(key))) {
+      changes.skipHistory(key, change.subject().latest());
+    }
+  }
+
+  private static boolean isMultiMaster(Change change, RoutingRules rules) {
+    return rules.forRow(change.key()).flatMap(ActiveRule::policy).isPresent();
   }
 
   /** Merges copies of rows and conflict records as if a link had brought them; all or none. */
@@ -361,7 +394,7 @@ public record RowApplier(
     try {
       for (Change copy : copies) {
         if (rules.identity().contains(copy.key())) {
-          noteSkippedVersions(changes, rules, copy, /* isPartOfCopy= */ true);
+          noteSkippedVersions(changes, rules, copy, /* isPartOfCopy= */ true, at);
           findLosers(changes, copy, lost, rules, at).stream()
               .filter(conflict -> changes.conflict(conflict.id()).isEmpty())
               .forEach(changes::shareConflict);

@@ -78,7 +78,7 @@ public final class RowChangeSet {
       StoredKey key, StoredRow row, Optional<StoredRow> newest, RowObserver.Cause cause) {
     RowChange before = rowChanges.get(key);
     rowChanges.put(key, new RowChange(row, before == null ? newest : before.replaced(), cause));
-    historyChanges.add(history -> history.append(OldVersion.replaced(key, newest, row)));
+    historyChanges.add(history -> history.append(key, newest, row));
     noteErasure(key, row);
   }
 

@@ -27,6 +27,7 @@ record BlockCodec(Keyring keys) {
   private static final int ENCRYPTED = 1;
   private static final int OVERTAKEN = 1;
   private static final int ERASED = 2;
+  private static final int MERGED = 4;
   private static final int ENTRY_BYTES_MIN = 12;
 
   /** Encodes the block that continues a segment, under the primary key if there is one. */
@@ -76,13 +77,17 @@ record BlockCodec(Keyring keys) {
     ByteWriter out = new ByteWriter(entries.stream().mapToInt(OldVersion::bytes).sum());
     out.varint(entries.size());
     for (OldVersion entry : entries) {
-      out.u8((entry.isOvertaken() ? OVERTAKEN : 0) | (entry.isErased() ? ERASED : 0))
+      out.u8(
+              (entry.isOvertaken() ? OVERTAKEN : 0)
+                  | (entry.isErased() ? ERASED : 0)
+                  | (entry.merge().isPresent() ? MERGED : 0))
           .hlc(entry.until())
           .varint(entry.greater().stamp().at().packed() - entry.until().packed())
           .varint(entry.greater().stamp().origin().number())
           .varint(entry.greater().homeEpoch())
           .bytes(entry.key().bytes())
           .bytes(entry.row().isEmpty() ? Bytes.EMPTY : entry.row().get().record());
+      entry.merge().ifPresent(merge -> out.u32(merge.step()).bytes(merge.row().record()));
     }
     return out.toBytes();
   }
@@ -100,27 +105,34 @@ record BlockCodec(Keyring keys) {
   private static Optional<OldVersion> decodeEntry(ByteReader in, Predicate<StoredKey> isWanted)
       throws FormatException {
     int flags = in.u8();
-    if ((flags & ~(OVERTAKEN | ERASED)) != 0) {
+    if ((flags & ~(OVERTAKEN | ERASED | MERGED)) != 0) {
       throw new FormatException(FormatException.Problem.NEWER_FORMAT, "flags " + flags);
     }
     HlcTimestamp until = in.hlc();
     Version greater = decodeVersion(until, in);
     StoredKey key = StoredKey.decode(in.bytes());
     ByteReader stored = in.slice(in.count(1));
+    boolean isMerged = (flags & MERGED) != 0;
+    int step = isMerged ? in.u32() : 0;
+    ByteReader merged = in.slice(isMerged ? in.count(1) : 0);
     if (!isWanted.test(key)) {
       return Optional.empty();
     }
-    Bytes record = stored.rest();
-    Optional<StoredRow> row =
-        record.isEmpty()
-            ? Optional.empty()
-            : Optional.of(new StoredRow(RecordCodec.version(record), record));
+    Optional<StoredRow> row = decodeRow(stored.rest());
+    Optional<OldVersion.Merge> merge =
+        decodeRow(merged.rest()).map(after -> new OldVersion.Merge(after, step));
     boolean isOvertaken = (flags & OVERTAKEN) != 0;
     if (isOvertaken && row.isEmpty()) {
       throw FormatException.malformed("an overtaken version has no record");
     }
     return Optional.of(
-        new OldVersion(key, row, greater, until, isOvertaken, (flags & ERASED) != 0));
+        new OldVersion(key, row, greater, until, isOvertaken, (flags & ERASED) != 0, merge));
+  }
+
+  private static Optional<StoredRow> decodeRow(Bytes record) throws FormatException {
+    return record.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new StoredRow(RecordCodec.version(record), record));
   }
 
   private static Version decodeVersion(HlcTimestamp time, ByteReader in) throws FormatException {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.history;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.FluentIterable;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
@@ -16,10 +17,10 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -55,7 +56,17 @@ public final class ChangeSearch {
    */
   public record Found(ChangeRun run, FeedPosition seen) {}
 
-  private record Arrival(FeedPosition position, OldVersion entry) {}
+  /**
+   * The entries of a multi-master row with one time are one change, which ends with {@code last}.
+   */
+  private record Arrival(FeedPosition position, OldVersion entry, OldVersion last) {
+    Arrival join(Arrival other) {
+      return new Arrival(
+          position,
+          Comparators.min(entry, other.entry, OldVersion.BY_STEP),
+          Comparators.max(last, other.last, OldVersion.BY_STEP));
+    }
+  }
 
   private record RowAndVersion(StoredKey key, Version version) {}
 
@@ -71,9 +82,9 @@ public final class ChangeSearch {
   private final RowHistory history;
   private final Erasures erasures;
 
-  /** A set, because entries may repeat. */
-  private final NavigableSet<Arrival> arrivals =
-      new TreeSet<>(
+  /** Joins the entries of each change, which may also repeat. */
+  private final NavigableMap<Arrival, Arrival> arrivals =
+      new TreeMap<>(
           Comparator.comparing(Arrival::position)
               .thenComparing(arrival -> arrival.entry.arrived())
               .thenComparing(arrival -> arrival.entry.key()));
@@ -112,9 +123,9 @@ public final class ChangeSearch {
         readBytes
             + (long) READ_FACTOR * Math.max(query.limit.bytesMax(), HistoryConfig.BLOCK_BYTES);
     Iterator<StoredChange> changes =
-        FluentIterable.from(arrivals)
+        FluentIterable.from(arrivals.values())
+            .filter(arrival -> !erasures.hides(arrival.entry.key(), arrival.entry.arrived()))
             .transform(this::complete)
-            .filter(change -> !erasures.hides(change.key(), change.after()))
             .iterator();
     ChangeRun run =
         ChangeRun.take(
@@ -181,7 +192,8 @@ public final class ChangeSearch {
         && !position.time().isAfter(upTo)) {
       seen = seen.max(position);
       if (entry.arrivedAt().isAfter(query.since) && query.isWanted.test(entry.key())) {
-        arrivals.add(new Arrival(position, entry));
+        Arrival arrival = new Arrival(position, entry, entry);
+        arrivals.merge(arrival, arrival, Arrival::join);
         changedRows.add(entry.key());
       }
     }
@@ -203,6 +215,13 @@ public final class ChangeSearch {
   private StoredChange complete(Arrival arrival) {
     OldVersion entry = arrival.entry;
     StoredKey key = entry.key();
+    if (entry.merge().isPresent()) {
+      return new StoredChange(
+          arrival.position,
+          key,
+          erasures.rowBefore(entry),
+          arrival.last.merge().orElseThrow().row());
+    }
     StoredRow after = findRow(new RowAndVersion(key, entry.arrived()));
     boolean isInOrder = entry.arrivedAt().isAfter(view.series().disorderedUpTo());
     readBytes += entry.isOvertaken() ? HistoryConfig.BLOCK_BYTES : 0;

@@ -1,6 +1,8 @@
 package dev.isochrone.zone.store.history;
 
 import com.google.common.collect.Comparators;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -8,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -28,8 +31,19 @@ final class Erasures {
   }
 
   boolean hides(StoredKey key, StoredRow row) {
+    return hides(key, row.version());
+  }
+
+  /** The old row of a multi-master entry, unless that or a later entry is an erasure. */
+  Optional<StoredRow> rowBefore(OldVersion entry) {
+    Stamp justBefore =
+        new Stamp(new HlcTimestamp(entry.until().packed() - 1), entry.greater().stamp().origin());
+    return entry.row().filter(any -> !hides(entry.key(), new Version(0, justBefore)));
+  }
+
+  boolean hides(StoredKey key, Version version) {
     for (Segment segment : withErasures) {
-      if (!row.stampedAt().isAfter(segment.span().latest())) {
+      if (!version.stamp().at().isAfter(segment.span().latest())) {
         for (SegmentIndex.Block block : segments.index(segment).blocksOf(key)) {
           if (block.hasErasure() && readBlocks.add(Map.entry(segment.number(), block.offset()))) {
             segments.read(segment, block).forEach(this::note);
@@ -38,7 +52,7 @@ final class Erasures {
       }
     }
     Version erasure = latest.get(key);
-    return erasure != null && erasure.compareTo(row.version()) > 0;
+    return erasure != null && erasure.compareTo(version) > 0;
   }
 
   private void note(OldVersion entry) {

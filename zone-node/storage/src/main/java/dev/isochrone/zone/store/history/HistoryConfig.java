@@ -1,24 +1,39 @@
 package dev.isochrone.zone.store.history;
 
+import dev.isochrone.model.Origin;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.server.encryption.Keyring;
 import java.time.Duration;
-import java.util.function.IntFunction;
 
 /**
  * What a replica's history needs from its node.
  *
- * @param windows returns how long the history of the table with an id stays; ZERO if it has none.
- *     Called for each change, so it must be quick
  * @param onFailure counts a damaged segment or a failure of the disk, which history survives
  * @param blockBytes a table's entries are written once they have this size
  */
 public record HistoryConfig(
     HistoryFiles files,
     Keyring keys,
-    IntFunction<Duration> windows,
+    Windows windows,
     IndexCache indexes,
     Runnable onFailure,
     int blockBytes) {
+
+  /** What history must know of tables. */
+  @FunctionalInterface
+  public interface Windows {
+    /**
+     * How long a table's history stays; ZERO if it has none. Called for each change, so it must be
+     * quick.
+     */
+    Duration apply(int tableId);
+
+    /** Whether a region is known to hold all rows of a table before a departure ends. */
+    default boolean hasAllRowsBefore(Departure departure, int tableId, Origin holder) {
+      return true;
+    }
+  }
+
   /** One write for about 180 puts of 100 bytes. A read of an old version decodes a whole block. */
   public static final int BLOCK_BYTES = 32 << 10;
 
@@ -28,7 +43,7 @@ public record HistoryConfig(
   }
 
   /** For simulations and tests. Blocks are small, so that a few writes fill them. */
-  public static HistoryConfig inMemory(HistoryFiles files, IntFunction<Duration> windows) {
+  public static HistoryConfig inMemory(HistoryFiles files, Windows windows) {
     return new HistoryConfig(files, Keyring.of(), windows, new IndexCache(1 << 20), () -> {}, 512);
   }
 

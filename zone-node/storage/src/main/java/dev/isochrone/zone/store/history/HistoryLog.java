@@ -1,13 +1,19 @@
 package dev.isochrone.zone.store.history;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SplitProgress;
+import dev.isochrone.zone.store.record.StoredRow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -17,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
@@ -74,25 +81,42 @@ public final class HistoryLog {
 
   private volatile boolean isClosed;
 
-  @GuardedBy("this") private final Map<Integer, Table> tables = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<Integer, Table> tables = new HashMap<>();
 
-  @GuardedBy("this") private final Map<Long, Segment> unsynced = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<Long, Segment> unsynced = new LinkedHashMap<>();
 
-  @GuardedBy("this") private long unsyncedBytes;
+  @GuardedBy("this")
+  private long unsyncedBytes;
 
   /** Segments whose files are yet to be deleted. */
-  @GuardedBy("this") private final List<Segment> dropped = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<Segment> dropped = new ArrayList<>();
 
-  @GuardedBy("this") private int bufferedBytes;
+  @GuardedBy("this")
+  private int bufferedBytes;
 
-  @GuardedBy("this") private Optional<Gap> gap = Optional.empty();
+  @GuardedBy("this")
+  private Optional<Gap> gap = Optional.empty();
 
-  @GuardedBy("this") private PartitionMetadata applied;
+  @GuardedBy("this")
+  private PartitionMetadata applied;
 
   /** The last log entry that history has seen. It is ahead of {@link #applied} during a replay. */
-  @GuardedBy("this") private LogPosition seen;
+  @GuardedBy("this")
+  private LogPosition seen;
 
-  @GuardedBy("this") private long failures;
+  @GuardedBy("this")
+  private long failures;
+
+  /** Counts the changes of multi-master rows in the present log entry. */
+  @GuardedBy("this")
+  private int mergeSteps;
+
+  /** For each region that departs: the tables of which this region had all rows before. */
+  @GuardedBy("this")
+  private final SetMultimap<Origin, Integer> wholeTables = HashMultimap.create();
 
   /** Continues from the files, for a store that was opened with this metadata. */
   public HistoryLog(HistoryConfig config, PartitionMetadata stored) {
@@ -106,6 +130,25 @@ public final class HistoryLog {
   }
 
   // Apply
+
+  /**
+   * Apply thread: adds the entry for a row that is about to be replaced. A multi-master row changes
+   * after the last log entry, and not before any of its stamps.
+   */
+  public synchronized void append(StoredKey key, Optional<StoredRow> row, StoredRow successor) {
+    if (successor.isMultiMaster()) {
+      Stamp local =
+          new Stamp(
+              applied.time().last().next().max(successor.stampedAt()),
+              applied
+                  .identity()
+                  .map(own -> own.self().origin())
+                  .orElse(successor.version().stamp().origin()));
+      append(OldVersion.merged(key, row, local, new OldVersion.Merge(successor, mergeSteps++)));
+    } else {
+      append(OldVersion.replaced(key, row, successor));
+    }
+  }
 
   /** Apply thread: adds an entry, before the row changes. Readers look at the row first. */
   public synchronized void append(OldVersion entry) {
@@ -138,6 +181,7 @@ public final class HistoryLog {
     PartitionMetadata before = applied;
     boolean wasReplaying = isReplaying();
     applied = next;
+    mergeSteps = 0;
     if (isReplaying() || seen.equals(next.applied())) {
       return;
     }
@@ -145,22 +189,33 @@ public final class HistoryLog {
     if (wasReplaying) {
       LOG.warn("history begins anew, because it has entries that the log has lost");
       tableIds().forEach(id -> raiseFloor(id, latest(id).max(next.time().last())));
-    } else if (removedRegions(next) > removedRegions(before)) {
-      // This region may hold rows now whose earlier versions have reached only other regions.
-      tableIds().forEach(id -> raiseFloor(id, next.time().last()));
+    } else {
+      for (Departure departure : next.parts().departures().byOrigin().values()) {
+        if (!before.parts().departures().hasReached(departure)) {
+          onNextStage(departure);
+        }
+      }
     }
   }
 
-  @GuardedBy("this") private boolean isReplaying() {
+  /** A removal can bring rows whose earlier versions have reached only other regions. */
+  @GuardedBy("this")
+  private void onNextStage(Departure departure) {
+    Set<Integer> whole = wholeTables.get(departure.origin());
+    for (int id : tableIds()) {
+      if (config
+          .windows()
+          .hasAllRowsBefore(departure, id, applied.identity().orElseThrow().self().origin())) {
+        whole.add(id);
+      } else if (!departure.isPending() && !whole.contains(id)) {
+        raiseFloor(id, applied.time().last());
+      }
+    }
+  }
+
+  @GuardedBy("this")
+  private boolean isReplaying() {
     return seen.contains(applied.applied()) && seen.isAfter(applied.applied());
-  }
-
-  private static int removedRegions(PartitionMetadata metadata) {
-    int removed = 0;
-    for (Departure departure : metadata.parts().departures().byOrigin().values()) {
-      removed += departure.isPending() ? 0 : 1;
-    }
-    return removed;
   }
 
   // Gaps
@@ -317,7 +372,8 @@ public final class HistoryLog {
   }
 
   /** A gap is stored as floors: after a restart nothing closes it. */
-  @GuardedBy("this") private Manifest manifest() {
+  @GuardedBy("this")
+  private Manifest manifest() {
     SortedMap<Integer, Series> all = new TreeMap<>();
     floors().forEach((id, floor) -> all.put(id, table(id).series.withFloor(floor)));
     return new Manifest(seen, all);

@@ -2,6 +2,7 @@ package dev.isochrone.zone.store.history;
 
 import com.google.common.collect.Comparators;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.RecordCodec;
@@ -20,6 +21,8 @@ import java.util.Optional;
  * @param until the time of the greater version; not after its stamp
  * @param isOvertaken whether {@code row} arrived after the greater version, as after a move
  * @param isErased whether the greater version is an erasure
+ * @param merge present for a multi-master row. Then {@code greater} is no version of the row, but
+ *     names this region and the time at which its copy changed: docs/adr/0165
  */
 public record OldVersion(
     StoredKey key,
@@ -27,7 +30,21 @@ public record OldVersion(
     Version greater,
     HlcTimestamp until,
     boolean isOvertaken,
-    boolean isErased) {
+    boolean isErased,
+    Optional<Merge> merge) {
+
+  /**
+   * What a multi-master row has become.
+   *
+   * @param step orders the changes of one log entry, which can have equal times
+   */
+  public record Merge(StoredRow row, int step) {}
+
+  /** Orders the entries of a multi-master row as they have happened. */
+  static final Comparator<OldVersion> BY_STEP =
+      Comparator.comparing(OldVersion::until)
+          .thenComparingInt(old -> old.merge.map(Merge::step).orElse(0));
+
   /** Orders the entries of a row by version. No version comes first. */
   static final Comparator<OldVersion> BY_VERSION =
       Comparator.comparing(
@@ -42,7 +59,8 @@ public record OldVersion(
         successor.version(),
         successor.time(),
         /* isOvertaken= */ false,
-        RecordCodec.isErasure(successor.record()));
+        RecordCodec.isErasure(successor.record()),
+        Optional.empty());
   }
 
   /** A version that arrives when the row already has a greater one. */
@@ -53,7 +71,19 @@ public record OldVersion(
         newest.version(),
         newest.time(),
         /* isOvertaken= */ true,
-        RecordCodec.isErasure(newest.record()));
+        RecordCodec.isErasure(newest.record()),
+        Optional.empty());
+  }
+
+  static OldVersion merged(StoredKey key, Optional<StoredRow> row, Stamp local, Merge merge) {
+    return new OldVersion(
+        key,
+        row,
+        new Version(0, local),
+        local.at(),
+        /* isOvertaken= */ false,
+        RecordCodec.isErasure(merge.row.record()),
+        Optional.of(merge));
   }
 
   static boolean hasErasure(List<OldVersion> entries) {
@@ -99,6 +129,9 @@ public record OldVersion(
 
   /** The approximate size in a block. */
   int bytes() {
-    return 18 + key.bytes().length() + (row.isEmpty() ? 0 : row.get().record().length());
+    return 18
+        + key.bytes().length()
+        + (row.isEmpty() ? 0 : row.get().record().length())
+        + (merge.isEmpty() ? 0 : merge.get().row.record().length());
   }
 }

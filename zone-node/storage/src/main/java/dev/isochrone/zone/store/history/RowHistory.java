@@ -34,7 +34,8 @@ import java.util.stream.Stream;
  * may pass.
  *
  * <p>A row as of a time is its greatest version with a {@linkplain StoredRow#time time} up to then.
- * That needs a time from the table's {@link #floor} on, and an entry that covers it.
+ * That needs a time from the table's {@link #floor} on, and an entry that covers it. A multi-master
+ * row is what this region's copy had at that time.
  */
 public final class RowHistory {
   public static final Refusal COPYING =
@@ -60,8 +61,8 @@ public final class RowHistory {
 
   /**
    * The row as of a time: empty if it had no version then, or that is erased; a tombstone is a
-   * version. {@code HISTORY_GONE} if that can't be known. Does not block if {@code newest} is empty
-   * or the answer.
+   * version. {@code HISTORY_GONE} if that can't be known. Does not block if {@code newest} is
+   * empty, or has a home and is the answer.
    *
    * @param newest the row's newest version, read after the replica had all versions up to {@code
    *     at}
@@ -72,10 +73,39 @@ public final class RowHistory {
       HlcTimestamp floor = floor(key.tableId());
       return floor.isAfter(at) ? refuse(key.tableId(), at, floor) : Outcome.done(newest);
     }
-    if (!newest.get().time().isAfter(at)) {
+    if (newest.get().isMultiMaster()) {
+      return at.equals(HlcTimestamp.MAX)
+          ? Outcome.done(newest)
+          : search(() -> findInCopy(key, newest.get(), at));
+    } else if (!newest.get().time().isAfter(at)) {
       return Outcome.done(newest);
     }
     return search(() -> findOld(key, newest.get(), at, block -> {}));
+  }
+
+  /**
+   * A version can arrive long after its stamp, so only history knows whether the row has changed.
+   */
+  private Outcome<Optional<StoredRow>> findInCopy(
+      StoredKey key, StoredRow newest, HlcTimestamp at) {
+    HistoryLog.View view = log.view(key.tableId(), entry -> entry.key().equals(key));
+    if (view.floor().isAfter(at)) {
+      return refuse(key.tableId(), at, view.floor());
+    }
+    NavigableSet<OldVersion> later = new TreeSet<>(OldVersion.BY_STEP);
+    Predicate<Span> canPrecede =
+        span ->
+            span.endsAfter(at)
+                && (later.isEmpty() || !span.earliest().isAfter(later.first().until()));
+    Stream.concat(
+            view.buffered().stream(),
+            entries(view.series().segments(), canPrecede, index -> index.blocksOf(key)))
+        .filter(entry -> entry.key().equals(key) && entry.until().isAfter(at))
+        .forEachOrdered(later::add);
+    return Outcome.done(
+        later.isEmpty()
+            ? Optional.of(newest)
+            : new Erasures(segments, view).rowBefore(later.first()));
   }
 
   /** A reader for many rows as of one time. */

@@ -49,6 +49,10 @@ public final class StoredRow {
     return new Version(homeEpoch, new Stamp(new HlcTimestamp(at), new Origin(origin)));
   }
 
+  public boolean isMultiMaster() {
+    return homeEpoch == 0;
+  }
+
   /** The time of the version's stamp. */
   public HlcTimestamp stampedAt() {
     return new HlcTimestamp(at);

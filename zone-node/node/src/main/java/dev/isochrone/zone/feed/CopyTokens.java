@@ -1,0 +1,104 @@
+package dev.isochrone.zone.feed;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.feed.FeedPosition;
+import dev.isochrone.model.feed.FeedToken;
+import dev.isochrone.model.feed.FollowedCopy;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RegionEntry;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The tokens of a multi-master table, which follow the copy in one region: docs/adr/0165. Pure.
+ *
+ * <pre>
+ *   the token's region                    the feed
+ *   holds the table                       is served only there
+ *   was removed, or gave the table up     goes on in the oldest holder, and repeats changes
+ *   was lost with changes that were read  ends
+ * </pre>
+ *
+ * A consumer can use a token twice, so the choice of the next region must not depend on the caller.
+ */
+final class CopyTokens {
+  private CopyTokens() {}
+
+  /** Returns a token for this region's copy, or refuses. */
+  static FeedToken open(FeedToken token, FeedRows rows) throws RefusedException {
+    FollowedCopy copy = token.copy().orElse(FollowedCopy.startingAt(rows.origin(), token.since()));
+    if (copy.origin().equals(rows.origin())) {
+      return token.following(copy);
+    }
+    Directory directory = rows.directory();
+    Region followed =
+        directory.regionName(copy.origin()).orElseThrow(ReplicaFeed.UNSETTLED::asException);
+    List<Region> holders =
+        directory.regions().values().stream()
+            .sorted(Comparator.comparing(RegionEntry::origin))
+            .map(RegionEntry::region)
+            .filter(region -> directory.mayHold(rows.table(), region))
+            .toList();
+    Region serving = holders.contains(followed) ? followed : holders.get(0);
+    if (!serving.equals(rows.region())) {
+      String message =
+          "the token follows the table's copy in %s; ask there. If that region stays away, scan the table with consistency snapshot, and watch from that moment"
+              .formatted(serving);
+      throw new Refusal(
+              RefusalCode.NOT_HOME,
+              message,
+              Optional.of(serving),
+              /* homeEpoch= */ 0,
+              Duration.ZERO,
+              Optional.empty())
+          .asException();
+    }
+    for (Departure departure : directory.departures()) {
+      if (token.positions().containsKey(departure.origin())
+          && token.lastChange().isAfter(departure.sharedUpTo())
+          && directory.departure(followed).filter(Departure::wasLost).isPresent()) {
+        throw FeedTokens.lost(departure, departure.sharedUpTo());
+      }
+    }
+    HlcTimestamp since = copy.complete();
+    return new FeedToken(
+            token.tableId(),
+            token.scope(),
+            since,
+            token.lastChange(),
+            token.homeVersion(),
+            atAll(rows, FeedPosition.endOf(since)))
+        .following(FollowedCopy.startingAt(rows.origin(), since));
+  }
+
+  /** The token after a page. */
+  static FeedToken advance(FeedToken token, FeedRows rows, FeedMerge page) {
+    FeedPosition read = Objects.requireNonNull(page.positions().get(rows.origin()));
+    FeedPart.Reach reach = Objects.requireNonNull(page.reaches().get(rows.origin()));
+    return token
+        .at(atAll(rows, read))
+        .following(
+            token
+                .copy()
+                .orElseThrow()
+                .after(read.wholeUpTo(), reach.frontier(), reach.seen().time()));
+  }
+
+  /** The token names the present regions, so that earlier losses don't concern it. */
+  private static SortedMap<Origin, FeedPosition> atAll(FeedRows rows, FeedPosition position) {
+    SortedMap<Origin, FeedPosition> positions = new TreeMap<>();
+    rows.directory().regions().values().forEach(region -> positions.put(region.origin(), position));
+    return positions;
+  }
+}
