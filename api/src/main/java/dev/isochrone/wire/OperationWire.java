@@ -14,6 +14,7 @@ import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RequestId;
+import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
 
@@ -70,7 +71,8 @@ public final class OperationWire {
 
   private static Outcome<Operation.Builder> toProto(
       WriteRequest request, dev.isochrone.api.v1.RequestHeader header) {
-    if (request.rows().size() > 1) {
+    RowWrite first = request.rows().get(0);
+    if (request.rows().size() > 1 || (first.patch().isPresent() && first.context().isPresent())) {
       return RequestWire.toWrite(request, header)
           .flatMap(
               write ->

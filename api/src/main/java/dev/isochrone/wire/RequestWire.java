@@ -133,13 +133,19 @@ public final class RequestWire {
                   .setTable(request.table().toString());
           WriteConcernWire.toProto(request.concern()).ifPresent(write::setConcern);
           for (RowWrite row : request.rows()) {
-            ROW.require(row.patch().isEmpty(), "a patch can't be part of a batch; send it alone");
+
             dev.isochrone.api.v1.RowWrite.Builder proto =
                 write.addRowBuilder().setKey(KeyWire.toProto(row.key()));
             condition(row.condition()).ifPresent(proto::setCondition);
             row.context().map(RequestWire::context).ifPresent(proto::setCausalContext);
             if (row.document().isPresent()) {
               proto.setDocument(DocumentWire.toPacked(row.document().get()).orThrow());
+            } else if (row.patch().isPresent()) {
+              Patch patch = row.patch().get();
+              proto
+                  .setDocument(DocumentWire.toPacked(patch.assigned()).orThrow())
+                  .setRemove(DocumentWire.toPacked(patch.removed()).orThrow())
+                  .setAdd(DocumentWire.toPacked(patch.added()).orThrow());
             }
           }
           return write.build();
@@ -259,13 +265,22 @@ public final class RequestWire {
 
   private static RowWrite row(dev.isochrone.api.v1.RowWrite row, FieldPath path)
       throws RefusedException {
+    path.require(
+        row.hasAdd() ? row.hasDocument() : !row.hasRemove(), "a patch needs document and add");
     return new RowWrite(
         KeyWire.read(row.getKey(), path.field("key")),
-        row.hasDocument()
+        row.hasDocument() && !row.hasAdd()
             ? Optional.of(DocumentWire.read(row.getDocument(), path.field("document")))
             : Optional.empty(),
         condition(row.getCondition(), path.field("condition")),
-        context(row.getCausalContext(), path.field("causal_context")));
+        context(row.getCausalContext(), path.field("causal_context")),
+        row.hasAdd()
+            ? Optional.of(
+                new Patch(
+                    fields(row.getDocument(), "document"),
+                    fields(row.getRemove(), "remove"),
+                    fields(row.getAdd(), "add")))
+            : Optional.empty());
   }
 
   /** Reads a get. {@link GetRequest#getPacked} decides the form of the document in the answer. */
@@ -291,16 +306,19 @@ public final class RequestWire {
   private static Condition condition(dev.isochrone.api.v1.Condition condition, FieldPath path)
       throws RefusedException {
     return switch (condition.getIsCase()) {
-      case ABSENT -> absent(condition.getAbsent(), path.field("absent"));
+      case ABSENT -> flag(condition.getAbsent(), path.field("absent"), Condition.Absent.ABSENT);
+      case PRESENT ->
+          flag(condition.getPresent(), path.field("present"), Condition.Present.PRESENT);
       case VERSION ->
           new Condition.IsVersion(VersionWire.read(condition.getVersion(), path.field("version")));
       case IS_NOT_SET -> Condition.None.NONE;
     };
   }
 
-  private static Condition absent(boolean absent, FieldPath path) throws RefusedException {
-    path.require(absent, "must be true if it is set");
-    return Condition.Absent.ABSENT;
+  private static Condition flag(boolean isSet, FieldPath path, Condition meaning)
+      throws RefusedException {
+    path.require(isSet, "must be true if it is set");
+    return meaning;
   }
 
   private static Optional<dev.isochrone.api.v1.Condition> condition(Condition condition) {
@@ -309,6 +327,8 @@ public final class RequestWire {
       return Optional.empty();
     } else if (condition == Condition.Absent.ABSENT) {
       return Optional.of(proto.setAbsent(true).build());
+    } else if (condition == Condition.Present.PRESENT) {
+      return Optional.of(proto.setPresent(true).build());
     } else if (condition instanceof Condition.IsVersion versionCondition) {
       return Optional.of(proto.setVersion(VersionWire.toProto(versionCondition.version())).build());
     }

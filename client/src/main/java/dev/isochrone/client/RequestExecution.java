@@ -20,6 +20,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RequestId;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.SharedHeader;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.GrpcRefusals.SendState;
@@ -70,7 +71,8 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
    */
   private volatile Refusal lastRefusal = NOT_ASKED;
 
-  @GuardedBy("this") private boolean ended;
+  @GuardedBy("this")
+  private boolean ended;
 
   private RequestExecution(
       Dispatcher dispatcher, RowRequest<V> request, TimeLimit deadline, RequestPlan plan) {
@@ -161,9 +163,10 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
     }
   }
 
-  /** A write to a table of SQL is a transaction, which no partition remembers. */
+  /** A write to a table of SQL with homes is a transaction, which no partition remembers. */
   private boolean usesSession() {
-    return request.isWrite() && !plan.route().table().attributes().hasDefinition();
+    TableSpec table = plan.route().table();
+    return request.isWrite() && (table.isMultiMaster() || !table.attributes().hasDefinition());
   }
 
   @Override

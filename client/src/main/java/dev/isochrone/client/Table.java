@@ -329,7 +329,7 @@ public final class Table {
    *     partition keys differ, the write is refused with {@code INVALID_REQUEST}
    */
   public CompletableFuture<WriteAnswer> writeAsync(List<RowWrite> rows) {
-    Optional<Refusal> refusal = checkRowCount(rows);
+    Optional<Refusal> refusal = checkBatch(rows);
     return refusal.isPresent()
         ? CompletableFuture.failedFuture(refusal.get().asException())
         : executeAsync(new RowRequest.Write(name, id, List.copyOf(rows), concern));
@@ -337,7 +337,7 @@ public final class Table {
 
   /** Like {@link #writeAsync}, but blocks. */
   public WriteAnswer write(List<RowWrite> rows) throws RefusedException {
-    Optional<Refusal> refusal = checkRowCount(rows);
+    Optional<Refusal> refusal = checkBatch(rows);
     if (refusal.isPresent()) {
       throw refusal.get().asException();
     }
@@ -361,11 +361,21 @@ public final class Table {
   }
 
   CompletableFuture<WriteAnswer> writeBlock(List<RowWrite> rows) {
-    return executeAsync(new RowRequest.Write(name, id, rows, concern, /* isBlock= */ true));
+    Optional<Refusal> refusal = checkBatch(rows);
+    return refusal.isPresent()
+        ? CompletableFuture.failedFuture(refusal.get().asException())
+        : executeAsync(new RowRequest.Write(name, id, rows, concern, /* isBlock= */ true));
   }
 
-  private static Optional<Refusal> checkRowCount(List<RowWrite> rows) {
+  private static Optional<Refusal> checkBatch(List<RowWrite> rows) {
     int n = rows.size();
+    if (rows.stream()
+        .anyMatch(row -> row.patch().isPresent() && (n > 1 || row.context().isPresent()))) {
+      return Optional.of(
+          Refusal.of(
+              RefusalCode.INVALID_REQUEST,
+              "a patch can't be part of a batch; send it alone, and without a context"));
+    }
     return n >= 1 && n <= WriteRequest.ROWS_MAX
         ? Optional.empty()
         : Optional.of(

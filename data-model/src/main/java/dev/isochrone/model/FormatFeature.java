@@ -115,6 +115,11 @@ public enum FormatFeature {
   FORWARDED_STATEMENTS(4),
   /** Definitions of SQL have global tables, and homes outside the primary key. */
   LOCALITIES(4),
+  /**
+   * SQL defines multi-master tables. Patches take contexts and join batches, and rows have
+   * fallbacks.
+   */
+  MULTI_MASTER_SQL(4),
   /** A prepare waits for the standbys, and a deputy passes the decision on. */
   SHORT_COMMITS(4),
   /** The global directory replaces standbys that are away or behind. */

@@ -120,9 +120,22 @@ final class Cluster implements AutoCloseable {
 
   Cluster(Path dir, Set<Region> regions, int partitions, UnaryOperator<ZoneNodeConfig> settings)
       throws IOException, InterruptedException {
+    this(
+        dir,
+        new TreeMap<>(Maps.toMap(regions, any -> List.of(new Zone("a")))),
+        partitions,
+        settings);
+  }
+
+  /** With a node in each of these zones. Methods that name only a region use its first node. */
+  Cluster(
+      Path dir,
+      SortedMap<Region, List<Zone>> zones,
+      int partitions,
+      UnaryOperator<ZoneNodeConfig> settings)
+      throws IOException, InterruptedException {
     overrides.settings = settings;
-    SortedMap<Region, List<Zone>> zones =
-        new TreeMap<>(Maps.toMap(regions, any -> List.of(new Zone("a"))));
+    Set<Region> regions = zones.keySet();
     var config =
         new InProcessClusterConfig(
             "application",
@@ -264,6 +277,10 @@ final class Cluster implements AutoCloseable {
         .flatMap(replica -> node.replica(replica.partition()).stream())
         .mapToLong(replica -> replica.store().deadRanges().tombstonesRead())
         .sum();
+  }
+
+  InProcessCluster servers() {
+    return servers;
   }
 
   NodeEntry node(Region region) {

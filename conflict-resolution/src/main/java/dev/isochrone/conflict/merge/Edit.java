@@ -13,6 +13,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.MergeType;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,11 @@ public final class Edit {
   private static final int FORMAT = 0x83;
   private static final int CHANGE_BYTES_MIN = 6;
 
+  private static final int REPLACES_ROW = 1;
+  private static final int HAS_FALLBACKS = 2;
+
   private final boolean replacesRow;
+  private final boolean hasFallbacks;
   private final List<Change> changes;
 
   /** Clears a field or not, then removes values from it, and then adds values. */
@@ -46,8 +51,10 @@ public final class Edit {
    * Creates an edit.
    *
    * @param replacesRow whether it first clears all fields but counters
+   * @param hasFallbacks whether it gives the row fallbacks. Later edits keep them
    */
-  Edit(boolean replacesRow, List<Change> changes) {
+  Edit(boolean replacesRow, boolean hasFallbacks, List<Change> changes) {
+    this.hasFallbacks = hasFallbacks;
     this.replacesRow = replacesRow;
     this.changes = List.copyOf(changes);
   }
@@ -67,7 +74,7 @@ public final class Edit {
                             ? List.of(elements.get(elements.size() - 1).value())
                             : elements.stream().map(Element::value).toList())));
     changes.sort(Comparator.comparing(Change::field, Field.ORDER));
-    return new Edit(/* replacesRow= */ false, changes);
+    return new Edit(/* replacesRow= */ false, /* hasFallbacks= */ false, changes);
   }
 
   /**
@@ -89,7 +96,9 @@ public final class Edit {
       elements.removeIf(
           element ->
               change.clears() ? wasRead.test(element.stamp()) : removed.contains(element.value()));
-      if (change.field().isRunning()) {
+      if (change.field().isFallback() && !elements.isEmpty()) {
+        continue; // The row has a later value than the writer has read.
+      } else if (change.field().isRunning()) {
         addRunning(elements, change, stamp);
       } else if (!addEach(elements, change, stamp)) {
         return Outcome.refused(
@@ -101,7 +110,28 @@ public final class Edit {
                     + " members; remove some, or give each member a row"));
       }
     }
+    if (hasFallbacks || fields.keySet().stream().anyMatch(Field::isFallback)) {
+      renewFallbacks(fields, stamp);
+    }
     return Outcome.done(new Elements(fields.values().stream().flatMap(List::stream).toList()));
+  }
+
+  /**
+   * Repeats the value of each plain field under this write's stamp. A concurrent deletion has not
+   * seen that stamp, so the row that survives it still satisfies {@code NOT NULL}.
+   */
+  private static void renewFallbacks(Map<Field, List<Element>> fields, Stamp stamp) {
+    Map<Field, List<Element>> renewed = new HashMap<>();
+    fields.forEach(
+        (field, elements) -> {
+          Field fallback = field.fallback();
+          if (!elements.isEmpty()
+              && (field.isPlain() || (field.isFallback() && !renewed.containsKey(fallback)))) {
+            Value newest = elements.get(elements.size() - 1).value();
+            renewed.put(fallback, List.of(new Element(fallback, stamp, newest)));
+          }
+        });
+    fields.putAll(renewed);
   }
 
   /** Only a region itself changes its running value, so no addition counts twice. */
@@ -133,7 +163,8 @@ public final class Edit {
   }
 
   public Bytes encode() {
-    ByteWriter out = new ByteWriter().u8(FORMAT).u8(replacesRow ? 1 : 0).varint(changes.size());
+    int flags = (replacesRow ? REPLACES_ROW : 0) | (hasFallbacks ? HAS_FALLBACKS : 0);
+    ByteWriter out = new ByteWriter().u8(FORMAT).u8(flags).varint(changes.size());
     for (Change change : changes) {
       change.field().writeTo(out).u8(change.clears() ? 1 : 0);
       for (List<Value> values : List.of(change.removed(), change.added())) {
@@ -147,7 +178,12 @@ public final class Edit {
   public static Edit decode(Bytes bytes) throws FormatException {
     ByteReader in = new ByteReader(bytes);
     in.checkFormat(FORMAT, "edit");
-    Edit edit = new Edit(in.u8() != 0, in.list(CHANGE_BYTES_MIN, Edit::change));
+    int flags = in.u8();
+    Edit edit =
+        new Edit(
+            (flags & REPLACES_ROW) != 0,
+            (flags & HAS_FALLBACKS) != 0,
+            in.list(CHANGE_BYTES_MIN, Edit::change));
     in.checkEnd("edit");
     return edit;
   }

@@ -10,7 +10,6 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Patch;
-import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DeclaredColumns;
 import dev.isochrone.model.table.MergeType;
 import dev.isochrone.model.table.TableSpec;
@@ -29,6 +28,17 @@ public record Edits(TableSpec table) {
     return of(Patch.assigning(document), /* replacesRow= */ true);
   }
 
+  /** The edit that creates a row with this document, including its counters. */
+  public Outcome<Edit> ofNewRow(Document document) {
+    Document counters = document.filter(name -> field(name).is(MergeType.COUNTER));
+    return ofPatch(
+        new Patch(
+            document.filter(name -> !counters.fields().containsKey(name)),
+            Document.EMPTY,
+            counters.filter(name -> counters.fields().get(name) != Value.Null.NULL)));
+  }
+
+  /** If SQL defines the table, a value that is added to a plain field is its fallback. */
   public Outcome<Edit> ofPatch(Patch patch) {
     return of(patch, /* replacesRow= */ false);
   }
@@ -55,7 +65,7 @@ public record Edits(TableSpec table) {
       return Outcome.refused(
           Refusal.of(RefusalCode.INVALID_DOCUMENT, String.valueOf(e.getMessage())));
     }
-    return Outcome.done(new Edit(replacesRow, changes));
+    return Outcome.done(new Edit(replacesRow, table.attributes().hasDefinition(), changes));
   }
 
   private Edit.Change assignment(Field field, Value value) throws RefusedException {
@@ -81,6 +91,9 @@ public record Edits(TableSpec table) {
   }
 
   private Edit.Change addition(Field field, List<Value> values) throws RefusedException {
+    if (field.isPlain() && table.attributes().hasDefinition()) {
+      return new Edit.Change(field.fallback(), /* clears= */ false, List.of(), values);
+    }
     require(
         field.type().isPresent(),
         field,
@@ -111,12 +124,7 @@ public record Edits(TableSpec table) {
   }
 
   private Field field(String name) {
-    return new Field(
-        name,
-        table.columns().stream()
-            .filter(column -> column.name().equals(name))
-            .findAny()
-            .flatMap(Column::merge));
+    return new Field(name, table.mergeTypeOf(name));
   }
 
   private void check(Document fields) throws RefusedException {

@@ -20,4 +20,8 @@ record Element(Field field, Stamp stamp, Value value) implements Comparable<Elem
   public int compareTo(Element other) {
     return ORDER.compare(this, other);
   }
+
+  boolean isFallbackOf(Element other) {
+    return field.isFallback() && other.field.isPlain() && field.name().equals(other.field.name());
+  }
 }

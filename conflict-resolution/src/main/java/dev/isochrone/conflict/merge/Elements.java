@@ -91,10 +91,16 @@ public final class Elements {
     }
     ByteReader in = new ByteReader(version.payload());
     in.checkFormat(FORMAT, "mergeable row");
-    List<Element> read =
-        in.list(
-            ELEMENT_BYTES_MIN,
-            each -> new Element(Field.read(each), each.stamp(), DocumentCodec.decodeValue(each)));
+    List<Element> read = new ArrayList<>();
+    Element previous = null;
+    for (int left = in.count(ELEMENT_BYTES_MIN); left > 0; left--) {
+      Element next = new Element(Field.read(in), in.stamp(), DocumentCodec.decodeValue(in));
+      read.add(
+          (previous != null && next.isFallbackOf(previous))
+              ? new Element(next.field(), next.stamp(), previous.value())
+              : next);
+      previous = next;
+    }
     in.checkEnd("mergeable row");
     return new Elements(read);
   }
@@ -113,8 +119,14 @@ public final class Elements {
 
   public Bytes encode() {
     ByteWriter out = new ByteWriter(64 + 48 * all.size()).u8(FORMAT).varint(all.size());
+    Element previous = null;
     for (Element element : all) {
-      Field.write(element.field().writeTo(out).stamp(element.stamp()), element.value());
+      // Within one version, a fallback has the value of its field, which is stored only once.
+      boolean isRepeated = previous != null && element.isFallbackOf(previous);
+      Field.write(
+          element.field().writeTo(out).stamp(element.stamp()),
+          isRepeated ? Value.Null.NULL : element.value());
+      previous = element;
     }
     return out.toBytes();
   }
@@ -124,8 +136,10 @@ public final class Elements {
     byField()
         .forEach(
             (field, elements) ->
-                fields.put(
-                    field.name(), field.show(elements.stream().map(Element::value).toList())));
+                fields.merge(
+                    field.name(),
+                    field.show(elements.stream().map(Element::value).toList()),
+                    (other, own) -> field.isFallback() ? other : own));
     return new Document(fields);
   }
 
@@ -167,7 +181,7 @@ public final class Elements {
     for (Element element : all.descendingSet()) {
       if (visible == null || !visible.field().equals(element.field())) {
         visible = element;
-      } else if (element.field().type().isEmpty() && !element.value().equals(visible.value())) {
+      } else if (element.field().isPlain() && !element.value().equals(visible.value())) {
         hidden.put(element, visible.stamp());
       }
     }

@@ -16,10 +16,26 @@ import java.util.Optional;
  * The name of a field, and how it merges. Rows and edits carry both, so apply needs no schema.
  *
  * @param type empty if the last write wins
+ * @param isFallback whether its elements count only while the plain field of this name has none
  */
-record Field(String name, Optional<MergeType> type) {
+record Field(String name, Optional<MergeType> type, boolean isFallback) {
+  private static final int FALLBACK = 0x80;
+
   static final Comparator<Field> ORDER =
       Comparator.comparing(Field::name, Document.NAME_ORDER).thenComparingInt(Field::number);
+
+  Field(String name, Optional<MergeType> type) {
+    this(name, type, /* isFallback= */ false);
+  }
+
+  Field fallback() {
+    return new Field(name, Optional.empty(), /* isFallback= */ true);
+  }
+
+  /** Whether the last write wins, and the others are lost. */
+  boolean isPlain() {
+    return type.isEmpty() && !isFallback;
+  }
 
   boolean is(MergeType other) {
     return type.orElse(null) == other;
@@ -58,7 +74,7 @@ record Field(String name, Optional<MergeType> type) {
   }
 
   private int number() {
-    return type.map(MergeType::number).orElse(0);
+    return type.map(MergeType::number).orElse(isFallback ? FALLBACK : 0);
   }
 
   ByteWriter writeTo(ByteWriter out) {
@@ -69,10 +85,10 @@ record Field(String name, Optional<MergeType> type) {
     String name = in.string();
     int number = in.u8();
     Optional<MergeType> type = MergeType.numbered(number);
-    if (number != 0 && type.isEmpty()) {
+    if (number != 0 && number != FALLBACK && type.isEmpty()) {
       throw new FormatException(FormatException.Problem.NEWER_FORMAT, "merge type " + number);
     }
-    return new Field(name, type);
+    return new Field(name, type, number == FALLBACK);
   }
 
   /** Encodes a value that came in a valid document. */

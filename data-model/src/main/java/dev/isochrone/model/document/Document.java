@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -149,6 +150,13 @@ public final class Document {
 
   void cacheBytes(Bytes encoded) {
     bytes = encoded;
+  }
+
+  /** A copy with only the fields whose names pass a test. */
+  public Document filter(Predicate<String> isKept) {
+    SortedMap<String, Value> kept = new TreeMap<>(fields());
+    kept.keySet().removeIf(isKept.negate());
+    return new Document(kept);
   }
 
   @Override

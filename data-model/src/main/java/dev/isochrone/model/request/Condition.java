@@ -27,6 +27,11 @@ public sealed interface Condition {
     ABSENT
   }
 
+  /** The row must exist. Only for multi-master tables; nodes up to 0.3.0 ignore it. */
+  enum Present implements Condition {
+    PRESENT
+  }
+
   /** The newest version of the row must be this one. */
   record IsVersion(Version version) implements Condition {}
 }

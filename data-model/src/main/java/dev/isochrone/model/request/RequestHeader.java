@@ -146,6 +146,12 @@ public record RequestHeader(
     return new RequestHeader(id, callerRegion, noForward, Optional.of(by), session, sessionToken);
   }
 
+  /** A copy for a write that takes effect only once. */
+  public RequestHeader withSession(SessionSequence sequence) {
+    return new RequestHeader(
+        id, callerRegion, noForward, routedBy, Optional.of(sequence), sessionToken);
+  }
+
   /** A copy with a session token. */
   public RequestHeader withSessionToken(SessionToken token) {
     return new RequestHeader(id, callerRegion, noForward, routedBy, session, Optional.of(token));

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param context multi-master tables: the causal context of the read that this write is based on.
  *     The write replaces the versions that the read returned. Without a context it replaces the
  *     versions it finds in its region.
- * @param patch only in a write of one row
+ * @param patch a client sends it alone, and without a context
  */
 public record RowWrite(
     KeyForm key,
@@ -20,8 +20,8 @@ public record RowWrite(
     Optional<ContextToken> context,
     Optional<Patch> patch) {
   public RowWrite {
-    if (patch.isPresent() && (document.isPresent() || context.isPresent())) {
-      throw new IllegalArgumentException("a patch has no document and no causal context");
+    if (patch.isPresent() && document.isPresent()) {
+      throw new IllegalArgumentException("a patch has no document");
     }
   }
 

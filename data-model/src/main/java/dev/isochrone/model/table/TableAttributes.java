@@ -77,6 +77,11 @@ public record TableAttributes(
     return new TableAttributes(history, true, ttl, definition, links, ancestry);
   }
 
+  /** A copy that allows no transactions. */
+  public TableAttributes withoutTransactions() {
+    return new TableAttributes(history, false, ttl, definition, links, ancestry);
+  }
+
   /** A copy whose rows expire like this. */
   public TableAttributes with(Ttl other) {
     return new TableAttributes(history, isTransactional, other, definition, links, ancestry);

@@ -594,6 +594,19 @@ public record TableSpec(
             Duration.ofMillis(200)));
   }
 
+  /** Whether every region writes every row. */
+  public boolean isMultiMaster() {
+    return !placement.locality().isHomed();
+  }
+
+  /** How a field combines concurrent writes; empty if the last one wins. */
+  public Optional<MergeType> mergeTypeOf(String field) {
+    return columns.stream()
+        .filter(column -> column.name().equals(field))
+        .findAny()
+        .flatMap(Column::merge);
+  }
+
   /** The columns of the partition key. */
   public List<KeyColumn> partitionKey() {
     return key.subList(0, partitionKeyColumns);

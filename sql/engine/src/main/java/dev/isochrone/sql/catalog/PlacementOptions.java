@@ -7,6 +7,7 @@ import com.google.common.base.Joiner;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.MergeType;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.Ttl;
 import dev.isochrone.sql.schema.Locality;
@@ -15,6 +16,7 @@ import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Shows where a table's rows are, as its {@code reloptions}. Defaults are left out. */
 final class PlacementOptions {
@@ -31,6 +33,13 @@ final class PlacementOptions {
                 .orElseGet(() -> List.of(home(table, placement.rule()))));
     if (table.materialization().filter(Materialization::isContinuous).isPresent()) {
       options.add("refresh=continuous");
+    }
+    for (MergeType type : List.of(MergeType.COUNTER, MergeType.SET)) {
+      table.columns().stream()
+          .filter(column -> spec.mergeTypeOf(column.field()).equals(Optional.of(type)))
+          .map(SqlColumn::name)
+          .reduce((some, next) -> some + "," + next)
+          .ifPresent(names -> options.add(type + "s=" + names));
     }
     if (spec.partitionKeyColumns() > 1 && table.locality().isEmpty()) {
       options.add("partition_key=" + names(table, spec.partitionKey()));
@@ -88,7 +97,7 @@ final class PlacementOptions {
     } else if (rule instanceof HomeRule.ByRegionColumn) {
       return "home_column=" + names(table, rule.columns());
     } else if (rule instanceof HomeRule.Everywhere) {
-      return "home=everywhere";
+      return "policy=" + Ascii.toLowerCase(table.spec().placement().policy().orElseThrow().name());
     }
     String basis = rule.columns().isEmpty() ? "hash" : names(table, rule.columns());
     return "home_rule=by " + basis + " in " + Joiner.on(',').join(rule.homes());

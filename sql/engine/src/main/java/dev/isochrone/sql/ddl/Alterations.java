@@ -309,6 +309,7 @@ final class Alterations {
             localities.concerns(now)
                 ? localities.steps(view, now)
                 : List.of(step((edit, current) -> relocate(edit, current, options))));
+    steps.add(step((edit, current) -> MultiMasterTables.declare(edit, current, options)));
     steps.add(step((edit, current) -> setAttributes(edit, current, options)));
     return steps;
   }
@@ -316,6 +317,9 @@ final class Alterations {
   private static void relocate(Edit edit, Table table, TableOptions options) {
     if (options.hasPlacement()) {
       Edit.checkTransactional(table.spec());
+      if (options.has("policy") && !edit.schema().referencesTo(table).isEmpty()) {
+        throw MultiMasterTables.foreignKey(edit.schema().referencesTo(table).get(0).key().name());
+      }
       int named = options.partitionKeyColumns(table, table.primary().definition().columns());
       int partitionKeyColumns =
           named > 0 || options.has("home_column") ? named : table.spec().partitionKeyColumns();

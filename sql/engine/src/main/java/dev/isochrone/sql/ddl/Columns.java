@@ -310,8 +310,7 @@ final class Columns {
         || (cast.isRelabel() && !from.is(Types.BPCHAR) && !to.is(Types.BPCHAR));
   }
 
-  private static void checkRetypable(
-      Edit edit, Table table, SqlColumn column, Type type, boolean isKept) {
+  static void checkRetypable(Edit edit, Table table, SqlColumn column, Type type, boolean isKept) {
     List<View> views = Views.using(edit, table, column);
     if (!views.isEmpty()) {
       throw SqlState.FEATURE_NOT_SUPPORTED

@@ -73,6 +73,9 @@ final class Constraints {
             .orElseGet(
                 () -> DefaultNames.ofConstraint(edit.schema(), child, written.columns(), "fkey"));
     checkFree(child, name);
+    if (child.spec().isMultiMaster() || parent.spec().isMultiMaster()) {
+      throw MultiMasterTables.foreignKey(name);
+    }
     List<Integer> columns = numbers(child, written.columns());
     List<Integer> parentColumns = parentColumns(parent, written);
     if (columns.size() != parentColumns.size()) {

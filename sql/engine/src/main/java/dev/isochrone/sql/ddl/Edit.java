@@ -193,7 +193,11 @@ final class Edit {
     String name = isCopy ? spec.name().table() : definition.name();
     ObjectDefinition.Body body = definition.body();
     if (body instanceof TableDefinition table) {
-      checkTransactional(spec);
+      if (spec.isMultiMaster()) {
+        MultiMasterTables.check(this, spec, table);
+      } else {
+        checkTransactional(spec);
+      }
       body = isCopy ? withoutLinks(table) : table;
     }
     draft.put(spec, definition.withId(id).named(spec.name(), name).with(body));
@@ -212,6 +216,11 @@ final class Edit {
   }
 
   static void checkTransactional(TableSpec table) {
+    if (table.isMultiMaster()) {
+      throw SqlException.notSupported("changing the policy or placement of a multi-master table")
+          .withDetail("No region is sure to have all its rows.")
+          .withHint("Stop its writers, and copy the rows into a new table.");
+    }
     if (!table.attributes().isTransactional()) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
           .error("SQL can't change the definition of %s, which is not transactional", table.name())

@@ -185,6 +185,9 @@ final class Indexes {
 
   /** Adds an index with its hidden table, in the newest format that all nodes know. */
   static void add(Edit edit, Table before, Part.Indexed part, boolean allowsPlainKeys) {
+    if (before.spec().isMultiMaster()) {
+      MultiMasterTables.checkNotUnique(part);
+    }
     List<Integer> positions = before.positions(part.columns());
     before
         .positions(part.shape().plainKeys())

@@ -110,6 +110,15 @@ final class Layouts {
     return copy(spec, spec.key(), spec.partitionKeyColumns(), columns, spec.placement());
   }
 
+  /** The same table with another declaration of a column. */
+  static TableSpec withColumn(TableSpec spec, Column column) {
+    List<Column> columns =
+        spec.columns().stream()
+            .map(old -> old.name().equals(column.name()) ? column : old)
+            .toList();
+    return copy(spec, spec.key(), spec.partitionKeyColumns(), columns, spec.placement());
+  }
+
   /**
    * Lays out a new table, or the successor of one whose rows are rewritten.
    *
@@ -124,7 +133,13 @@ final class Layouts {
     Map<Integer, SqlColumn> columns = new LinkedHashMap<>();
     definition
         .columns()
-        .forEach(column -> columns.put(column.number(), column.withMissing(Value.Null.NULL)));
+        .forEach(
+            column ->
+                columns.put(
+                    column.number(),
+                    table.spec().mergeTypeOf(column.field()).isPresent()
+                        ? column
+                        : column.withMissing(Value.Null.NULL)));
     List<KeyColumn> key = new ArrayList<>();
     definition
         .primaryKey()
@@ -211,7 +226,9 @@ final class Layouts {
           columns,
           placement,
           spec.versions(),
-          spec.attributes(),
+          placement.locality().isHomed()
+              ? spec.attributes()
+              : spec.attributes().withoutTransactions().withHistory(java.time.Duration.ZERO),
           spec.load(),
           spec.dropped());
     } catch (IllegalArgumentException e) {

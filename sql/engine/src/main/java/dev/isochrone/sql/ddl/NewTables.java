@@ -45,13 +45,15 @@ final class NewTables {
   /** A new table gets its locality like an old one, once it has its keys. */
   private static void setLocality(Editor editor, QualifiedName name, List<Option> written) {
     TableOptions options = TableOptions.ofTable(written, editor.context());
-    if (options.hasLocality()) {
+    if (options.hasLocality() || options.has("policy")) {
       Edit view = editor.view();
       Table table =
           view.table(
               new QualifiedName(
                   name.at(), Optional.of(view.namespaceFor(name).name()), name.name()));
-      new Localities(options).steps(view, table).forEach(editor::run);
+      if (options.hasLocality()) {
+        new Localities(options).steps(view, table).forEach(editor::run);
+      }
       SequenceHomes.follow(editor, table, view.schema(), /* isPlaced= */ true);
     }
   }
@@ -87,6 +89,7 @@ final class NewTables {
         each ->
             Indexes.addKey(
                 edit, edit.current(table), each, partitionKeyColumns, options.allowsPlainKeys()));
+    MultiMasterTables.declare(edit, table, options);
     for (Constraint constraint : create.constraints()) {
       if (constraint instanceof Constraint.ForeignKey foreign) {
         Constraints.addForeignKey(edit, edit.current(table), foreign, /* isValid= */ true);
@@ -175,6 +178,7 @@ final class NewTables {
           edit.checkFree(schema, create.name().name());
           TableOptions options = TableOptions.ofTable(create.options(), session);
           Table empty = begin(edit, schema, create.name().name(), fields, options);
+          MultiMasterTables.declare(edit, empty, options);
           Residency.requireKept(query.reads(), empty);
           session.workspace().temporary().setAction(empty, create.onCommit());
         });

@@ -4,6 +4,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.TableSpec.Placement;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -41,8 +42,11 @@ final class SequenceHomes {
         home.isPresent()
             ? Optional.empty()
             : ownerOf(view, sequence)
-                .flatMap(SequenceHomes::homesOf)
-                .or(() -> Optional.of(possibleHomes(view, sequence, placement)));
+                .flatMap(table -> homesOf(view, table))
+                .or(
+                    () ->
+                        Optional.of(
+                            possibleHomes(view, Layouts.ofCounters(sequence.spec(), placement))));
     move(editor, sequence, placement, homes);
   }
 
@@ -57,11 +61,8 @@ final class SequenceHomes {
     return new Placement(TableLocality.REGIONAL_BY_ROW, rule, Partitioning.HASH);
   }
 
-  private static Homes possibleHomes(Edit view, Sequence sequence, Placement placement) {
-    List<String> names =
-        view.store().possibleHomes(Layouts.ofCounters(sequence.spec(), placement)).stream()
-            .map(Region::name)
-            .toList();
+  private static Homes possibleHomes(Edit view, TableSpec table) {
+    List<String> names = view.store().possibleHomes(table).stream().map(Region::name).toList();
     return new Homes(names, names.get(0));
   }
 
@@ -84,10 +85,13 @@ final class SequenceHomes {
     }
   }
 
-  /** Makes a sequence regional if its table has homes by row, and its settings allow it. */
+  /**
+   * Makes a sequence regional if its table has homes by row or is multi-master, and its settings
+   * allow it.
+   */
   static void followLocality(Editor editor, Sequence sequence) {
     Optional<Table> owner = ownerOf(editor.view(), sequence);
-    Optional<Homes> homes = owner.flatMap(SequenceHomes::homesOf);
+    Optional<Homes> homes = owner.flatMap(table -> homesOf(editor.view(), table));
     if (!withHomes(sequence, homes).suitsHomes()) {
       editor.context().notice(unsuitable(sequence));
     } else if (homes.isPresent()) {
@@ -103,7 +107,10 @@ final class SequenceHomes {
     return sequence.definition().owner().flatMap(owner -> view.schema().table(owner.table()));
   }
 
-  private static Optional<Homes> homesOf(Table table) {
+  private static Optional<Homes> homesOf(Edit view, Table table) {
+    if (table.spec().isMultiMaster()) {
+      return Optional.of(possibleHomes(view, table.spec()));
+    }
     return table
         .locality()
         .filter(locality -> !locality.isGlobal())

@@ -5,6 +5,7 @@ import com.google.common.base.Splitter;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.Copies;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
@@ -44,6 +45,7 @@ final class TableOptions {
       Set.of("home", "residency", "copies", "history", "refresh", PLAIN_KEYS);
   private static final Set<String> OF_PLACEMENT =
       Set.of(
+          "policy",
           "locality",
           "home_of",
           "random_ids",
@@ -54,6 +56,8 @@ final class TableOptions {
           "copies",
           "consistency",
           "max_staleness");
+
+  private static final Set<String> OF_MERGING = Set.of("counters", "sets");
 
   /** PostgreSQL's options for its files, which have no effect here. */
   private static final Pattern IGNORED =
@@ -77,6 +81,11 @@ final class TableOptions {
             "parameter \"%s\" specified more than once", option.name());
       }
     }
+    if (has("policy")
+        && (hasLocality() || has("home") || has("home_column") || has("homes") || has("copies"))) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "every region stores and writes a table with a policy, so it takes no home, locality or copies");
+    }
     if (has("random_ids") && !hasLocality()) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "parameter \"random_ids\" needs locality or home_of");
@@ -90,6 +99,7 @@ final class TableOptions {
             OF_PLACEMENT.contains(name)
                 || name.equals("history")
                 || name.equals("ttl")
+                || OF_MERGING.contains(name)
                 || name.equals(PLAIN_KEYS),
         environment);
   }
@@ -139,6 +149,11 @@ final class TableOptions {
     return read(name, text -> (Boolean) Types.BOOL.parse(text, environment));
   }
 
+  /** The columns that an option lists. */
+  List<String> names(String option) {
+    return read(option, Splitter.on(',').trimResults()::splitToList).orElse(List.of());
+  }
+
   boolean hasLocality() {
     return has("locality") || has("home_of");
   }
@@ -182,7 +197,9 @@ final class TableOptions {
 
   /** The same with this rule instead of the one that the options name. */
   Placement placementOf(Table table, Optional<HomeRule> rule) {
-    Placement old = table.spec().placement();
+    Placement old =
+        read("policy", text -> multiMaster(table.spec().placement(), text))
+            .orElse(table.spec().placement());
     TableLocality locality =
         rule.map(
                 each ->
@@ -220,6 +237,18 @@ final class TableOptions {
               "The primary key must contain the home column, and no column of a type such as numeric.");
     }
     return named.size();
+  }
+
+  private static Placement multiMaster(Placement old, String policy) {
+    Placement placement =
+        Placement.multiMaster(
+            Enums.getIfPresent(ConflictPolicy.class, policy.toUpperCase(Locale.ROOT))
+                .toJavaUtil()
+                .orElseThrow(() -> new IllegalArgumentException("use lww, vector or merge")));
+    return old.residency()
+        .map(placement::withResidency)
+        .orElse(placement)
+        .withResidencyByHome(old.homeDomains());
   }
 
   private static HomeRule byColumn(SqlColumn column) {

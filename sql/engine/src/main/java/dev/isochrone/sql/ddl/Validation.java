@@ -57,6 +57,8 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
       throw SqlState.WRONG_OBJECT_TYPE.error(
           "constraint \"%s\" of relation \"%s\" is not a foreign key or check constraint",
           name, table.name());
+    } else if (!part.isValid() && table.spec().isMultiMaster()) {
+      throw Workspace.notClosable(table);
     } else if (!part.isValid()) {
       fence(editor, table, part);
       new Validation(table, part, Optional.empty()).attempt(editor);

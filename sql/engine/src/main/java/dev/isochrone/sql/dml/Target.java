@@ -1,6 +1,7 @@
 package dev.isochrone.sql.dml;
 
 import com.google.common.collect.Iterables;
+import dev.isochrone.model.table.MergeType;
 import dev.isochrone.sql.bind.Binding;
 import dev.isochrone.sql.bind.ExprBinder;
 import dev.isochrone.sql.bind.FromBinder;
@@ -21,6 +22,7 @@ import dev.isochrone.sql.write.RowWriter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** The table of a write, and the rules for the values of its columns. */
@@ -98,7 +100,17 @@ record Target(Binding binding, FromBinder.Source source) {
               .error("multiple assignments to same column \"%s\"", column.name())
               .at(column.at());
         }
-        row.set(position, value(position, values.get(i), exprs, /* isOverriding= */ false));
+        Scalar value = value(position, values.get(i), exprs, /* isOverriding= */ false);
+        boolean isCounter =
+            table()
+                .spec()
+                .mergeTypeOf(table().columns().get(position).field())
+                .equals(Optional.of(MergeType.COUNTER));
+        row.set(
+            position,
+            isCounter
+                ? CounterAssignment.of(column.name(), scan().outputs().get(position), value)
+                : value);
       }
     }
     return row;

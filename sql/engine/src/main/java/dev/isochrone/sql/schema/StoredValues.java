@@ -165,6 +165,11 @@ public final class StoredValues {
     } else if (value instanceof Value.Bool bool) {
       return bool.value();
     } else if (value instanceof Value.Decimal number) {
+      if (type.is(Types.INT8)) {
+        throw SqlState.NUMERIC_VALUE_OUT_OF_RANGE
+            .error("a counter has left the range of bigint")
+            .withHint("Correct it with 'isochrone patch --add'.");
+      }
       return number.value().setScale(Math.max(0, number.value().scale()));
     } else if (value instanceof Value.Float64 number) {
       return type.is(Types.FLOAT4) ? (Object) (float) number.value() : (Object) number.value();

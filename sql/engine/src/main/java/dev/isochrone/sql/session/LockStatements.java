@@ -84,6 +84,9 @@ final class LockStatements {
       if (lock.mode().excludesWriters() && !relation.spec().attributes().hasDefinition()) {
         throw SqlException.notSupported("this mode of LOCK for a table that SQL has not defined")
             .withDetail("Writes through gRPC would not wait for it.");
+      } else if (lock.mode().excludesWriters() && relation.spec().isMultiMaster()) {
+        throw SqlException.notSupported("this mode of LOCK for a multi-master table")
+            .withDetail("A region that is cut off would not wait for it.");
       } else if (!context.locks().lockForTransaction(wanted, !lock.isNoWait())) {
         throw SqlState.LOCK_NOT_AVAILABLE.error(
             "could not obtain lock on relation \"%s\"", relation.name());

@@ -77,9 +77,13 @@ public final class ChunkWriter {
     batcher.flush();
   }
 
-  /** Without a definition, writes of gRPC would bypass this class. */
+  /**
+   * Without a definition, writes of gRPC would bypass this class. Multi-master rows would conflict
+   * apart from their chunks.
+   */
   private boolean canHaveChunks() {
     return table.attributes().hasDefinition()
+        && !table.isMultiMaster()
         && table.key().size() < TableSpec.KEY_COLUMNS_MAX
         && store.isOn(FormatFeature.LARGE_VALUES);
   }

@@ -316,6 +316,11 @@ public interface StoreTransaction {
    */
   Set<Key> largeRows();
 
+  /** Empty until an upgrade is final. Then all writes of multi-master tables go there. */
+  default Optional<MultiMasterStore> multiMaster() {
+    return Optional.empty();
+  }
+
   void savepoint(String name);
 
   /** Undoes the writes after a savepoint, and frees the locks. */

@@ -18,6 +18,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.spill.PrivateRows;
 import dev.isochrone.sql.spill.Scratch;
 import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.NamedLock;
@@ -232,6 +233,10 @@ public final class Workspace {
     List<TableSpec> open =
         table.specs().stream().filter(spec -> overlayOf(spec).isEmpty()).toList();
     if (!open.isEmpty()) {
+      if (store.tables().withIds(Set.of(table.spec().id())).stream()
+          .anyMatch(TableSpec::isMultiMaster)) {
+        throw notClosable(table);
+      }
       if (!definitions().isEdited(table.spec())) {
         locks.lockTable(table.spec(), LockMode.EXCLUSIVE);
       }
@@ -244,6 +249,16 @@ public final class Workspace {
       }
     }
     return !open.isEmpty();
+  }
+
+  /** The error for work that needs all rows of a multi-master table. */
+  public static SqlException notClosable(Table table) {
+    return SqlState.FEATURE_NOT_SUPPORTED
+        .error("cannot check or rewrite all rows of multi-master table \"%s\"", table.name())
+        .withDetail(
+            "Every region writes it without asking the others, so none is sure to have all rows.")
+        .withHint(
+            "Add a check as NOT VALID, or a column with a constant default. Otherwise copy the rows into a new table.");
   }
 
   /** Closes the counters of a sequence that the transaction has edited. */
@@ -285,6 +300,11 @@ public final class Workspace {
 
   public Mark mark() {
     return new Mark(definitions(), overlays, markRows(), closed.size());
+  }
+
+  /** Rows that share the marks of this workspace, and end with its transaction. */
+  public PrivateRows newRows() {
+    return scratch.newRows();
   }
 
   public long markRows() {

@@ -84,6 +84,12 @@ public final class DocumentWriter {
     writer.apply(table, List.of(new RowEdit(old.orElse(null), row)));
   }
 
+  /** The document that {@link #put} would store. */
+  public Document complete(TableSpec spec, Key key, Document document) {
+    Table table = table(spec);
+    return table.codec().encode(toCheckedRow(table, key, document)).document();
+  }
+
   /** The same for many rows, with as few round trips as for one. */
   public void putAll(TableSpec spec, Map<Key, Document> documents) {
     Table table = table(spec);

@@ -20,6 +20,8 @@ import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.ChunkWriter;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -201,6 +203,12 @@ public final class RowWriter {
   }
 
   private @Nullable Object[] prepare(Table table, @Nullable Object[] row) {
+    for (int i = 0; table.spec().placement().isMerging() && i < table.columns().size(); i++) {
+      SqlColumn column = table.columns().get(i);
+      if (row[i] == null && table.spec().mergeTypeOf(column.field()).isPresent()) {
+        row[i] = StoredValues.decode(column.type(), column.missing()); // 0, or the empty set.
+      }
+    }
     RowChecks.of(library, context, table).check(null, row, context);
     return table.codec().withKey(row, () -> hiddenKey(table));
   }

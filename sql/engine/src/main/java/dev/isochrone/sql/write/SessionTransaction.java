@@ -14,6 +14,7 @@ import com.google.common.collect.Streams;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.Consistency;
@@ -31,6 +32,7 @@ import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Computation;
 import dev.isochrone.sql.store.IndexFilter;
 import dev.isochrone.sql.store.LockedRow;
+import dev.isochrone.sql.store.MultiMasterStore;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
@@ -58,7 +60,8 @@ import org.jspecify.annotations.Nullable;
  * or to the {@link Workspace}, and adds {@link PendingChecks}.
  *
  * <p>A table moves to the workspace when it is closed: by DDL that needs all its rows, by a write
- * after its definition has changed, or instead of passing the {@link TransactionLimits}.
+ * after its definition has changed, or instead of passing the {@link TransactionLimits}. The rows
+ * of multi-master tables wait in {@link MultiMasterWrites}.
  */
 public final class SessionTransaction implements StoreTransaction {
   /**
@@ -73,6 +76,7 @@ public final class SessionTransaction implements StoreTransaction {
   private final Store store;
   private final Workspace workspace;
   private final StoreTransaction inner;
+  private final MultiMasterWrites unsent;
   private final Supplier<Reach> reach;
   private final Runnable checkCancelled;
   private final PendingChecks checks = new PendingChecks();
@@ -97,6 +101,9 @@ public final class SessionTransaction implements StoreTransaction {
 
   private boolean isWriting;
 
+  /** The workspace's mark when the statement began. */
+  private long statementMark;
+
   /** A commit may search for children again. If that closed a table, it would wait for itself. */
   private boolean isCommitting;
 
@@ -118,6 +125,7 @@ public final class SessionTransaction implements StoreTransaction {
     this.store = store;
     this.workspace = workspace;
     this.inner = inner;
+    this.unsent = new MultiMasterWrites(workspace, inner);
     this.reach = reach;
     this.checkCancelled = checkCancelled;
   }
@@ -186,7 +194,9 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   /** Removes all rows of these tables. No other table may refer to them. */
-  public void truncate(Set<Table> tables) {
+  public void truncate(Set<Table> all) {
+    all.forEach(table -> unsent.of(table.spec()).ifPresent(rows -> deleteAll(table.spec(), rows)));
+    Set<Table> tables = Sets.filter(all, table -> unsent.of(table.spec()).isEmpty());
     tables.forEach(table -> checkNothingPending(table, "TRUNCATE"));
     List<TableSpec> specs = tables.stream().flatMap(table -> table.specs().stream()).toList();
     if (specs.stream().allMatch(spec -> spec.attributes().isTransactional() && isOrdinary(spec))
@@ -201,6 +211,29 @@ public final class SessionTransaction implements StoreTransaction {
       tables.forEach(workspace::clear);
     }
     specs.forEach(spec -> held.add(spec.id()));
+  }
+
+  private void deleteAll(TableSpec table, UnsentRows rows) {
+    Iterator<Key> all = Iterators.transform(scan(table, ScanRange.ALL, Guard.NONE), Row::key);
+    Iterators.partition(all, TRUNCATED_ROWS_MAX)
+        .forEachRemaining(
+            keys -> {
+              var unused = rows.getForWrite(table, keys, statementMark);
+              rows.write(table, Lists.transform(keys, Write::delete));
+            });
+  }
+
+  /** See {@link UnsentRows#keepSibling}. */
+  public boolean keepSibling(TableSpec table, Key key, Bytes context, int position) {
+    return unsent
+        .of(table)
+        .map(rows -> rows.keepSibling(table, key, context, position))
+        .orElse(false);
+  }
+
+  @Override
+  public Optional<MultiMasterStore> multiMaster() {
+    return inner.multiMaster();
   }
 
   private boolean hasMoreRowsThan(List<TableSpec> specs, int count) {
@@ -308,7 +341,7 @@ public final class SessionTransaction implements StoreTransaction {
     Map<Key, Optional<Document>> known = prefetched.getOrDefault(table.id(), Map.of());
     return (guard == Guard.LOCK && known.keySet().containsAll(keys))
         ? keys.stream().map(key -> requireNonNull(known.get(key))).toList()
-        : inner.get(stored(table), keys, below(guard));
+        : inner.get(stored(table), keys, below(table, guard));
   }
 
   private Table ownerOf(TableSpec spec) {
@@ -365,12 +398,14 @@ public final class SessionTransaction implements StoreTransaction {
         enlarge(List.of(table));
       }
     }
-    return workspace.overlayOf(table);
+    return unsent.of(table).map(UnsentRows::overlay).or(() -> workspace.overlayOf(table));
   }
 
   /** The guard for the stored rows below an overlay. */
-  private Guard below(Guard guard) {
-    return guard == Guard.NONE && (hidden.isPresent() || !isValidated()) ? guard : Guard.CLOSED;
+  private Guard below(TableSpec table, Guard guard) {
+    return table.isMultiMaster() || (guard == Guard.NONE && (hidden.isPresent() || !isValidated()))
+        ? guard
+        : Guard.CLOSED;
   }
 
   private long markFor(Guard guard) {
@@ -379,6 +414,10 @@ public final class SessionTransaction implements StoreTransaction {
 
   @Override
   public List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard) {
+    Optional<UnsentRows> own = unsent.of(table);
+    if (guard == Guard.LOCK && own.isPresent()) {
+      return own.get().getForWrite(table, keys, statementMark);
+    }
     return route(table, Lists.transform(keys, ScanRange::of), guard)
         .map(overlay -> overlay.get(keys, markFor(guard), rest -> getBelow(table, rest, guard)))
         .orElseGet(() -> inner.get(stored(table), keys, guard));
@@ -475,7 +514,9 @@ public final class SessionTransaction implements StoreTransaction {
   private Iterator<Row> scan(
       TableSpec table, List<ScanRange> ranges, Guard guard, Function<Guard, Iterator<Row>> stored) {
     return route(table, ranges, guard)
-        .map(overlay -> overlay.scan(ranges, markFor(guard), () -> stored.apply(below(guard))))
+        .map(
+            overlay ->
+                overlay.scan(ranges, markFor(guard), () -> stored.apply(below(table, guard))))
         .orElseGet(
             () ->
                 closing(
@@ -497,7 +538,7 @@ public final class SessionTransaction implements StoreTransaction {
                     ranges,
                     order,
                     markFor(guard),
-                    () -> inner.scanInOrder(stored(table), ranges, order, below(guard))))
+                    () -> inner.scanInOrder(stored(table), ranges, order, below(table, guard))))
         .orElseGet(
             () ->
                 closing(
@@ -573,6 +614,12 @@ public final class SessionTransaction implements StoreTransaction {
 
   @Override
   public void write(TableSpec table, List<Write> writes) {
+    Optional<UnsentRows> own = unsent.of(table);
+    if (own.isPresent()) {
+      own.get().checkSettled(writes);
+      own.get().write(table, writes);
+      return;
+    }
     // The store would refuse documents with columns that it does not know yet.
     if (workspace.definitions().isEdited(table) && workspace.overlayOf(table).isEmpty()) {
       close(ownerOf(table));
@@ -615,6 +662,7 @@ public final class SessionTransaction implements StoreTransaction {
   public void nextStatement() {
     hasJustClosed = false;
     prefetched.clear();
+    statementMark = workspace.markRows();
     isWriting = false;
     inner.nextStatement();
   }
@@ -695,7 +743,7 @@ public final class SessionTransaction implements StoreTransaction {
   public void commit() {
     try {
       runDeferredChecks();
-      commitToCluster();
+      unsent.commitAfter(this::commitToCluster);
       workspace.onCommitted();
     } finally {
       rollBack();

@@ -63,7 +63,7 @@ public record ConflictSettler(
       Optional<Refusal> defined =
           SqlTables.checkNoDefinition(
               table, "'isochrone put' with the lost version, and then drop its record");
-      if (defined.isPresent() && order.settlement() != Settlement.DROP) {
+      if (defined.isPresent() && !table.isMultiMaster() && order.settlement() != Settlement.DROP) {
         throw defined.get().asException();
       }
       ConflictId id = ConflictPageToken.decodeId(query.id(), table.id());

@@ -25,6 +25,22 @@ import java.util.function.Supplier;
  * write succeeded. Thread-safe; never blocks.
  */
 public record FieldUpdater(Supplier<Directory> directory, RowReads reads, RowWrites writes) {
+  public static final Refusal HAS_SIBLINGS =
+      Refusal.of(
+          RefusalCode.UNREAD, "the row has siblings; read them and put the row that replaces them");
+
+  /** Refuses a request that can't be a merge. */
+  public static Optional<Refusal> check(WriteRequest request) {
+    RowWrite row = request.rows().get(0);
+    return (row.condition() != Condition.None.NONE
+            || row.context().isPresent()
+            || request.header().session().isPresent())
+        ? Optional.of(
+            Refusal.of(
+                RefusalCode.INVALID_REQUEST,
+                "a merge takes no condition, causal context or session; read the row and put it instead"))
+        : Optional.empty();
+  }
 
   /**
    * Merges the fields of the request's document into the row, which is created if it does not
@@ -34,12 +50,9 @@ public record FieldUpdater(Supplier<Directory> directory, RowReads reads, RowWri
    */
   public CompletableFuture<Outcome<WriteAnswer>> merge(WriteRequest request, TimeLimit deadline) {
     RowWrite row = request.rows().get(0);
-    if (row.condition() != Condition.None.NONE
-        || row.context().isPresent()
-        || request.header().session().isPresent()) {
-      return refused(
-          RefusalCode.INVALID_REQUEST,
-          "a merge takes no condition, causal context or session; read the row and put it instead");
+    Optional<Refusal> invalid = check(request);
+    if (invalid.isPresent()) {
+      return refused(invalid.get());
     }
     Document fields = row.document().orElseThrow();
     return directory
@@ -74,9 +87,7 @@ public record FieldUpdater(Supplier<Directory> directory, RowReads reads, RowWri
             fields,
             new Refusal.CurrentRow(row.header().version(), row.document()),
             deadline)
-        : refused(
-            RefusalCode.UNREAD,
-            "the row has siblings; read them and put the row that replaces them");
+        : refused(HAS_SIBLINGS);
   }
 
   private CompletableFuture<Outcome<WriteAnswer>> write(
@@ -104,7 +115,7 @@ public record FieldUpdater(Supplier<Directory> directory, RowReads reads, RowWri
     return CompletableFuture.completedFuture(outcome);
   }
 
-  private static CompletableFuture<Outcome<WriteAnswer>> refused(RefusalCode code, String message) {
-    return CompletableFuture.completedFuture(Outcome.refused(Refusal.of(code, message)));
+  private static CompletableFuture<Outcome<WriteAnswer>> refused(Refusal refusal) {
+    return CompletableFuture.completedFuture(Outcome.refused(refusal));
   }
 }

@@ -8,6 +8,7 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteAnswer;
@@ -115,6 +116,14 @@ public final class RowWrites {
         return refused(WriteCommandBuilder.withRowIndex(i, request, refused.refusal()));
       }
       located.add(((Outcome.Done<LocatedRow>) row).value());
+    }
+    if (rows.stream().anyMatch(row -> row.condition() == Condition.Present.PRESENT)
+        && (located.get(0).isHomed()
+            || !FormatFeature.MULTI_MASTER_SQL.isOn(formatLevel.getAsInt()))) {
+      return refused(
+          Refusal.of(
+              RefusalCode.NOT_SUPPORTED,
+              "the condition present needs a multi-master table, and 'isochrone upgrade finalize'"));
     }
     return writeOrForward(located.get(0), LocatedRow.places(located), request, deadline);
   }

@@ -149,9 +149,11 @@ public final class WriteAdmission {
         .or(() -> row.checkSessionAfterMove(header, leader, clock.offsetMax()));
   }
 
-  /** A node that knows the definition turns a plain write into a transaction. */
+  /** A node that knows the definition turns a plain write of homed rows into a transaction. */
   private static Optional<Refusal> checkPlain(TableSpec table) {
-    return table.attributes().hasDefinition() ? Optional.of(DEFINED) : Optional.empty();
+    return (table.attributes().hasDefinition() && !table.isMultiMaster())
+        ? Optional.of(DEFINED)
+        : Optional.empty();
   }
 
   /** The same for a caller that never repeats a write at another home. */

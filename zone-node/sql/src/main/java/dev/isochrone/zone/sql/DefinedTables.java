@@ -101,16 +101,20 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
         plainWrites,
         () -> {
           checkWritable(table);
-          checkPlain(table, request);
+          if (!table.isMultiMaster()) {
+            checkPlain(table, request);
+          }
           while (true) {
             Transaction transaction = begin(request.header().callerRegion());
             try {
-              return write(
+              var statement =
                   new DocumentStatement(
-                      engine, stores.storeOf(grants), table.name(), transaction, deadline),
-                  request,
-                  isMerge,
-                  new Naming(grants, isByColumn));
+                      engine, stores.storeOf(grants), table.name(), transaction, deadline);
+              var naming = new Naming(grants, isByColumn);
+              return table.isMultiMaster()
+                  ? new MultiMasterRequest(context, table, statement, naming, deadline)
+                      .write(request, isMerge)
+                  : write(statement, request, isMerge, naming);
             } catch (SqlException e) {
               if (SqlErrors.toRefusal(e).kind() != RefusalKind.READ_AGAIN) {
                 throw e;
@@ -191,6 +195,10 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
                 request.table(),
                 header.routedBy())
             .orThrow();
+    if (table.isMultiMaster()) {
+      throw Refusal.of(RefusalCode.RULE_CHANGED, "the table has just got a policy; try again")
+          .asException();
+    }
     List<Key> keys = new ArrayList<>();
     for (RowWrite row : request.rows()) {
       keys.add(completeKey(table, row.key(), header.callerRegion()));
@@ -252,7 +260,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
               .map(stored -> naming.kept(view, stored, row, isMerge))
               .orElse(Document.EMPTY);
       Optional<Document> next =
-          naming.resolve(view, present.key(), given, () -> present).map(kept::with);
+          naming.resolve(view, present.key(), given, present::document).map(kept::with);
       rows.put(present.key(), next);
     }
     return rows;
@@ -261,7 +269,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
   /**
    * How a caller names the values in its documents: by their columns, or by their stored fields.
    */
-  private record Naming(TableGrants grants, boolean isByColumn) {
+  record Naming(TableGrants grants, boolean isByColumn) {
     Document show(ColumnView view, Document stored) {
       return isByColumn ? view.show(stored) : stored;
     }
@@ -280,7 +288,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
     }
 
     Optional<Document> resolve(
-        ColumnView view, Key key, Optional<Document> given, Supplier<Transaction.Row> present)
+        ColumnView view, Key key, Optional<Document> given, Supplier<Optional<Document>> present)
         throws RefusedException {
       if (given.isEmpty()) {
         return given;
@@ -288,11 +296,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
       // A caller that may only write must not learn from a refusal what the row has.
       Supplier<Document> readable =
           () ->
-              present
-                  .get()
-                  .document()
-                  .filter(any -> grants.canGet(view.table(), key))
-                  .orElse(Document.EMPTY);
+              present.get().filter(any -> grants.canGet(view.table(), key)).orElse(Document.EMPTY);
       return Optional.of(
           isByColumn ? view.resolve(given.get()) : view.resolveStored(given.get(), readable));
     }
@@ -362,7 +366,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
                       statement.columns(table),
                       key,
                       document,
-                      () -> statement.lock(table, List.of(key)).get(0));
+                      () -> statement.lock(table, List.of(key)).get(0).document());
           statement.write(table, Map.of(key, row));
           return key;
         });

@@ -90,6 +90,10 @@ final class DocumentStatement {
     this.writer = new DocumentWriter(engine.library(), session);
   }
 
+  Document complete(TableSpec table, Key key, Document row) {
+    return writer.complete(table, key, row);
+  }
+
   ColumnView columns(TableSpec table) {
     return writer.view(table);
   }

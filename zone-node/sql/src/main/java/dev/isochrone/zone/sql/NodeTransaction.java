@@ -35,6 +35,7 @@ import dev.isochrone.sql.fragment.Outputs;
 import dev.isochrone.sql.store.Computation;
 import dev.isochrone.sql.store.IndexFilter;
 import dev.isochrone.sql.store.LockedRow;
+import dev.isochrone.sql.store.MultiMasterStore;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
 import dev.isochrone.zone.routing.AwayRefusals;
@@ -785,6 +786,13 @@ final class NodeTransaction implements StoreTransaction {
       throw SqlException.notSupported("writing transactional and other tables in one statement");
     }
     return !isTransactional;
+  }
+
+  @Override
+  public Optional<MultiMasterStore> multiMaster() {
+    return FormatFeature.MULTI_MASTER_SQL.isOn(context.node().formatLevel())
+        ? Optional.of(new NodeMultiMaster(grants, plain, options, waiter, seen))
+        : Optional.empty();
   }
 
   @Override

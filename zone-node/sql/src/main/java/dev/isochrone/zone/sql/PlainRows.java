@@ -2,6 +2,7 @@ package dev.isochrone.zone.sql;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
@@ -56,6 +57,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -128,7 +130,10 @@ final class PlainRows {
             Optional.empty());
     ScanPage<ScannedRow> page = SqlErrors.valueOf(waiter.await(context.scans().apply(request)));
     return new Store.FirstRows(
-        page.rows().stream().filter(row -> row.document().isPresent()).map(PlainRows::row).toList(),
+        page.rows().stream()
+            .filter(row -> row.document().isPresent())
+            .map(row -> row(table, row))
+            .toList(),
         token(page.resume())
             .flatMap(ResumeToken::slot)
             .map(slot -> (slot.number() + 0.5) / Slot.COUNT)
@@ -141,7 +146,7 @@ final class PlainRows {
 
   /** Reads rows. An empty level is the table's default. */
   List<Optional<Document>> get(TableSpec table, List<Key> keys, Optional<ReadLevel> level) {
-    return read(table, keys, level).stream().map(PlainRows::document).toList();
+    return read(table, keys, level).stream().map(answer -> document(table, answer)).toList();
   }
 
   /** Reads the newest versions of rows, or the statement's own. */
@@ -153,12 +158,12 @@ final class PlainRows {
     for (int i = 0; i < keys.size(); i++) {
       RowWrite own = writes.get(keys.get(i));
       conditions.putIfAbsent(keys.get(i), Condition.on(answers.get(i).header().version()));
-      rows.add(own == null ? document(answers.get(i)) : own.document());
+      rows.add(own == null ? document(table, answers.get(i)) : own.document());
     }
     return rows;
   }
 
-  private List<ReadAnswer> read(TableSpec table, List<Key> keys, Optional<ReadLevel> wanted) {
+  List<ReadAnswer> read(TableSpec table, List<Key> keys, Optional<ReadLevel> wanted) {
     Optional<ReadLevel> level =
         wanted.map(
             asked ->
@@ -253,6 +258,18 @@ final class PlainRows {
         order.comparator());
   }
 
+  /** All rows with their siblings and contexts. */
+  Iterator<ScannedRow> scanVersions(TableSpec table, ReadLevel level) {
+    Function<Bytes, ScanPage<ScannedRow>> from =
+        resume -> page(table, ScanRange.ALL, level, same -> same, resume, 0);
+    return Stream.iterate(
+            from.apply(Bytes.EMPTY),
+            Objects::nonNull,
+            last -> last.resume().isEmpty() ? null : from.apply(last.resume()))
+        .flatMap(page -> page.rows().stream())
+        .iterator();
+  }
+
   private PagedRows.Source pages(
       TableSpec table,
       ScanRange range,
@@ -260,7 +277,7 @@ final class PlainRows {
       UnaryOperator<ScanRequest> complete) {
     boolean isInPartitionKey =
         range.prefix().filter(key -> key.parts().size() >= table.partitionKeyColumns()).isPresent();
-    ReadLevel byDefault = ReadLevel.ofScan(table, isInPartitionKey);
+    ReadLevel byDefault = ReadLevel.ofScan(table, isInPartitionKey || table.isMultiMaster());
     boolean hasWritten = !Objects.requireNonNull(seen.get()).seen().equals(CausalContext.EMPTY);
     ReadLevel level =
         wanted
@@ -276,7 +293,8 @@ final class PlainRows {
                     : byDefault);
     return (resume, rowsMax) -> {
       ScanPage<ScannedRow> page = page(table, range, level, complete, resume, rowsMax);
-      return new PagedRows.Page(Lists.transform(page.rows(), PlainRows::row), page.resume());
+      return new PagedRows.Page(
+          Lists.transform(page.rows(), row -> row(table, row)), page.resume());
     };
   }
 
@@ -467,20 +485,22 @@ final class PlainRows {
                 : "Use a table with homes.");
   }
 
-  private static Optional<Document> document(ReadAnswer answer) {
-    if (!answer.siblings().isEmpty()) {
-      throw hasSiblings();
+  private static Optional<Document> document(TableSpec table, ReadAnswer answer) {
+    return answer.siblings().isEmpty() ? answer.document() : newest(table, answer.documents());
+  }
+
+  private static Row row(TableSpec table, ScannedRow row) {
+    return new Row(
+        row.key(), row.document().or(() -> newest(table, row.documents())).orElseThrow());
+  }
+
+  /** A table that SQL defines shows the newest sibling, so that one conflict fails no query. */
+  private static Optional<Document> newest(TableSpec table, List<Document> siblings) {
+    if (!table.attributes().hasDefinition()) {
+      throw SqlState.CARDINALITY_VIOLATION
+          .error("a row has concurrent versions from several regions")
+          .withHint("List them with isochrone_siblings(), or with 'isochrone get'.");
     }
-    return answer.document();
-  }
-
-  private static Row row(ScannedRow row) {
-    return new Row(row.key(), row.document().orElseThrow(PlainRows::hasSiblings));
-  }
-
-  private static SqlException hasSiblings() {
-    return SqlState.CARDINALITY_VIOLATION
-        .error("a row has concurrent versions from several regions")
-        .withHint("Read them with 'isochrone get', and put the row that replaces them.");
+    return Streams.findLast(siblings.stream());
   }
 }

@@ -148,6 +148,14 @@ public record StoreContext(
     }
   }
 
+  /** The table under its present name. Fails with 40001 if it is gone. */
+  TableSpec current(TableSpec table) {
+    return directory()
+        .table(table.id())
+        .filter(found -> found.dropped().isEmpty())
+        .orElseThrow(() -> outdated(table, "dropped"));
+  }
+
   /** Fails with 40001 unless the table still has this definition. */
   void requireDefinition(TableSpec table) {
     if (directory()

@@ -2,6 +2,8 @@ package dev.isochrone.zone.transaction.coordinator;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
+import dev.isochrone.conflict.merge.Edit;
+import dev.isochrone.conflict.merge.Edits;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
@@ -16,7 +18,6 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.routing.RowRouter;
@@ -94,11 +95,9 @@ public final class BulkWriter implements AutoCloseable {
   public void write(TableSpec table, Key key, Optional<Document> document) throws RefusedException {
     RoutedRows rows = chunkFor(table);
     TableSpec stored = rows.routes().table(table.id());
-    RowPlace place = Placement.place(rows.routes().directory(), stored, key).orThrow();
+    RowPlace place = rows.routes().place(stored, key, node.gateway().localRegion());
     Outcome<Bytes> encoded =
-        document.isEmpty()
-            ? Outcome.done(Bytes.EMPTY)
-            : WriteCommandBuilder.payload(place.key(), document.get(), node.sealer());
+        document.isEmpty() ? Outcome.done(Bytes.EMPTY) : encode(stored, place, document.get());
     if (encoded instanceof Outcome.Refused<?> refused
         && refused.refusal().code() == RefusalCode.SUBJECT_ERASED
         && !stored.isHidden()) {
@@ -107,6 +106,12 @@ public final class BulkWriter implements AutoCloseable {
     Bytes payload = encoded.orThrow();
     rows.add(place, payload);
     chunkBytes += ROW_HEAP_BYTES + place.key().bytes().length() + payload.length();
+  }
+
+  private Outcome<Bytes> encode(TableSpec table, RowPlace place, Document document) {
+    return table.placement().isMerging()
+        ? new Edits(table).ofNewRow(document).map(Edit::encode)
+        : WriteCommandBuilder.payload(place.key(), document, node.sealer());
   }
 
   /** Waits until the leaders have applied all rows, and returns the last version of each home. */
@@ -170,7 +175,7 @@ public final class BulkWriter implements AutoCloseable {
     List<Routed> parts =
         first.routes().isOf(routes.directory())
             ? List.of(first)
-            : RoutedRows.again(routes, first.block());
+            : RoutedRows.again(routes, first.block(), first.home());
     return all(parts.stream().map(part -> Step.run(() -> send(table, part))));
   }
 

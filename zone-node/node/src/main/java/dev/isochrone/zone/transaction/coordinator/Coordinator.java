@@ -297,7 +297,7 @@ public final class Coordinator {
     return calls;
   }
 
-  WriteSessions sessions() {
+  public WriteSessions sessions() {
     return sessions;
   }
 

@@ -37,10 +37,10 @@ final class RoutedRows {
   }
 
   /** Divides a block by another directory. */
-  static List<Routed> again(Routes routes, RowBlock block) throws RefusedException {
+  static List<Routed> again(Routes routes, RowBlock block, Region writer) throws RefusedException {
     RoutedRows rows = new RoutedRows(routes, block.writtenBy());
     for (Mutation row : block) {
-      rows.add(routes.locate(row.key()).place(), row.document().orElse(Bytes.EMPTY));
+      rows.add(routes.locate(row.key(), writer).place(), row.document().orElse(Bytes.EMPTY));
     }
     return rows.toBlocks();
   }

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  * The write sessions in which a node commits in one phase, so that it can repeat a commit after an
  * election. Each has one commit at a time. Thread-safe.
  */
-final class WriteSessions {
+public final class WriteSessions {
   /** A partition lets a session begin for ten minutes after its opening. */
   private static final long AGE_MILLIS_MAX = Duration.ofMinutes(5).toMillis();
 
@@ -27,7 +27,7 @@ final class WriteSessions {
     this.random = random;
   }
 
-  SessionSequence take() {
+  public SessionSequence take() {
     HlcTimestamp now = clock.now();
     for (SessionSequence next = idle.pollFirst(); next != null; next = idle.pollFirst()) {
       if (now.millis() - next.opened().millis() < AGE_MILLIS_MAX) {
@@ -38,7 +38,7 @@ final class WriteSessions {
   }
 
   /** Returns a session whose commit has a certain outcome. */
-  void giveBack(SessionSequence used) {
+  public void giveBack(SessionSequence used) {
     idle.addFirst(
         new SessionSequence(
             used.session(), used.opened(), used.sequence() + 1, used.sequence() + 1));

@@ -33,7 +33,7 @@ public record Homes(LocalNode self, Gateway gateway) {
 
   /** Locates a row, and refuses it unless the leader has its newest version. */
   public LocatedRow admit(StoredKey key, PartitionReplica leader) throws RefusedException {
-    LocatedRow row = routes().locate(key);
+    LocatedRow row = routes().locate(key, gateway.localRegion());
     if (!row.home().region().equals(gateway.localRegion())) {
       throw Refusals.OTHER_DIRECTORY.asException();
     }

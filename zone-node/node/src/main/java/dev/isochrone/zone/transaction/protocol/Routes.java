@@ -53,6 +53,11 @@ public record Routes(Directory directory) {
     return locate(Placement.place(directory, table(key.tableId()), keyOf(key)).orThrow());
   }
 
+  /** The same for any table. A multi-master row is in the region that serves the writer. */
+  public LocatedRow locate(StoredKey key, Region writer) throws RefusedException {
+    return locate(place(table(key.tableId()), keyOf(key), writer));
+  }
+
   /** The same for a key that is placed again only if the directory has changed. */
   public LocatedRow locate(PlacedKey key) throws RefusedException {
     return isOf(key.directory()) ? locate(key.place()) : locate(key.stored());
@@ -65,6 +70,11 @@ public record Routes(Directory directory) {
         table(place.key().tableId()),
         place,
         region(place.home().region()).layout().owner(place.slot()));
+  }
+
+  public RowPlace place(TableSpec table, Key key, Region writer) throws RefusedException {
+    Region serving = table.isMultiMaster() ? directory.servingRegion(table, writer) : writer;
+    return Placement.place(directory, table, key, serving).orThrow();
   }
 
   public PlacedKey place(StoredKey key) throws RefusedException {

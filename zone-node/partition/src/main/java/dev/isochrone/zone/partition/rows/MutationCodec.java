@@ -28,6 +28,7 @@ public final class MutationCodec {
   private static final int NONE = 0;
   private static final int ABSENT = 1;
   private static final int IS_VERSION = 2;
+  private static final int PRESENT = 3;
 
   private MutationCodec() {}
 
@@ -118,6 +119,8 @@ public final class MutationCodec {
   static void condition(ByteWriter out, Condition condition) {
     if (condition instanceof Condition.IsVersion is) {
       out.u8(IS_VERSION).u32(is.version().homeEpoch()).stamp(is.version().stamp());
+    } else if (condition == Condition.Present.PRESENT) {
+      out.u8(PRESENT);
     } else {
       out.u8(condition == Condition.Absent.ABSENT ? ABSENT : NONE);
     }
@@ -128,6 +131,7 @@ public final class MutationCodec {
     return switch (kind) {
       case NONE -> Condition.None.NONE;
       case ABSENT -> Condition.Absent.ABSENT;
+      case PRESENT -> Condition.Present.PRESENT;
       case IS_VERSION ->
           new Condition.IsVersion(new Version(in.nonNegativeInt("home epoch"), in.stamp()));
       default -> throw new FormatException(Problem.NEWER_FORMAT, "condition " + kind);

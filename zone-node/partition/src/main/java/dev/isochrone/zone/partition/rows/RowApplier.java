@@ -70,6 +70,9 @@ public record RowApplier(
 
   /** Applies a block row by row, without a change set. */
   ApplyResult bulk(RowCommand.Bulk bulk, RoutingRules rules, HlcTimestamp at) {
+    if (rules.forRow(bulk.block().firstKey()).flatMap(ActiveRule::policy).isPresent()) {
+      return fillMultiMaster(bulk.block(), rules, at);
+    }
     boolean hasPeers = rules.hasPeers();
     boolean keepsHistory = hasPeers || !bulk.isHidden(); // A cut needs that of hidden tables too.
     boolean isNew =
@@ -93,6 +96,18 @@ public record RowApplier(
       rows.replace(key, row, newest, RowObserver.Cause.WRITE);
       if (hasPeers) {
         outbox.append(sequence -> new Change(sequence, key, row.record()));
+      }
+    }
+    return new ApplyResult.At(at);
+  }
+
+  /** Skips the rows that exist, so that a repeated block adds nothing to their counters. */
+  private ApplyResult fillMultiMaster(RowBlock block, RoutingRules rules, HlcTimestamp at) {
+    for (Mutation row : block) {
+      if (rows.newest(row.key()).isEmpty()
+          && write(new RowCommand.Write(Optional.empty(), List.of(row)), rules, at)
+              instanceof ApplyResult.Refused refused) {
+        return refused;
       }
     }
     return new ApplyResult.At(at);
@@ -544,6 +559,8 @@ public record RowApplier(
               || RepeatedVersions.isRewriteOf(mutation.key(), newest.get(), is.version()));
     } else if (mutation.condition() == Condition.Absent.ABSENT) {
       return !exists(newest);
+    } else if (mutation.condition() == Condition.Present.PRESENT) {
+      return exists(newest);
     }
     return !mutation.needsPresence() || exists(newest);
   }

@@ -1,0 +1,313 @@
+package dev.isochrone.chaos.application;
+
+import static dev.isochrone.chaos.application.Cluster.EU;
+import static dev.isochrone.chaos.application.Cluster.US;
+import static dev.isochrone.chaos.application.Cluster.patiently;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Table;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Zone;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.ContextToken;
+import dev.isochrone.model.request.Patch;
+import java.io.StringReader;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+
+/**
+ * Multi-master tables in SQL, on three regions. Europe has three nodes, so it forwards requests and
+ * elects leaders.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
+class MultiMasterSqlTest {
+  private static final Region AP = new Region("ap-south");
+  private static final List<Region> REGIONS = List.of(AP, EU, US);
+  private static final String PAGES =
+      " (id serial PRIMARY KEY, title text NOT NULL CHECK (title <> ''), owner text DEFAULT 'none', views int, tags text[]) WITH (policy = 'merge', counters = 'views', sets = 'tags')";
+
+  private Cluster cluster;
+  private Sql eu;
+  private Sql other;
+  private Sql us;
+
+  @BeforeAll
+  void start(@TempDir Path dir) throws Exception {
+    List<Zone> three = List.of(new Zone("a"), new Zone("b"), new Zone("c"));
+    cluster =
+        new Cluster(
+            dir,
+            new TreeMap<>(Map.of(AP, three.subList(0, 1), EU, three, US, three.subList(0, 1))),
+            3,
+            same -> same);
+    try (Sql sql = cluster.connectSql(EU)) {
+      sql.run(
+          "CREATE TABLE fixed" + PAGES,
+          "INSERT INTO fixed VALUES (1, 'a', 'b', 5)",
+          "CREATE TABLE homed (id int PRIMARY KEY)",
+          "CREATE TABLE children (id int REFERENCES homed)");
+    }
+  }
+
+  @BeforeEach
+  void connect() throws SQLException {
+    eu = cluster.connectSql(EU);
+    other = Sql.connect(cluster.servers().sqlAddress(nodes(EU).get(1)), "user=postgres");
+    us = cluster.connectSql(US);
+  }
+
+  @AfterEach
+  void disconnect() throws SQLException {
+    eu.close();
+    other.close();
+    us.close();
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void updates_inTwoRegions_mergeByColumn() throws Exception {
+    eu.run(
+        "CREATE TABLE pages" + PAGES,
+        "INSERT INTO pages VALUES (1, 'old', 'old', 0, '{a,b}'), (2, 'kept', 'ann', NULL, NULL)",
+        "ALTER TABLE pages ADD stars int NOT NULL DEFAULT 3",
+        "ALTER TABLE pages ALTER stars DROP DEFAULT");
+    awaitEverywhere("SELECT count(stars) FROM pages", "2");
+
+    setLinks(US, "pause");
+    eu.run(
+        "UPDATE pages SET owner = NULL, stars = 4, views = COALESCE(views, 0) + 5, tags = array_remove(tags, 'a') WHERE id = 1",
+        "DELETE FROM pages WHERE id = 2");
+    us.run(
+        "UPDATE pages SET title = 'new', owner = 'old', views = 0, tags = '{a,b,c}' WHERE id = 1",
+        "UPDATE pages SET views = pages.views - 1",
+        "INSERT INTO pages (id, title, views, stars) VALUES (1, 'x', 10, 0) ON CONFLICT (id) DO UPDATE SET views = excluded.views + pages.views",
+        "EXPLAIN VERBOSE UPDATE pages SET views = views + 1");
+    setLinks(US, "resume");
+
+    awaitEverywhere("TABLE pages ORDER BY id", "1 new null 14 {b,c} 4", "2 kept ann -1 {} 3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lww", "vector", "merge"})
+  void block_readsItsWrites_andWritesOnlyAtCommit(String policy) throws Exception {
+    eu.run(
+        "DROP TABLE IF EXISTS notes",
+        "CREATE TABLE notes (a int, b int, body text, PRIMARY KEY (a, b)) WITH (policy = '"
+            + policy
+            + "')");
+    for (String end : List.of("ROLLBACK", "COMMIT")) {
+      eu.run(
+          "BEGIN",
+          "INSERT INTO notes VALUES (1, 1, 'x'), (1, 2, 'x'), (2, 1, 'x')",
+          "SAVEPOINT s",
+          "DELETE FROM notes",
+          "ROLLBACK TO s",
+          "UPDATE notes SET body = 'y' WHERE b = 1");
+      assertThat(eu.rows("TABLE notes ORDER BY a, b")).containsExactly("1 1 y", "1 2 x", "2 1 y");
+      assertThat(other.rows("TABLE notes")).isEmpty();
+      eu.run(end);
+    }
+    other.run("UPDATE notes SET a = a + 1");
+    assertThat(eu.rows("TABLE notes ORDER BY a, b")).containsExactly("2 1 y", "2 2 x", "3 1 y");
+
+    assertThat(overlap("INSERT INTO notes VALUES (7, 1)", "INSERT INTO notes VALUES (7, 1)"))
+        .isEqualTo("40001");
+    assertThat(
+            overlap("INSERT INTO notes VALUES (8, 1), (9, 1)", "INSERT INTO notes VALUES (9, 1)"))
+        .isEqualTo("40001");
+    assertThat(
+            overlap(
+                "UPDATE notes SET body = 'p' WHERE a = 3",
+                "UPDATE notes SET body = 'q' WHERE a = 3"))
+        .isEqualTo("40001");
+    assertThat(overlap("UPDATE notes SET body = 'z'", "DELETE FROM notes WHERE b = 2 OR a = 7"))
+        .isEqualTo("00000");
+    awaitEverywhere("TABLE notes ORDER BY a, b", "2 1 z", "3 1 z", "9 1 z");
+  }
+
+  @Test
+  void migration_ofFilledTable_keepsItsRows() throws Exception {
+    eu.run(
+        "CREATE TABLE posts (id serial PRIMARY KEY, body text, old text, likes int NOT NULL)",
+        "INSERT INTO posts (body, likes) VALUES ('a', 7)",
+        "ALTER TABLE posts SET (policy = 'merge', counters = 'likes')");
+    us.run(
+        "BEGIN",
+        "ALTER TABLE posts ADD shares bigint, DROP old, SET (counters = 'shares')",
+        "ALTER TABLE posts RENAME body TO text",
+        "UPDATE posts SET shares = shares + 1, likes = likes + 1",
+        "ALTER TABLE posts RENAME TO articles",
+        "INSERT INTO articles (text) VALUES ('b')",
+        "INSERT INTO homed VALUES (1)",
+        "COMMIT");
+    awaitEverywhere("SELECT text, likes, shares FROM articles ORDER BY 1", "a 8 1", "b 0 0");
+    assertThat(eu.rows("SELECT unnest(reloptions) FROM pg_class WHERE relname = 'articles'"))
+        .containsExactly("policy=merge", "counters=likes,shares");
+
+    us.run(
+        "CREATE TABLE copied WITH (policy = 'merge', counters = 'likes') AS SELECT likes FROM articles",
+        "INSERT INTO copied VALUES (1)",
+        "TRUNCATE articles");
+    us.connection()
+        .unwrap(PGConnection.class)
+        .getCopyAPI()
+        .copyIn("COPY articles (likes) FROM STDIN", new StringReader("2\n".repeat(3_000)));
+    awaitEverywhere("SELECT sum(likes), (SELECT sum(likes) FROM copied) FROM articles", "6000 9");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          CREATE TABLE t (a int UNIQUE) WITH (policy = 'lww') | the same value
+          CREATE TABLE t (a numeric PRIMARY KEY) WITH (policy = 'lww') | stored key
+          CREATE UNIQUE INDEX ON fixed (title) | the same value
+          CREATE TABLE t (a int REFERENCES homed) WITH (policy = 'lww') | delete a parent
+          CREATE TABLE t (a int REFERENCES fixed) | delete a parent
+          ALTER TABLE homed SET (policy = 'lww') | delete a parent
+          ALTER TABLE children SET (policy = 'lww') | delete a parent
+          CREATE TABLE t (a int, b int, CHECK (a < b)) WITH (policy = 'merge') | could merge
+          CREATE TABLE t (a int CHECK (a > 0)) WITH (policy = 'merge', counters = 'a') | could merge
+          CREATE TABLE t (a int) WITH (counters = 'a') | needs policy
+          CREATE TABLE t (a int) WITH (policy = 'lww', home = 'eu-west') | takes no home
+          CREATE TEMP TABLE t (a int) WITH (policy = 'lww') | temporary
+          ALTER TABLE fixed ADD n int DEFAULT 1, SET (counters = 'n') | values already
+          ALTER TABLE fixed ADD n int NOT NULL | all rows
+          ALTER TABLE fixed ALTER views TYPE text | all rows
+          ALTER TABLE fixed SET (policy = 'lww') | all its rows
+          SELECT * FROM fixed FOR UPDATE | locking rows
+          UPDATE fixed SET views = 0 | can't be set
+          UPDATE fixed SET views = views - views | can't be set
+          UPDATE fixed SET views = views + NULL | can't be set
+          UPDATE fixed SET title = '' | check constraint
+          INSERT INTO fixed VALUES (1, 'a') | duplicate key
+          BEGIN; UPDATE fixed SET tags = ARRAY[NULL] | not null
+          BEGIN; UPDATE fixed SET title = repeat('x', 400000) | the maximum
+          BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO fixed VALUES (2, 'a') | READ COMMITTED
+          """)
+  void statement_thatCannotHold_isRefusedWithItsReason(String statement, String reason) {
+    assertThatThrownBy(() -> eu.run(statement)).hasMessageContaining(reason);
+  }
+
+  @Test
+  void grpc_getsDefaultsAndChecks() throws Exception {
+    eu.run(
+        "CREATE TABLE api" + PAGES,
+        "ALTER TABLE api RENAME views TO hits",
+        "CREATE TABLE devices (id int PRIMARY KEY, a text NOT NULL, b text DEFAULT 'b') WITH (policy = 'vector')");
+    try (IsochroneClient client = cluster.connect(EU)) {
+      Table api = client.table("api");
+      api.put("1", Document.of(Map.of("title", "a")));
+      api.patch("1", Patch.EMPTY.add("hits", 2).add("tags", "x"));
+      api.update("1", rows -> rows.get(0).with(Document.of(Map.of("title", "b"))));
+      api.patch("2", Patch.EMPTY.set("title", "c"));
+      for (Patch invalid :
+          List.of(
+              Patch.EMPTY.set("title", ""),
+              Patch.EMPTY.add("tags", 1),
+              Patch.EMPTY.add("title", "x"),
+              Patch.EMPTY.set("hits", 1))) {
+        assertThatThrownBy(() -> api.patch("1", invalid)).isInstanceOf(RefusedException.class);
+      }
+      assertThatThrownBy(() -> api.patch("3", Patch.EMPTY.add("hits", 1)))
+          .hasMessageContaining("not-null");
+      assertThat(eu.rows("TABLE api ORDER BY id"))
+          .containsExactly("1 b none 2 {x}", "2 c none 0 {}");
+
+      Table devices = client.table("devices");
+      ContextToken nothing = devices.get("1").context().orElseThrow();
+      devices.merge("1", Document.of(Map.of("a", "first")));
+      devices.put("1", Document.of(Map.of("a", "second")), nothing);
+      assertThat(devices.get("1").siblings()).hasSize(2);
+      assertThat(eu.rows("TABLE devices")).containsExactly("1 second b");
+      devices.delete("1", devices.get("1").context().orElseThrow());
+      assertThat(eu.rows("TABLE devices")).isEmpty();
+    }
+  }
+
+  @Test
+  void region_restartedWhileAlone_drawsIdsAndWrites() throws Exception {
+    eu.run("CREATE TABLE alone" + PAGES);
+    awaitEverywhere("SELECT count(*) FROM alone", "0");
+    cluster.servers().kill(EU);
+    cluster.servers().kill(AP);
+    cluster.kill(US);
+    cluster.servers().start(nodes(US).get(0));
+    try (Sql sql = cluster.connectSql(US)) {
+      patiently().until(() -> sql.state("TABLE alone"), "00000"::equals);
+      sql.run(
+          "BEGIN",
+          "SAVEPOINT s",
+          "INSERT INTO alone (title) VALUES ('a'), ('b')",
+          "COMMIT",
+          "UPDATE alone SET views = views + 1");
+    } finally {
+      cluster.servers().restart(EU);
+      cluster.servers().restart(AP);
+      patiently().until(cluster.servers()::hasLeaders);
+    }
+    awaitEverywhere("SELECT sum(views) FROM alone", "2");
+  }
+
+  /** The state of the first statement's commit, after the second has run in between. */
+  private String overlap(String first, String second) throws SQLException {
+    eu.run("BEGIN", first);
+    other.run(second);
+    return eu.state("COMMIT");
+  }
+
+  private List<NodeId> nodes(Region region) {
+    return List.copyOf(cluster.servers().directory().region(region).orElseThrow().nodes().keySet());
+  }
+
+  private void setLinks(Region region, String verb) {
+    for (Region peer : REGIONS) {
+      if (!peer.equals(region)) {
+        cluster
+            .run(
+                region, "replication %s --from %s --to %s".formatted(verb, region, peer), any -> {})
+            .requireDone();
+        cluster
+            .run(peer, "replication %s --from %s --to %s".formatted(verb, peer, region), any -> {})
+            .requireDone();
+      }
+    }
+  }
+
+  private void awaitEverywhere(String query, String... rows) throws SQLException {
+    for (Region region : REGIONS) {
+      try (Sql sql = cluster.connectSql(region)) {
+        patiently()
+            .untilAsserted(
+                () -> assertThat(sql.rows(query)).as("in %s", region).containsExactly(rows));
+      }
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.MergeType;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Declares the counters and sets of multi-master tables, and refuses what such tables can't keep.
+ */
+final class MultiMasterTables {
+  private MultiMasterTables() {}
+
+  /** Refuses a definition that regions could break together, although each obeys it. */
+  static void check(Edit edit, TableSpec spec, TableDefinition table) {
+    if (!edit.store().isOn(FormatFeature.MULTI_MASTER_SQL)) {
+      throw SqlException.notSupported("defining a multi-master table during an upgrade")
+          .withHint("Run 'isochrone upgrade finalize'.");
+    } else if (Temporary.has(spec) || table.locality().isPresent()) {
+      throw SqlState.INVALID_TABLE_DEFINITION
+          .error("a multi-master table can't be temporary or have a locality")
+          .withHint("To remove a locality, use ALTER TABLE ... SET (home = ...).");
+    }
+    for (Part part : table.parts()) {
+      if (part instanceof Part.ForeignKey) {
+        throw foreignKey(part.name());
+      } else if (part instanceof Part.Indexed index && !index.isKey()) {
+        checkNotUnique(index);
+      } else if (part instanceof Part.Check && spec.placement().isMerging()) {
+        checkMergeable(spec, table, part);
+      }
+    }
+  }
+
+  static void checkNotUnique(Part.Indexed index) {
+    if (index.kind() != Index.Kind.PLAIN) {
+      throw refused(
+          index.name(),
+          "Two regions could each insert the same value. Only rows with the same stored key become one row, and a type such as numeric can't be in that key.");
+    }
+  }
+
+  static SqlException foreignKey(String name) {
+    return refused(name, "One region could delete a parent while another adds a child to it.");
+  }
+
+  private static void checkMergeable(TableSpec spec, TableDefinition table, Part check) {
+    List<String> fields =
+        check.columns().stream()
+            .map(number -> table.column(number).orElseThrow().field())
+            .filter(field -> spec.key().stream().noneMatch(key -> key.name().equals(field)))
+            .distinct()
+            .toList();
+    if (fields.size() > 1
+        || fields.stream()
+            .anyMatch(field -> field.isEmpty() || spec.mergeTypeOf(field).isPresent())) {
+      throw refused(
+          check.name(),
+          "It reads a counter, a set or several columns, so two writes that pass it could merge into a row that fails it.");
+    }
+  }
+
+  private static SqlException refused(String constraint, String reason) {
+    return SqlState.FEATURE_NOT_SUPPORTED
+        .error(
+            "constraint \"%s\" can't hold on a multi-master table, whose regions write without coordination",
+            constraint)
+        .withDetail(reason)
+        .withHint("Do without the constraint, or use a table with homes.");
+  }
+
+  /** Makes the columns that the options name counters and sets. */
+  static void declare(Edit edit, Table table, TableOptions options) {
+    options
+        .names("counters")
+        .forEach(name -> declare(edit, edit.current(table), name, MergeType.COUNTER));
+    options.names("sets").forEach(name -> declare(edit, edit.current(table), name, MergeType.SET));
+  }
+
+  private static void declare(Edit edit, Table table, String name, MergeType merge) {
+    SqlColumn column = Columns.get(table, name);
+    if (table.spec().mergeTypeOf(column.field()).equals(Optional.of(merge))) {
+      return;
+    }
+    boolean isCounter = merge == MergeType.COUNTER;
+    Value empty = isCounter ? new Value.Int64(0) : new Value.Listing(List.of());
+    Optional<String> problem = findProblem(edit, table, column, isCounter, empty);
+    if (problem.isPresent()) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error(
+          "column \"%s\" can't be a %s: %s", name, merge, problem.get());
+    }
+    Type type = isCounter ? Types.INT8 : column.type();
+    if (!type.equals(column.type())) {
+      Columns.checkRetypable(edit, table, column, type, /* isKept= */ true);
+      edit.notice(
+          "counter \"%s\" is a bigint, because no region can limit its sum".formatted(name));
+    }
+    String byDefault = column.defaultText().orElse(isCounter ? "0" : "'{}'");
+    SqlColumn merging =
+        column.withType(type).withMissing(empty).withDefault(Optional.of(byDefault));
+    edit.put(
+        Layouts.withColumn(table.spec(), Column.merging(column.field(), merge)),
+        table.object().definition().with(table.definition().with(merging)));
+  }
+
+  private static Optional<String> findProblem(
+      Edit edit, Table table, SqlColumn column, boolean isCounter, Value empty) {
+    boolean hasValues =
+        edit.store().tables().withIds(Set.of(table.spec().id())).stream()
+            .filter(TableSpec::isMultiMaster)
+            .flatMap(stored -> stored.columns().stream())
+            .anyMatch(stored -> stored.name().equals(column.field()));
+    if (!table.spec().placement().isMerging()) {
+      return Optional.of("the table needs policy = 'merge'");
+    } else if (table.codec().keyColumns().contains(table.position(column.number()))) {
+      return Optional.of("it is in the primary key");
+    } else if (isCounter
+        && Stream.of(Types.INT2, Types.INT4, Types.INT8).noneMatch(column.type()::is)) {
+      return Optional.of("it needs an integer type");
+    } else if (!isCounter
+        && column.type().element().filter(member -> !member.is(Types.INTERVAL)).isEmpty()) {
+      return Optional.of("it needs an array type other than interval[]");
+    }
+    return (hasValues || !List.of(Value.Null.NULL, empty).contains(column.missing()))
+        ? Optional.of(
+            "it may have values already; name a column that the same statement adds, without a default")
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,78 @@
+package dev.isochrone.sql.dml;
+
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Form;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.type.Type;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The next value of a counter: an addition, or the present value, as an ORM writes it when it saves
+ * all columns. Others are refused, because two regions that each reset 100 to 0 would end with
+ * -100.
+ */
+record CounterAssignment(String column, Scalar counter, Scalar value, boolean isAddition)
+    implements Scalar {
+  static Scalar of(String column, ValueSlot counter, Scalar value) {
+    return new CounterAssignment(column, counter, value, adds(value, counter));
+  }
+
+  /** Whether a value is the counter, plus or minus amounts that don't read it. */
+  private static boolean adds(Scalar value, ValueSlot counter) {
+    List<Scalar> operands = value.operands();
+    if (value instanceof Scalar.Conversion || Form.COALESCE.isOf(value)) {
+      return adds(operands.get(0), counter);
+    } else if (value instanceof Scalar.Let let) {
+      return !Scalars.readsAny(let.value(), List.of(counter)) && adds(let.body(), counter);
+    } else if (Form.CASE.isOf(value)) {
+      // Results have odd positions, or the last one.
+      return IntStream.range(0, operands.size())
+          .filter(i -> i % 2 == 1 || i == operands.size() - 1)
+          .allMatch(i -> adds(operands.get(i), counter));
+    } else if (value instanceof Scalar.Call call && operands.size() == 2) {
+      boolean isPlus = call.routine().name().equals("+");
+      return ((isPlus || call.routine().name().equals("-"))
+              && adds(operands.get(0), operands.get(1), counter))
+          || (isPlus && adds(operands.get(1), operands.get(0), counter));
+    }
+    return value.equals(counter);
+  }
+
+  private static boolean adds(Scalar sum, Scalar amount, ValueSlot counter) {
+    return adds(sum, counter) && !Scalars.readsAny(amount, List.of(counter));
+  }
+
+  @Override
+  public Type type() {
+    return value.type();
+  }
+
+  @Override
+  public @Nullable Object evaluate(Execution run) {
+    Object next = value.evaluate(run);
+    if (next == null || !(isAddition || next.equals(counter.evaluate(run)))) {
+      throw SqlState.FEATURE_NOT_SUPPORTED
+          .error("counter \"%s\" can't be set, because all regions add to it", column)
+          .withHint(
+              "Write %1$s = %1$s + amount, or leave the column out."
+                  .formatted(Names.quote(column)));
+    }
+    return next;
+  }
+
+  @Override
+  public List<Scalar> operands() {
+    return List.of(counter, value);
+  }
+
+  @Override
+  public Scalar withOperands(List<Scalar> others) {
+    return new CounterAssignment(column, others.get(0), others.get(1), isAddition);
+  }
+}

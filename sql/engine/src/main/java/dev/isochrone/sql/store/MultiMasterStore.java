@@ -1,0 +1,35 @@
+package dev.isochrone.sql.store;
+
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.request.RowWrite;
+import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.TableSpec;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/** The multi-master tables of the region, for one transaction. It takes no locks. */
+public interface MultiMasterStore {
+  /** Rows of one partition key, which are written together. */
+  record Batch(TableSpec table, List<RowWrite> rows, long bytes) {}
+
+  /** Reads the newest versions of rows that are about to change. Empty for an impossible key. */
+  List<Optional<ReadAnswer>> read(TableSpec table, List<Key> keys);
+
+  /** The rows that have concurrent versions. */
+  Iterator<ScannedRow> scanSiblings(TableSpec table);
+
+  /** Checks grants and limits, so that these writes don't fail the commit half-way. */
+  void admit(TableSpec table, List<StoreTransaction.Write> writes);
+
+  /**
+   * Writes batches, each at most once. A phase begins when the one before it is written. Fails with
+   * 40003 if any part of the transaction may have taken effect.
+   *
+   * @param hasCommitted whether the transaction has changed other tables already
+   * @param isOnlyBatch if not, it skips the updates of rows that were deleted meanwhile, as if the
+   *     deletions had come later
+   */
+  void send(List<Iterator<Batch>> phases, boolean hasCommitted, boolean isOnlyBatch);
+}

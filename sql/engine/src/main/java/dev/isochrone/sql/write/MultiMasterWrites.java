@@ -1,0 +1,86 @@
+package dev.isochrone.sql.write;
+
+import com.google.common.collect.Maps;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.MultiMasterStore;
+import dev.isochrone.sql.store.MultiMasterStore.Batch;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.workspace.PrivateSchema;
+import dev.isochrone.sql.workspace.Workspace;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The {@link UnsentRows} of a transaction, and their commit. Not thread-safe. */
+final class MultiMasterWrites {
+  private final Workspace workspace;
+  private final StoreTransaction transaction;
+
+  /** By the ids of their tables, in the order of their first use. */
+  private final Map<Integer, UnsentRows> tables = new LinkedHashMap<>();
+
+  MultiMasterWrites(Workspace workspace, StoreTransaction transaction) {
+    this.workspace = workspace;
+    this.transaction = transaction;
+  }
+
+  /** Empty for a table with homes, and for one that the staged commit fills. */
+  Optional<UnsentRows> of(TableSpec table) {
+    return (!table.isMultiMaster() || workspace.overlayOf(table).isPresent())
+        ? Optional.empty()
+        : transaction
+            .multiMaster()
+            .map(
+                store ->
+                    tables.computeIfAbsent(table.id(), id -> new UnsentRows(store, workspace)));
+  }
+
+  /** Commits the rest of the transaction first, because only that can fail as a whole. */
+  void commitAfter(Runnable commitRest) {
+    Map<Table, UnsentRows> written = findWritten();
+    if (written.isEmpty()) {
+      commitRest.run();
+      return;
+    }
+    MultiMasterStore store = transaction.multiMaster().orElseThrow();
+    boolean hasRest = workspace.needsStages() || transaction.size().bytes() > 0;
+    boolean isOnlyBatch =
+        !hasRest
+            && written.size() == 1
+            && written.entrySet().stream()
+                .allMatch(each -> each.getValue().isOneBatch(each.getKey()));
+    if (!isOnlyBatch) {
+      written.forEach((table, rows) -> rows.checkNewKeys(table));
+    }
+    commitRest.run();
+    // Deletions come last, so that a row whose key changes is never lost.
+    List<Iterator<Batch>> phases = new ArrayList<>();
+    for (boolean onlyDelete : List.of(false, true)) {
+      written.forEach((table, rows) -> phases.add(rows.batches(table, onlyDelete, isOnlyBatch)));
+    }
+    store.send(phases, hasRest, isOnlyBatch);
+  }
+
+  /** A table that was dropped has taken its rows along, unless another session dropped it. */
+  private Map<Table, UnsentRows> findWritten() {
+    Map<Table, UnsentRows> written = new LinkedHashMap<>();
+    Maps.filterValues(tables, rows -> !rows.isEmpty())
+        .forEach(
+            (id, rows) -> {
+              PrivateSchema now = workspace.definitions();
+              TableSpec spec = now.schema().stored().byId().get(id);
+              if (spec != null) {
+                written.put(now.schema().table(spec.name()).orElseThrow(), rows);
+              } else if (!now.basis().stored().byId().containsKey(id)) {
+                throw SqlState.SERIALIZATION_FAILURE.error(
+                    "a table that the transaction has written was dropped meanwhile");
+              }
+            });
+    return written;
+  }
+}

@@ -1,0 +1,277 @@
+package dev.isochrone.sql.write;
+
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
+import com.google.common.collect.Streams;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.ContextToken;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.Patch;
+import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.request.RowWrite;
+import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.spill.PrivateRows;
+import dev.isochrone.sql.spill.Scratch;
+import dev.isochrone.sql.store.MultiMasterStore;
+import dev.isochrone.sql.store.MultiMasterStore.Batch;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import dev.isochrone.sql.workspace.Overlay;
+import dev.isochrone.sql.workspace.Workspace;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a transaction has written to one multi-master table, and what it had read of these rows:
+ * docs/adr/0163. All of it is in the workspace, so it spills to disk and follows savepoints. Not
+ * thread-safe.
+ */
+final class UnsentRows {
+  private static final int BATCH_BYTES_MAX = 1 << 20;
+  private static final int CHECKED_ROWS_MAX = 1_000;
+
+  private final MultiMasterStore store;
+  private final PrivateRows written;
+  private final PrivateRows read;
+
+  /** The {@link Basis} of each row that was read. */
+  private final PrivateRows bases;
+
+  /**
+   * The versions that a write replaces.
+   *
+   * @param at the packed time of the newest version; 0 if there is none
+   */
+  public record Basis(Bytes context, long at, long origin, boolean hasSiblings) {
+    static Basis of(ReadAnswer row, boolean hasSiblings) {
+      Optional<Stamp> stamp = row.header().version().map(Version::stamp);
+      return new Basis(
+          row.context().orElseThrow().bytes(),
+          stamp.map(own -> own.at().packed()).orElse(0L),
+          stamp.map(own -> own.origin().number()).orElse(0),
+          hasSiblings);
+    }
+
+    Condition unchanged() {
+      return new Condition.IsVersion(
+          new Version(0, new Stamp(new HlcTimestamp(at), new Origin((int) origin))));
+    }
+  }
+
+  UnsentRows(MultiMasterStore store, Workspace workspace) {
+    this.store = store;
+    this.written = workspace.newRows();
+    this.read = workspace.newRows();
+    this.bases = workspace.newRows();
+  }
+
+  boolean isEmpty() {
+    return written.isEmpty();
+  }
+
+  Overlay overlay() {
+    return new Overlay(written, /* isWhole= */ false);
+  }
+
+  /**
+   * Reads rows for a write. A statement reads each only once, because the commit subtracts what the
+   * statement has seen.
+   */
+  List<Optional<Document>> getForWrite(TableSpec table, List<Key> keys, long statementMark) {
+    return overlay()
+        .get(
+            keys,
+            Scratch.NEWEST,
+            unwritten -> {
+              List<Key> unread =
+                  unwritten.stream()
+                      .filter(key -> !read.isWrittenSince(key, statementMark))
+                      .toList();
+              Streams.forEachPair(
+                  unread.stream(),
+                  store.read(table, unread).stream(),
+                  (key, found) ->
+                      found.ifPresent(row -> remember(key, row, !row.siblings().isEmpty())));
+              return unwritten.stream().map(this::before).toList();
+            });
+  }
+
+  private void remember(Key key, ReadAnswer row, boolean hasSiblings) {
+    read.write(List.of(new Write(key, Streams.findLast(row.documents().stream()))));
+    bases.write(List.of(new Write(key, Optional.of(Document.from(Basis.of(row, hasSiblings))))));
+  }
+
+  private Optional<Document> before(Key key) {
+    return read.find(key, Scratch.NEWEST).flatMap(Write::document);
+  }
+
+  /** Empty for a new row with a random key. */
+  private Optional<Basis> basis(Key key) {
+    return bases.find(key, Scratch.NEWEST).flatMap(Write::document).map(row -> row.as(Basis.class));
+  }
+
+  /** Fails if a row has siblings, of which the statement has seen only one. */
+  void checkSettled(List<Write> writes) {
+    if (writes.stream()
+        .anyMatch(
+            write ->
+                before(write.key()).isPresent()
+                    && basis(write.key()).orElseThrow().hasSiblings())) {
+      throw SqlState.CARDINALITY_VIOLATION
+          .error("a row has concurrent versions")
+          .withHint(
+              "List them with isochrone_siblings(), and choose one with isochrone_keep_sibling().");
+    }
+  }
+
+  void write(TableSpec table, List<Write> writes) {
+    store.admit(table, writes);
+    written.write(writes);
+  }
+
+  /**
+   * Replaces the siblings of a row with one of them. Returns false if they are not those of this
+   * context.
+   */
+  boolean keepSibling(TableSpec table, Key key, Bytes context, int position) {
+    Optional<ReadAnswer> found =
+        store
+            .read(table, List.of(key))
+            .get(0)
+            .filter(
+                row ->
+                    row.context().orElseThrow().bytes().equals(context)
+                        && position < row.siblings().size());
+    found.ifPresent(
+        row -> {
+          remember(key, row, /* hasSiblings= */ false);
+          write(table, List.of(new Write(key, row.siblings().get(position).document())));
+        });
+    return found.isPresent();
+  }
+
+  /** Fails with 40001 if another transaction has taken the key of a new row. */
+  void checkNewKeys(Table table) {
+    Iterator<Key> puts = Iterators.transform(changes(), Write::key);
+    Iterators.partition(
+            Iterators.filter(puts, key -> before(key).isEmpty() && basis(key).isPresent()),
+            CHECKED_ROWS_MAX)
+        .forEachRemaining(
+            keys -> {
+              if (store.read(table.spec(), keys).stream()
+                  .flatMap(Optional::stream)
+                  .anyMatch(ReadAnswer::isFound)) {
+                throw SqlState.SERIALIZATION_FAILURE.error(
+                    "another transaction has inserted the same key into \"%s\"", table.name());
+              }
+            });
+  }
+
+  boolean isOneBatch(Table table) {
+    return Iterators.advance(groups(table), 2) < 2;
+  }
+
+  /**
+   * The writes for the commit.
+   *
+   * @param onlyDelete chooses the batches that only delete, or the others
+   * @param isOnlyBatch whether the commit is one write, which may fail if a row has changed
+   */
+  Iterator<Batch> batches(Table table, boolean onlyDelete, boolean isOnlyBatch) {
+    return Iterators.transform(
+        Iterators.filter(
+            groups(table),
+            group -> group.stream().allMatch(row -> row.document().isEmpty()) == onlyDelete),
+        group ->
+            new Batch(
+                table.spec(),
+                group.stream().map(row -> toWrite(table, row, isOnlyBatch)).toList(),
+                group.stream().mapToLong(Write::estimateBytes).sum()));
+  }
+
+  private Iterator<Write> changes() {
+    return Iterators.filter(
+        written.scan(ScanRange.ALL, ScanDirection.ASCENDING, Scratch.NEWEST),
+        row -> row.document().isPresent() || before(row.key()).isPresent());
+  }
+
+  private Iterator<List<Write>> groups(Table table) {
+    int columns = table.spec().partitionKeyColumns();
+    PeekingIterator<Write> rows = Iterators.peekingIterator(changes());
+    return new AbstractIterator<>() {
+      @Override
+      protected @Nullable List<Write> computeNext() {
+        List<Write> group = new ArrayList<>();
+        for (long bytes = 0;
+            rows.hasNext() && group.size() < WriteRequest.ROWS_MAX;
+            group.add(rows.next())) {
+          bytes += rows.peek().estimateBytes();
+          if (!group.isEmpty()
+              && (bytes > BATCH_BYTES_MAX
+                  || !rows.peek()
+                      .key()
+                      .prefix(columns)
+                      .equals(group.get(0).key().prefix(columns)))) {
+            break;
+          }
+        }
+        return group.isEmpty() ? endOfData() : group;
+      }
+    };
+  }
+
+  private RowWrite toWrite(Table table, Write row, boolean isOnlyBatch) {
+    TableSpec spec = table.spec();
+    Optional<Document> before = before(row.key());
+    Optional<Patch> patch =
+        row.document()
+            .filter(after -> spec.placement().isMerging() && !needsPut(spec, before, after))
+            .map(after -> Patches.between(table, before.orElse(Document.EMPTY), after));
+    // A version would let the writers of a busy counter fail each other.
+    boolean isAddition =
+        patch
+            .filter(own -> own.assigned().fields().isEmpty() || !own.added().fields().isEmpty())
+            .isPresent();
+    Optional<Basis> basis = basis(row.key());
+    Condition condition =
+        before.isEmpty()
+            ? Condition.Absent.ABSENT
+            : (isOnlyBatch && !isAddition)
+                ? basis.orElseThrow().unchanged()
+                : Condition.Present.PRESENT;
+    return new RowWrite(
+        new KeyForm.Typed(row.key()),
+        row.document().filter(any -> patch.isEmpty()),
+        condition,
+        basis.map(own -> new ContextToken(own.context())),
+        patch);
+  }
+
+  /** In a whole document, an absent field differs from null. No patch says that. */
+  private static boolean needsPut(TableSpec table, Optional<Document> before, Document after) {
+    Map<String, Value> old = before.orElse(Document.EMPTY).fields();
+    return table.columns().isEmpty()
+        && (!after.fields().keySet().containsAll(old.keySet())
+            || after
+                .filter(field -> !old.containsKey(field))
+                .fields()
+                .containsValue(Value.Null.NULL));
+  }
+}

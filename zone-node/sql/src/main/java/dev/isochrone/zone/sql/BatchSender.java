@@ -1,0 +1,154 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.request.SessionSequence;
+import dev.isochrone.model.request.SessionToken;
+import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.MultiMasterStore.Batch;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+
+/**
+ * Writes the multi-master rows of one commit. Each batch has a write session, so it can be repeated
+ * after an election and still adds to its counters once. Not thread-safe.
+ */
+final class BatchSender {
+  private static final int UNANSWERED_MAX = 128;
+  private static final int UNANSWERED_BYTES_MAX = 4 << 20;
+
+  private final StoreContext context;
+  private final Waiter waiter;
+  private final AtomicReference<SessionToken> seen;
+
+  /** The rows of a batch that are worth another write after a failed condition. */
+  private final UnaryOperator<Batch> reduce;
+
+  private final Queue<Sent> unanswered = new ArrayDeque<>();
+  private long unansweredBytes;
+  private WriteConcern concern;
+  private boolean mayHaveWritten;
+  private Optional<Refusal> failure = Optional.empty();
+  private Optional<Refusal> unmetConcern = Optional.empty();
+
+  private record Sent(
+      Batch batch, SessionSequence session, CompletableFuture<Outcome<WriteAnswer>> answer) {}
+
+  BatchSender(
+      StoreContext context,
+      Waiter waiter,
+      WriteConcern concern,
+      AtomicReference<SessionToken> seen,
+      boolean hasCommitted,
+      UnaryOperator<Batch> reduce) {
+    this.reduce = reduce;
+    this.context = context;
+    this.waiter = waiter;
+    this.concern = concern;
+    this.seen = seen;
+    this.mayHaveWritten = hasCommitted;
+  }
+
+  /** See {@link MultiMasterStore#send}. */
+  void send(List<Iterator<Batch>> phases) {
+    try {
+      phases.forEach(this::sendPhase);
+    } catch (SqlException e) {
+      throw (mayHaveWritten || !unanswered.isEmpty())
+          ? SqlState.STATEMENT_COMPLETION_UNKNOWN
+              .error(
+                  "the commit may have written only some of its multi-master rows: %s",
+                  e.getMessage())
+              .withHint("Read the rows before you repeat it, or counters may count twice.")
+          : e;
+    }
+    SqlErrors.throwIfRefused(unmetConcern);
+  }
+
+  private void sendPhase(Iterator<Batch> batches) {
+    while (failure.isEmpty() && batches.hasNext()) {
+      start(batches.next());
+      while (unanswered.size() >= UNANSWERED_MAX || unansweredBytes > UNANSWERED_BYTES_MAX) {
+        awaitOldest();
+      }
+    }
+    while (!unanswered.isEmpty()) {
+      awaitOldest();
+    }
+    SqlErrors.throwIfRefused(failure);
+  }
+
+  private void start(Batch batch) {
+    SessionSequence session = context.coordinator().sessions().take();
+    unanswered.add(new Sent(batch, session, attempt(batch, session, waiter.deadline())));
+    unansweredBytes += batch.bytes();
+  }
+
+  private CompletableFuture<Outcome<WriteAnswer>> attempt(
+      Batch batch, SessionSequence session, TimeLimit deadline) {
+    TableSpec table = context.current(batch.table());
+    RequestHeader header = context.newHeader().expecting(table).withSession(session);
+    return context
+        .gateway()
+        .write(new WriteRequest(header, table.name(), batch.rows(), concern), deadline);
+  }
+
+  private void awaitOldest() {
+    Sent sent = unanswered.element();
+    Outcome<WriteAnswer> outcome = waiter.await(sent.answer());
+    if (outcome instanceof Outcome.Refused<WriteAnswer> first && onRefused(first.refusal())) {
+      outcome =
+          waiter.repeat(
+              waiter.deadline(),
+              this::onRefused,
+              deadline -> attempt(sent.batch(), sent.session(), deadline));
+    }
+    unansweredBytes -= unanswered.remove().batch().bytes();
+    // The session's next write makes its partition refuse a late attempt of this one.
+    context.coordinator().sessions().giveBack(sent.session());
+    if (outcome instanceof Outcome.Refused<WriteAnswer> refused) {
+      onFailed(sent.batch(), refused.refusal());
+    } else {
+      WriteAnswer answer = SqlErrors.valueOf(outcome);
+      mayHaveWritten = true;
+      seen.updateAndGet(token -> token.after(answer));
+    }
+  }
+
+  private void onFailed(Batch batch, Refusal refusal) {
+    Batch rest = refusal.code() == RefusalCode.CONDITION_FAILED ? reduce.apply(batch) : batch;
+    if (refusal.code() == RefusalCode.TOO_FEW_REGIONS) {
+      // The batch is written. The others follow it without waiting in vain.
+      unmetConcern = Optional.of(refusal);
+      concern = WriteConcern.HOME;
+    } else if (rest.rows().size() == batch.rows().size()) {
+      failure = failure.or(() -> Optional.of(refusal));
+    } else if (!rest.rows().isEmpty()) {
+      start(rest);
+    }
+  }
+
+  /** Notes a doubt, and returns whether another attempt may succeed. */
+  private boolean onRefused(Refusal refusal) {
+    boolean isUnknown = refusal.kind() == RefusalKind.UNKNOWN;
+    mayHaveWritten |= isUnknown;
+    return failure.isEmpty()
+        && refusal.code() != RefusalCode.TOO_FEW_REGIONS
+        && (isUnknown || Waiter.isTransient(refusal));
+  }
+}

@@ -1,0 +1,186 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.key.Chunks;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.Patch;
+import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.ReadRequest;
+import dev.isochrone.model.request.RowWrite;
+import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.table.ColumnView;
+import dev.isochrone.model.table.MergeType;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.write.FieldUpdater;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * A write of gRPC to a multi-master table that SQL defines. It gets the table's defaults and
+ * checks, and then goes on as a plain write, with its session, conditions and contexts. Blocks.
+ */
+record MultiMasterRequest(
+    StoreContext context,
+    TableSpec table,
+    DocumentStatement statement,
+    DefinedTables.Naming naming,
+    TimeLimit deadline) {
+  WriteAnswer write(WriteRequest request, boolean isMerge) throws RefusedException {
+    if (isMerge) {
+      SqlErrors.throwIfRefused(FieldUpdater.check(request));
+    }
+    List<RowWrite> rows = new ArrayList<>();
+    for (RowWrite row : request.rows()) {
+      rows.add(translate(row, isMerge));
+    }
+    Outcome<WriteAnswer> outcome = context.gateway().write(request.withRows(rows), deadline).join();
+    if (outcome instanceof Outcome.Refused<WriteAnswer> refused) {
+      Refusal refusal = refused.refusal();
+      if (isMerge && refusal.code() == RefusalCode.CONDITION_FAILED) {
+        throw SqlErrors.of(refusal); // DefinedTables begins again.
+      } else if (refusal.code() == RefusalCode.SEQUENCE_REUSED) {
+        // A repetition can differ from its first attempt in defaults and fallbacks.
+        throw Refusal.of(
+                RefusalCode.OUTCOME_UNKNOWN,
+                "an earlier attempt has used this sequence; read the row")
+            .asException();
+      }
+      throw refusal
+          .current()
+          .map(
+              row ->
+                  refusal.withCurrentRow(
+                      new Refusal.CurrentRow(
+                          row.version(),
+                          row.document().map(stored -> naming.show(view(), stored)))))
+          .orElse(refusal)
+          .asException();
+    }
+    return outcome.orThrow();
+  }
+
+  private RowWrite translate(RowWrite row, boolean isMerge) throws RefusedException {
+    Key key = row.key().in(table).orThrow();
+    Chunks.requireRow(table, key);
+    PlacedKey unused = context.place(table, key).orThrow();
+    Optional<Document> named =
+        naming.resolve(
+            view(),
+            key,
+            row.patch().map(Patch::assigned).or(row::document),
+            () -> read(key).document());
+    if (named.isEmpty()) {
+      return row;
+    } else if (row.patch().isPresent() || (isMerge && table.placement().isMerging())) {
+      Patch patch = toPatch(key, named.get(), row.patch().orElse(Patch.EMPTY));
+      return new RowWrite(
+          row.key(), Optional.empty(), row.condition(), row.context(), Optional.of(patch));
+    } else if (!isMerge) {
+      return new RowWrite(
+          row.key(), Optional.of(toPut(key, named.get())), row.condition(), row.context());
+    }
+    ReadAnswer present = read(key);
+    if (!present.siblings().isEmpty()) {
+      throw FieldUpdater.HAS_SIBLINGS.asException();
+    }
+    return RowWrite.put(row.key(), toPut(key, shown(present).with(named.get())))
+        .onlyIf(Condition.on(present.header().version()));
+  }
+
+  /** A put leaves counters alone, so they get no default. */
+  private Document toPut(Key key, Document named) {
+    Set<String> given = view().toStored(named).fields().keySet();
+    return complete(key, named)
+        .filter(field -> given.contains(field) || !is(field, MergeType.COUNTER));
+  }
+
+  /** The plain columns that it does not set become fallbacks, which a new row shows. */
+  private Patch toPatch(Key key, Document named, Patch given) throws RefusedException {
+    Document row = shown(read(key)).with(named);
+    SortedMap<String, Value> added = new TreeMap<>();
+    for (var each : view().resolve(given.added()).fields().entrySet()) {
+      String field =
+          view()
+              .fieldOf(each.getKey())
+              .filter(own -> table.mergeTypeOf(own).isPresent())
+              .orElseThrow(
+                  () ->
+                      Refusal.of(
+                              RefusalCode.INVALID_DOCUMENT,
+                              each.getKey() + ": not a counter, set, max or min; set it instead")
+                          .asException());
+      Value values = new Value.Listing(Patch.each(each.getValue()));
+      // The members of a set must fit the column's type.
+      added.put(
+          field,
+          is(field, MergeType.SET)
+              ? complete(key, row.with(Document.of(Map.of(each.getKey(), values))))
+                  .fields()
+                  .getOrDefault(field, values)
+              : values);
+    }
+    Document whole = complete(key, row);
+    Set<String> assigned = view().toStored(named).fields().keySet();
+    whole
+        .filter(field -> !assigned.contains(field) && table.mergeTypeOf(field).isEmpty())
+        .fields()
+        .forEach((field, value) -> added.put(field, new Value.Listing(List.of(value))));
+    return new Patch(
+        whole.filter(assigned::contains),
+        view().toStored(view().resolve(given.removed())),
+        new Document(added));
+  }
+
+  /**
+   * The checked row with its defaults. A row that merges names its nulls, or fallbacks would show.
+   */
+  private Document complete(Key key, Document named) {
+    SortedMap<String, Value> nulls = new TreeMap<>();
+    if (table.placement().isMerging()) {
+      table.columns().forEach(column -> nulls.put(column.name(), Value.Null.NULL));
+    }
+    return new Document(nulls).with(statement.complete(table, key, named));
+  }
+
+  /** Without the counters, whose sums may not fit their columns. */
+  private Document shown(ReadAnswer row) {
+    return row.document()
+        .map(stored -> view().show(stored.filter(field -> !is(field, MergeType.COUNTER))))
+        .orElse(Document.EMPTY);
+  }
+
+  private ReadAnswer read(Key key) {
+    var request =
+        new ReadRequest(
+            context.newHeader(),
+            table.name(),
+            new KeyForm.Typed(key),
+            Optional.of(ReadLevel.of(Consistency.REGION_STRONG)));
+    return SqlErrors.valueOf(context.gateway().read(request, deadline).join());
+  }
+
+  private boolean is(String field, MergeType type) {
+    return table.mergeTypeOf(field).equals(Optional.of(type));
+  }
+
+  private ColumnView view() {
+    return statement.columns(table);
+  }
+}

@@ -1,0 +1,156 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Streams;
+import dev.isochrone.conflict.SiblingLimits;
+import dev.isochrone.conflict.merge.Edits;
+import dev.isochrone.conflict.merge.Elements;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.RowWrite;
+import dev.isochrone.model.request.SessionToken;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.MultiMasterStore;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.write.ReplicatedWrites;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Reads and writes multi-master tables for one transaction, with plain requests. Not thread-safe.
+ */
+record NodeMultiMaster(
+    TableGrants grants,
+    PlainRows plain,
+    StoreTransaction.Options options,
+    Waiter waiter,
+    AtomicReference<SessionToken> seen)
+    implements MultiMasterStore {
+  private static final ReadLevel NEWEST = ReadLevel.of(Consistency.REGION_STRONG);
+
+  /** Room for the header and the causal context of a version. */
+  private static final int VERSION_BYTES = 1_024;
+
+  @Override
+  public List<Optional<ReadAnswer>> read(TableSpec planned, List<Key> keys) {
+    TableSpec table = grants.context().current(planned);
+    grants.get(table, keys, Guard.LOCK, NEWEST);
+    List<Key> possible =
+        keys.stream()
+            .filter(key -> grants.context().place(table, key).toOptional().isPresent())
+            .toList();
+    Map<Key, ReadAnswer> rows = new HashMap<>();
+    Streams.forEachPair(
+        possible.stream(), plain.read(table, possible, Optional.of(NEWEST)).stream(), rows::put);
+    // A write of the whole row would remove the columns that its statement does not know.
+    if (rows.values().stream()
+        .flatMap(row -> row.documents().stream())
+        .flatMap(row -> row.fields().keySet().stream())
+        .distinct()
+        .anyMatch(field -> isUnknown(planned, field))) {
+      throw SqlErrors.of(
+          Refusals.conflict("a row has a column that was added during the statement"));
+    }
+    return keys.stream().map(key -> Optional.ofNullable(rows.get(key))).toList();
+  }
+
+  private static boolean isUnknown(TableSpec table, String field) {
+    return table.attributes().hasDefinition()
+        && !table.columns().isEmpty()
+        && table.columns().stream().noneMatch(column -> column.name().equals(field));
+  }
+
+  @Override
+  public Iterator<ScannedRow> scanSiblings(TableSpec planned) {
+    TableSpec table = grants.context().current(planned);
+    grants.scan(table, List.of(ScanRange.ALL), Guard.NONE, NEWEST);
+    return Iterators.filter(plain.scanVersions(table, NEWEST), row -> !row.siblings().isEmpty());
+  }
+
+  @Override
+  public void admit(TableSpec planned, List<Write> writes) {
+    StoreContext context = grants.context();
+    TableSpec table = context.current(planned);
+    if (!options.isReadCommitted() && !options.isSingleStatement()) {
+      throw PlainRows.notTransactional(table, "writing above READ COMMITTED");
+    }
+    Region writer = context.directory().servingRegion(table, context.gateway().localRegion());
+    SqlErrors.throwIfRefused(
+        ReplicatedWrites.checkConcern(context.directory(), table, writer, options.concern()));
+    for (Write write : writes) {
+      if (write.document().isPresent()) {
+        grants.put(table, List.of(write.key()));
+        PlacedKey unused = SqlErrors.valueOf(context.place(table, write.key()));
+        checkSize(planned, write);
+      } else {
+        grants.delete(table, List.of(write.key()));
+      }
+    }
+  }
+
+  private void checkSize(TableSpec table, Write put) {
+    long bytes = put.estimateBytes();
+    if (table.placement().isMerging()) {
+      Stamp any = new Stamp(grants.context().node().clock().now(), new Origin(1));
+      bytes =
+          SqlErrors.valueOf(
+                  new Edits(table)
+                      .ofNewRow(put.document().orElseThrow())
+                      .flatMap(edit -> edit.applyTo(Elements.NONE, any, stamp -> true)))
+              .encode()
+              .length();
+    }
+    long bytesMax =
+        SiblingLimits.forRegions(grants.context().directory().regions().size()).bytesMax()
+            - VERSION_BYTES;
+    if (bytes > bytesMax && table.placement().policy().orElseThrow().keepsSiblings()) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+          "the row has %s bytes; with this policy, the maximum is %s", bytes, bytesMax);
+    }
+  }
+
+  @Override
+  public void send(List<Iterator<Batch>> phases, boolean hasCommitted, boolean isOnlyBatch) {
+    new BatchSender(
+            grants.context(),
+            waiter.uncancellable(),
+            options.concern(),
+            seen,
+            hasCommitted,
+            isOnlyBatch ? same -> same : this::withoutDeleted)
+        .send(phases);
+  }
+
+  private Batch withoutDeleted(Batch batch) {
+    List<Key> keys =
+        batch.rows().stream().map(row -> SqlErrors.valueOf(row.key().in(batch.table()))).toList();
+    List<RowWrite> kept = new ArrayList<>();
+    Streams.forEachPair(
+        batch.rows().stream(),
+        plain.read(grants.context().current(batch.table()), keys, Optional.of(NEWEST)).stream(),
+        (row, now) -> {
+          if (now.isFound() || row.condition() != Condition.Present.PRESENT) {
+            kept.add(row);
+          }
+        });
+    return new Batch(batch.table(), kept, batch.bytes());
+  }
+}
