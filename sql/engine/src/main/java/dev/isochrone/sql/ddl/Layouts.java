@@ -228,7 +228,7 @@ final class Layouts {
           spec.versions(),
           placement.locality().isHomed()
               ? spec.attributes()
-              : spec.attributes().withoutTransactions().withHistory(java.time.Duration.ZERO),
+              : spec.attributes().withoutTransactions(),
           spec.load(),
           spec.dropped());
     } catch (IllegalArgumentException e) {
