@@ -125,6 +125,12 @@ final class ResidencyCheckCommand extends ClientCommand {
             table.label() + " has no residency domain, so its rows may be anywhere");
       }
       tables.add(table);
+      directory.tables().values().stream()
+          .filter(
+              each ->
+                  each.attributes().links().isOwnedBy(table.name())
+                      && !each.placement().domains().isEmpty())
+          .forEach(tables::add);
     }
     return names.isEmpty()
         ? Stream.concat(

@@ -41,7 +41,6 @@ import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -332,29 +331,17 @@ class ResidencyByHomeTest {
             region.equals(LATER) && !isLaterAmerican
                 ? List.of(FREE_MARK)
                 : List.of(FREE_MARK, region.startsWith("eu") ? EU_MARK : US_MARK);
-        assertThat(marksIn(files("data-" + region)))
+        assertThat(marksIn(cluster.files("data-" + region)))
             .as("the disk of %s", region)
             .containsExactlyInAnyOrderElementsOf(own);
         assertThat(marksIn(Objects.requireNonNull(taps.get(region)).streams()))
             .as("the port of %s", region)
             .containsExactlyInAnyOrderElementsOf(own);
-        assertThat(marksIn(files(region + "-ctl"))).as("the controller of %s", region).isEmpty();
+        assertThat(marksIn(cluster.files(region + "-ctl")))
+            .as("the controller of %s", region)
+            .isEmpty();
       }
     }
-  }
-
-  private List<byte[]> files(String server) throws IOException {
-    List<byte[]> contents = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(dir.resolve(server))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        try {
-          contents.add(Files.readAllBytes(file));
-        } catch (NoSuchFileException e) {
-          // The server has just replaced it.
-        }
-      }
-    }
-    return contents;
   }
 
   private static List<String> marksIn(List<byte[]> contents) {

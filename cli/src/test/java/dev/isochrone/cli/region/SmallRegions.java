@@ -22,11 +22,13 @@ import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.sql.grpc.NodeSql;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -249,6 +251,21 @@ final class SmallRegions implements AutoCloseable {
           stopNode(region);
           stopController(region);
         });
+  }
+
+  /** The contents of all files in the directory of a server. */
+  List<byte[]> files(String server) throws IOException {
+    List<byte[]> contents = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(dir.resolve(server))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        try {
+          contents.add(Files.readAllBytes(file));
+        } catch (NoSuchFileException e) {
+          // The server has just replaced it.
+        }
+      }
+    }
+    return contents;
   }
 
   Path partitionFiles(String region, int partition) {

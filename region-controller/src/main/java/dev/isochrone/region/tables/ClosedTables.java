@@ -138,6 +138,10 @@ record ClosedTables(GlobalDirectoryState state) {
                         .formatted(table.label(), moved.scope())));
   }
 
+  static boolean getsResidency(TableSpec old, TableSpec next) {
+    return old.placement().domains().isEmpty() && !next.placement().domains().isEmpty();
+  }
+
   /** The old table with the key, columns, placement and attributes of another one. */
   static TableSpec successor(TableSpec old, TableSpec next) {
     return new TableSpec(

@@ -16,6 +16,7 @@ import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.GlobalDraft;
 import dev.isochrone.region.directory.OpenCommit;
+import dev.isochrone.region.directory.Overlaps;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -188,6 +189,14 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
     TableSpec next = wanted.table();
     if (wanted.role() == Role.PATCH) {
       next = old.redefined(old.name(), next.columns(), next.attributes());
+    } else if (ClosedTables.getsResidency(old, next)) {
+      // The old table won't be kept, so it could not record the late writes of a failed region.
+      require(
+          new ClosedTables(state)
+              .failedHolders(old)
+              .findFirst()
+              .flatMap(
+                  failed -> Overlaps.Operation.LOAD.check(Overlaps.Activity.FAILOVER, failed)));
     }
     require(
         new ClosedTables(state)

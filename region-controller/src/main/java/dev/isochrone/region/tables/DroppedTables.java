@@ -56,6 +56,17 @@ public record DroppedTables(GlobalDirectoryState state) {
         : state;
   }
 
+  /** The same, and also without the dropped views and children that have values of these tables. */
+  GlobalDirectoryState withoutCopiesOf(List<TableSpec> tables) {
+    return new DroppedTables(withoutPastOf(tables))
+        .without(
+            kept ->
+                kept.placement().domains().isEmpty()
+                    && tables.stream()
+                        .anyMatch(
+                            table -> kept.attributes().links().parents().contains(table.name())));
+  }
+
   private boolean isPastOf(TableSpec kept, TableSpec table) {
     return isReplacedBy(kept, table)
         || (kept.attributes().links().isOwnedBy(table.name())

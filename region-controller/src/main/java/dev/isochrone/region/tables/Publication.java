@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The end of a staged commit. It opens the tables, shows the hidden ones, and then changes the
@@ -102,7 +104,23 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
     DefinitionCommand dated =
         new DefinitionCommand(
             change.requestId(), 0, List.of(), change.changed(), change.dropped(), at);
-    return change.isEmpty() ? shown : new DefinitionChanges(shown, dated).define();
+    GlobalDirectoryState defined =
+        change.isEmpty() ? shown : new DefinitionChanges(shown, dated).define();
+    Set<Integer> bound =
+        parts.stream()
+            .filter(part -> getsResidency(state.tables(), part))
+            .map(Open::hiddenId)
+            .collect(Collectors.toSet());
+    return bound.isEmpty()
+        ? defined
+        : new DroppedTables(defined).withoutCopiesOf(defined.sqlTables().inUse(bound));
+  }
+
+  /** The past of such a table is stored outside its domains. */
+  private static boolean getsResidency(Map<TableName, TableSpec> tables, Open part) {
+    return part.role() == Role.REPLACEMENT
+        && ClosedTables.getsResidency(
+            ClosedTables.get(tables, part.table()), ClosedTables.get(tables, part.hiddenName()));
   }
 
   private void open(Map<TableName, TableSpec> tables, Open part, HlcTimestamp at) {

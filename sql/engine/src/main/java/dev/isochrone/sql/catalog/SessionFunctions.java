@@ -75,7 +75,7 @@ final class SessionFunctions {
   private static @Nullable String homeRegion(FunctionCall call) {
     return (Visible.of(call).entry(call.<Long>get(0)).flatMap(RelationEntry::relation).orElse(null)
                 instanceof Table table
-            && table.homes().contains(call.text(1)))
+            && table.locality().filter(own -> own.homes().contains(call.text(1))).isPresent())
         ? context(call).store().homes(table.spec(), Optional.of(Key.of(call.text(1)))).stream()
             .map(Region::name)
             .findFirst()

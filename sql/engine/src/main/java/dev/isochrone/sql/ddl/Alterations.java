@@ -13,6 +13,7 @@ import dev.isochrone.sql.syntax.Alteration;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Definition.Kind;
+import dev.isochrone.sql.syntax.Option;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -80,6 +81,9 @@ final class Alterations {
       new Alterations(editor, view.table(alter.name()), alter.actions()).runAll(alter.actions());
       SequenceHomes.follow(
           editor, view.table(alter.name()), view.schema(), setsPlacement(editor, alter));
+      for (var set : Iterables.filter(alter.actions(), Alteration.SetOptions.class)) {
+        Residencies.apply(editor, view.table(alter.name()), set.options());
+      }
       for (var action : Iterables.filter(alter.actions(), Alteration.ValidateConstraint.class)) {
         Validation.repeat(editor, view.table(alter.name()), action.name());
       }
@@ -190,7 +194,9 @@ final class Alterations {
     } else if (action instanceof Alteration.RenameConstraint rename) {
       return List.of(step((edit, current) -> Renames.constraint(edit, current, rename)));
     } else if (action instanceof Alteration.SetOptions set) {
-      return setOptions(view, now, TableOptions.ofTable(set.options(), editor.context()));
+      List<Option> others =
+          set.options().stream().filter(option -> !Residencies.isSetBy(option)).toList();
+      return setOptions(view, now, TableOptions.ofTable(others, editor.context()));
     }
     return List.of();
   }
@@ -298,11 +304,7 @@ final class Alterations {
   }
 
   private List<Consumer<Edit>> setOptions(Edit view, Table now, TableOptions options) {
-    if (options.has("residency")
-        || (options.hasPlacement() && now.spec().placement().isResidentByHome())) {
-      throw SqlException.notSupported("changing the residency of a table")
-          .withHint("Use \"isochrone table relocate\".");
-    }
+
     Localities localities = new Localities(options);
     List<Consumer<Edit>> steps =
         new ArrayList<>(

@@ -12,6 +12,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.write.IndexFormulas;
@@ -61,6 +62,10 @@ public record Backfill(Library library, Store store, Function<StoreTransaction, 
                     SqlState.UNDEFINED_TABLE.error(
                         "this is no table, or it was dropped or replaced meanwhile"));
     RowWriter.checkNoView(table);
+    if (Border.divides(table.spec())) {
+      throw SqlException.notSupported(
+          "an undrop of rows or columns in several residency domains; in each domain, copy them from a query AS OF SYSTEM TIME, or from a restored backup");
+    }
     if (!table.spec().attributes().isTransactional()) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
           "%s is not transactional; run 'isochrone table alter %1$s --transactional' first",

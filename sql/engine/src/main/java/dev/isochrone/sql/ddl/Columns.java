@@ -175,7 +175,7 @@ final class Columns {
           table.definition(),
           Set.of(column.field()),
           at,
-          row -> row[at] == null ? value.evaluate(new Object[0], context) : row[at]);
+          new Rewrite.Conversion(value, /* isForNulls= */ true));
     }
   }
 
@@ -277,7 +277,7 @@ final class Columns {
           table.definition().with(column),
           isDerivable ? Set.of() : Set.of(old.field()),
           at,
-          row -> value.evaluate(row, context));
+          new Rewrite.Conversion(value, /* isForNulls= */ false));
     }
     StoredTexts.rebind(edit, edit.current(table), column);
     IndexShapes.rebind(edit, edit.current(table), column);

@@ -2,7 +2,6 @@ package dev.isochrone.sql.ddl;
 
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.HomeRule;
-import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.RowExpression;
@@ -11,10 +10,12 @@ import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.syntax.Alteration;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Deferral;
 import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.workspace.DomainLog;
 import java.util.List;
 import java.util.Set;
 
@@ -187,20 +188,12 @@ final class Constraints {
     }
   }
 
-  /** A check sends the values of one table to the homes of the other. */
   private static void checkRegions(Edit edit, Reference reference) {
-    TableSpec.Placement child = reference.child().spec().placement();
-    TableSpec.Placement parent = reference.parent().spec().placement();
-    boolean isSameHome = hasSameHome(reference);
-    if (!child.domains().equals(parent.domains())
-        || ((child.isResidentByHome() || parent.isResidentByHome()) && !isSameHome)) {
-      throw SqlState.INSUFFICIENT_PRIVILEGE
-          .error(
-              "foreign key \"%s\" would take values out of their residency domain",
-              reference.key().name())
-          .withHint(
-              "Give both tables the same residency. With residency by home, include the home columns.");
-    } else if (!isSameHome) {
+    Residencies.check(reference);
+    if (!hasSameHome(reference)) {
+      if (Border.divides(reference.child().spec())) {
+        DomainLog.checkIsOn(edit.store());
+      }
       edit.notice(
           "foreign key \"%s\" refers to rows with other homes, so writes cross regions"
               .formatted(reference.key().name()));

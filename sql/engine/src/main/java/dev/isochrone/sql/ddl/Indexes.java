@@ -255,16 +255,14 @@ final class Indexes {
 
   /**
    * Entries share the home of their row with a locality, or if their values decide it. Otherwise
-   * all are in one region.
+   * all are in one region of their residency domain.
    */
   static Placement placement(Edit edit, Table table, Part.Indexed index) {
     Placement rows = table.spec().placement();
     if (table.locality().isPresent() || Layouts.decidesHome(table, index.shape().plainKeys())) {
       return rows.with(FollowUsers.OFF);
     } else if (rows.isResidentByHome()) {
-      throw SqlState.INSUFFICIENT_PRIVILEGE
-          .error("index \"%s\" would take values out of their residency domains", index.name())
-          .withHint("Add the home column to it.");
+      return Residencies.ofIndex(edit, table, index);
     }
     Placement anchor = Layouts.anchor(rows, edit.store().region());
     edit.notice(

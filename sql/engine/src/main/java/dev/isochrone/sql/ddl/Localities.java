@@ -72,10 +72,12 @@ record Localities(TableOptions options) {
     Constraints.checkLinkable(view, table);
     checkIsOn(view);
     if (Temporary.has(table.spec())
-        || table.spec().placement().isResidentByHome()
         || table.columns().stream().anyMatch(column -> column.field().isEmpty())) {
       throw SqlException.notSupported(
-          "a locality for a table that is temporary, has residency by home, or stores whole documents");
+          "a locality for a table that is temporary, or stores whole documents");
+    } else if (options.isGlobal() && table.spec().placement().isResidentByHome()) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "a global table has each row in all its regions, so it can't have residency by home");
     } else if (options.has("partition_key") || (options.has("home") && options.hasLocality())) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "a table with a locality has neither home nor partition_key");
@@ -149,6 +151,7 @@ record Localities(TableOptions options) {
         edit.store().possibleHomes(Layouts.placed(table.spec(), placement)).stream()
             .map(Region::name)
             .toList();
+    Residencies.checkKnown(edit, table, placement);
     String anchor = anchorOf(edit, table);
     Locality locality =
         new Locality(
@@ -178,7 +181,7 @@ record Localities(TableOptions options) {
   }
 
   /** New homes have the present names of the regions, and parents and children must agree. */
-  private static void checkNotMapped(Table table) {
+  static void checkNotMapped(Table table) {
     if (table.isByRow()
         && table.spec().placement().rule() instanceof HomeRule.ByValue rule
         && !table.homes().stream()

@@ -18,6 +18,7 @@ import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.LockMode;
@@ -72,6 +73,11 @@ final class MaterializedViews {
     List<Type.Field> fields =
         Views.fields(query, create.columns(), "too many column names were specified");
     Table rows = NewTables.begin(edit, schema, create.name().name(), fields, options);
+    if (Border.divides(rows.spec())) {
+      throw SqlException.notSupported("a materialized view in several residency domains")
+          .withHint(
+              "A view has one home. Create a view in each domain, with that domain as its residency.");
+    }
     TableName stored =
         edit.storedName(
             schema,

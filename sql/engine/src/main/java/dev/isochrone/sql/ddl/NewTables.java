@@ -64,6 +64,7 @@ final class NewTables {
       return;
     }
     TableOptions options = TableOptions.ofTable(create.options(), edit.context());
+    options.inheritResidency(edit, create.constraints());
 
     List<Type.Field> fields =
         create.columns().stream()

@@ -12,6 +12,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.TableSpec.Placement;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.Index;
@@ -21,6 +22,7 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.ChunkWriter;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
@@ -49,9 +51,11 @@ import org.jspecify.annotations.Nullable;
  */
 record Rewrite(Table before, Map<Integer, Conversion> values) {
 
-  @FunctionalInterface
-  interface Conversion {
-    @Nullable Object apply(@Nullable Object[] row);
+  /** An expression over the old row, which replaces all values of a column or only its nulls. */
+  record Conversion(RowExpression value, boolean isForNulls) {
+    @Nullable Object apply(@Nullable Object[] row, int position, Context context) {
+      return (isForNulls && row[position] != null) ? row[position] : value.evaluate(row, context);
+    }
   }
 
   /** One pass over the rows, in which neither rewrite sees the other's values. */
@@ -150,6 +154,20 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
 
   /** Runs it in a transaction whose workspace has the edit. */
   void run(Edit edit, SessionTransaction transaction, Workspace workspace) {
+    Table after = edit.current(before);
+    if (!values.isEmpty() && !Border.divides(after.spec())) {
+      workspace.domainLog().onWrite(after.spec()); // Another node may compute other values.
+    }
+    workspace
+        .domainLog()
+        .run(
+            after,
+            DomainTasks.of(edit.context(), this),
+            () -> copyRows(edit, transaction, workspace));
+  }
+
+  /** Copies the rows of this residency domain. */
+  void copyRows(Edit edit, SessionTransaction transaction, Workspace workspace) {
     Context context = edit.context();
     Table after = edit.current(before);
     RowWriter.checkWritable(edit.schema(), after);
@@ -164,7 +182,8 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
     RowHomes homes = new RowHomes(context, Guard.NONE);
     transaction.nextStatement();
     Iterator<@Nullable Object[]> old =
-        new TableReader(transaction, context).scan(before, Guard.NONE);
+        Residencies.share(
+            before, after, new TableReader(transaction, context).scan(before, Guard.NONE));
     workspace.clear(after);
     RowBatches.forEach(
         context,
@@ -177,7 +196,8 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
           List<@Nullable Object[]> rows = new ArrayList<>(batch.size());
           for (@Nullable Object[] row : batch) {
             @Nullable Object[] next = row.clone();
-            values.forEach((position, value) -> next[position] = value.apply(row));
+            values.forEach(
+                (position, value) -> next[position] = value.apply(row, position, context));
             checks.checkExisting(next, context);
             rows.add(after.codec().withKey(next, () -> hiddenKey(row, context)));
           }

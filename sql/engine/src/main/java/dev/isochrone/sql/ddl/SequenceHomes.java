@@ -77,7 +77,11 @@ final class SequenceHomes {
     }
     Placement placement = now.spec().placement();
     for (Sequence sequence : view.schema().sequencesOf(now)) {
-      if (isPlaced && placement.rule() instanceof HomeRule.Pinned) {
+      if (isPlaced
+          && (placement.rule() instanceof HomeRule.Pinned
+              || (placement.isResidentByHome()
+                  && !now.isByRow()
+                  && sequence.spec().placement().residency().isPresent()))) {
         move(editor, sequence, Layouts.anchor(placement, view.store().region()), Optional.empty());
       } else if (isPlaced || before.relation(sequence.oid()).isEmpty()) {
         followLocality(editor, sequence);

@@ -1,7 +1,9 @@
 package dev.isochrone.sql.ddl;
 
 import com.google.common.base.Enums;
+import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
@@ -19,6 +21,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Option;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Interval;
@@ -137,6 +140,24 @@ final class TableOptions {
     return values.containsKey(name);
   }
 
+  /**
+   * Gives a new table the residency of the parent that {@code home_of} names, unless it has its
+   * own.
+   */
+  void inheritResidency(Edit edit, List<Constraint> constraints) {
+    for (var key : Iterables.filter(constraints, Constraint.ForeignKey.class)) {
+      if (key.columns().get(0).equals(values.get("home_of"))
+          && edit.resolver().find(key.parent()).orElse(null) instanceof Table parent) {
+        Placement its = parent.spec().placement();
+        if (!its.domains().isEmpty()) {
+          values.putIfAbsent(
+              "residency",
+              (its.isResidentByHome() ? BY_HOME : "") + Joiner.on(',').join(its.domains()));
+        }
+      }
+    }
+  }
+
   boolean hasPlacement() {
     return !Collections.disjoint(values.keySet(), OF_PLACEMENT);
   }
@@ -213,11 +234,11 @@ final class TableOptions {
             rule.orElse(old.rule()),
             old.partitioning(),
             old.policy(),
-            old.residency(),
+            has("residency") ? Optional.empty() : old.residency(),
             read("copies", Copies::parse).orElse(old.copies()),
             old.reads(),
             old.followUsers(),
-            old.homeDomains());
+            has("residency") ? Collections.emptySortedSet() : old.homeDomains());
     Placement resident =
         read("residency", text -> withResidency(placement, text)).orElse(placement);
     return read("consistency", text -> resident.withReadLevel(level(text))).orElse(resident);

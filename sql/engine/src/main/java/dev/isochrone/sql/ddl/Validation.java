@@ -93,11 +93,13 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
 
   /** Like {@link #run}, but a failure leaves the part enforced and not valid. */
   void attempt(Editor editor) {
-    checkRows(editor);
+    DomainTasks.validate(
+        editor, new Validation(editor.view().current(table), get(editor.view()), notNull));
     editor.run(this::finish);
   }
 
-  private void checkRows(Editor editor) {
+  /** Checks or indexes the rows of this residency domain. */
+  void checkRows(Editor editor) {
     Edit view = editor.view();
     Context context = view.context();
     Table current = view.current(table);

@@ -2,6 +2,7 @@ package dev.isochrone.sql.dml;
 
 import com.google.common.collect.Iterables;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.operator.Project;
@@ -134,7 +135,7 @@ public final class OnlyHome {
     Store store = run.context().store();
     if (home.equals(store.region())
         || !run.context().transaction().isStrong()
-        || !scans.stream().allMatch(scan -> store.hasCopy(scan.table().spec()))) {
+        || !scans.stream().allMatch(scan -> mayTravel(scan.table().spec(), home))) {
       return false;
     }
     List<RegionNeeds.Need> needs = RegionNeeds.at(home, command, run, areRowsThere).all();
@@ -145,6 +146,14 @@ public final class OnlyHome {
                 need ->
                     Set.of(home).containsAll(need.regions())
                         || (bringsIds && need.per() == RegionNeeds.Per.SEQUENCE_BLOCK));
+  }
+
+  /** The text of a statement must stay in the residency domain of its rows. */
+  private boolean mayTravel(TableSpec table, Region home) {
+    Store store = run.context().store();
+    return store.hasCopy(table)
+        && (!table.placement().isResidentByHome()
+            || store.homes(table, Optional.empty()).contains(home));
   }
 
   /** A query that only scans whole tables is left to its fragments. */

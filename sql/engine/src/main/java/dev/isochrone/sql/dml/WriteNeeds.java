@@ -14,7 +14,6 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.schema.Index;
-import dev.isochrone.sql.schema.Locality;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Constraint.Action;
@@ -243,12 +242,11 @@ final class WriteNeeds {
 
   private Set<Region> arbiters(Edit edit, Index claims) {
     Table table = edit.table();
-    Locality locality = table.locality().orElseThrow();
     Index.KeyPart first = claims.keys().get(0);
     if (edit.kind() == Kind.DELETE && IndexWriter.mayLeaveBehind(claims)) {
       return edit.regions();
     } else if (first.type().category() == 'S') {
-      return homes.named(table, List.of(locality.anchor()));
+      return homes.named(table, List.of(table.anchor()));
     } else if (edit.kind() != Kind.INSERT || first.column() < 0) {
       return homes.all(table);
     }
@@ -262,7 +260,7 @@ final class WriteNeeds {
                   .ofSequence(value instanceof Scalar.Conversion cast ? cast.operand() : value)
                   .equals(homes.near(table));
       if (known != null) {
-        regions.addAll(homes.named(table, List.of(locality.arbiter(known))));
+        regions.addAll(homes.named(table, List.of(table.arbiter(known))));
       } else {
         regions.addAll(isMadeHere ? homes.near(table) : homes.all(table));
       }

@@ -21,9 +21,12 @@ public sealed interface ScanHomes {
   record Named(IndexPath.Equality values) implements ScanHomes {
     @Override
     public List<String> names(Table table, Execution run) {
-      return TableScan.reader(run).homesOf(table).all().stream()
-          .filter(values.values(run)::contains)
-          .toList();
+      // The store refuses a home in another residency domain.
+      List<String> all =
+          table.isByRow()
+              ? table.locality().orElseThrow().homes()
+              : TableScan.reader(run).homesOf(table).all();
+      return all.stream().filter(values.values(run)::contains).toList();
     }
 
     @Override

@@ -3,6 +3,10 @@ package dev.isochrone.sql.operator;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
@@ -14,6 +18,7 @@ import dev.isochrone.sql.read.LookupRanges;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import java.util.Iterator;
@@ -165,6 +170,29 @@ public record TableScan(
     return knownHomes().isPresent()
         || (!table.spec().placement().rule().columns().isEmpty()
             && path.filter(this::namesHomes).isPresent());
+  }
+
+  /** Keeps a session from taking the rows of one residency domain for the whole table. */
+  void checkDomain(Context context) {
+    if (!Border.divides(table.spec())) {
+      return;
+    }
+    String chosen = context.setting(Border.SETTING).orElse("");
+    boolean isComplete =
+        isConfined()
+            || path.filter(IndexPath::findsHomes).isPresent()
+            || (table.spec().placement().rule() instanceof HomeRule.Pinned
+                && !context.store().homes(table.spec(), Optional.empty()).isEmpty());
+    DomainName here =
+        table.border().domainOf(table.spec()).orElse(null); // Without one, the store refuses.
+    if (here != null
+        && !(chosen.isEmpty() ? isComplete : List.of(Border.LOCAL, here.name()).contains(chosen))) {
+      throw SqlState.INSUFFICIENT_PRIVILEGE
+          .error(
+              "this connection reaches only the rows of \"%s\" in the residency domain %s",
+              table.name(), here)
+          .withHint("To work on those alone, SET %s = '%s'.".formatted(Border.SETTING, here));
+    }
   }
 
   private Optional<Trial> trial(Execution run) {

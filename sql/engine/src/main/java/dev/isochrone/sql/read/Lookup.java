@@ -5,7 +5,6 @@ import dev.isochrone.sql.schema.EntryCodec.Bound;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
-import dev.isochrone.sql.schema.Locality;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -87,11 +86,10 @@ public record Lookup(
     Set<Key> keys = new LinkedHashSet<>();
     for (List<Object> prefix : prefixes) {
       Key key = keyOf(prefix);
-      Optional<Locality> locality = index.table().locality();
-      if (locality.isEmpty()) {
+      if (index.table().locality().isEmpty()) {
         keys.add(key);
       } else if (index.isClaims()) {
-        keys.add(HomeKeys.under(locality.get().arbiter(prefix.get(0)), key));
+        keys.add(HomeKeys.under(index.table().arbiter(prefix.get(0)), key));
       } else {
         homes.forEach(home -> keys.add(HomeKeys.under(home, key)));
       }

@@ -184,7 +184,9 @@ public final class TableReader {
 
   /** The ranges of the rows in some of the {@link Table#homes}. */
   public static List<ScanRange> homeRanges(Table table, List<String> homes) {
-    return (!table.isGlobal() && homes.containsAll(table.homes()))
+    return (!table.isGlobal()
+            && homes.containsAll(table.homes())
+            && table.homes().containsAll(homes))
         ? List.of(ScanRange.ALL)
         : homes.stream().map(home -> HomeKeys.under(home, ScanRange.ALL)).toList();
   }

@@ -104,7 +104,9 @@ public final class Draft {
   public Schema schema() {
     if (isSchemaOutdated) {
       isSchemaOutdated = false;
-      schema = schema.with(new StoredTables(basis.stored().version(), specs.values()));
+      schema =
+          schema.with(
+              new StoredTables(basis.stored().version(), specs.values(), basis.stored().border()));
     }
     return schema;
   }

@@ -13,12 +13,14 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,10 +48,14 @@ import org.jspecify.annotations.Nullable;
  * <p>With a {@link Locality}, each key begins with a home instead. The instance methods leave that
  * to their callers.
  *
+ * <p>With residency by home, an index that lacks the columns of its table's rule has one home in
+ * each domain. Its keys begin with the name of the domain.
+ *
  * <p>In the first format, all keys ascend, and rows whose first value is null have no entry.
  */
 public final class EntryCodec {
   public static final int BUCKETS = 16;
+  public static final String DOMAIN_COLUMN = "sql_domain";
   private static final int OWN_KEY_COLUMNS = 3;
   private static final String ROW_FIELD = "sql_unique_row";
   private static final String COVERED_FIELD = "sql_covered";
@@ -87,10 +93,12 @@ public final class EntryCodec {
   private final List<Integer> homes;
 
   private final int hashed;
+  private final Optional<KeyPart> domain;
 
   /** {@code fields} has the stored field of each key, which is empty for an expression. */
   EntryCodec(
       TableSpec spec,
+      Border border,
       Space space,
       List<String> fields,
       Supplier<List<Index.KeyPart>> keys,
@@ -101,9 +109,19 @@ public final class EntryCodec {
     this.encoding = new IndexValues(keys);
     this.isUnique = isUnique;
     this.hasLeadingNulls = hasLeadingNulls;
+    this.domain =
+        (spec.placement().rule() instanceof HomeRule.ByValue rule
+                && space == Space.PLAIN
+                && !fields.contains(rule.column()))
+            ? Optional.of(
+                new KeyPart.Text(border.narrow(spec, List.copyOf(rule.regions().keySet())).get(0)))
+            : Optional.empty();
     this.homes =
         spec.key().stream()
-            .limit(space == Space.PLAIN ? Math.max(0, spec.key().size() - OWN_KEY_COLUMNS) : 0)
+            .limit(
+                (space == Space.PLAIN && domain.isEmpty())
+                    ? Math.max(0, spec.key().size() - OWN_KEY_COLUMNS)
+                    : 0)
             .map(column -> fields.indexOf(column.name()))
             .toList();
     this.hashed =
@@ -247,6 +265,7 @@ public final class EntryCodec {
 
   private Key key(List<? extends @Nullable Object> values, int bucket, Bytes... rest) {
     List<KeyPart> parts = new ArrayList<>();
+    domain.ifPresent(parts::add);
     homes.forEach(home -> parts.add(encoding.part(home, requireNonNull(values.get(home)))));
     parts.add(new KeyPart.Int64(space.firstBucket + bucket));
     Arrays.stream(rest).forEach(bytes -> parts.add(new KeyPart.Binary(bytes)));

@@ -126,7 +126,10 @@ public final class Index implements Relation {
     this.entries =
         entries
             .filter(any -> !isKey)
-            .map(spec -> new EntryCodec(spec, space, fields, keys, isUnique(), hasLeadingNulls()));
+            .map(
+                spec ->
+                    new EntryCodec(
+                        spec, table.border(), space, fields, keys, isUnique(), hasLeadingNulls()));
   }
 
   private KeyPart key(int key) {
@@ -289,8 +292,7 @@ public final class Index implements Relation {
     if (space == Space.PLAIN) {
       return entry;
     }
-    String home =
-        isClaims() ? table.locality().orElseThrow().arbiter(values.get(0)) : HomeKeys.homeOf(row);
+    String home = isClaims() ? table.arbiter(values.get(0)) : HomeKeys.homeOf(row);
     return entry.map(
         own -> new StoreTransaction.Row(HomeKeys.under(home, own.key()), own.document()));
   }

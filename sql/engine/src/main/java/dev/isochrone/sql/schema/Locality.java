@@ -64,4 +64,17 @@ public record Locality(
     return index.kind() != Index.Kind.PLAIN
         && !(isGlobal || isTrusted || keys.contains(column) || keys.contains(parentColumn));
   }
+
+  /** The same with other homes, of which there is at least one. */
+  public Locality withHomes(List<String> others) {
+    return new Locality(
+        isGlobal,
+        column,
+        isHidden,
+        parentColumn,
+        others,
+        others.contains(anchor) ? anchor : others.get(0),
+        trustsUuids,
+        tiedAt);
+  }
 }

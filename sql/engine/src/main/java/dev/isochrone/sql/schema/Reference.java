@@ -1,9 +1,11 @@
 package dev.isochrone.sql.schema;
 
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -37,13 +39,22 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
 
   /**
    * Whether the tables, which may have changed apart, still have what the key needs: its columns
-   * with matching types, a unique index, and the same residency. The tables may be of two schemas.
+   * with matching types, a unique index, and a fitting residency. The tables may be of two schemas.
    */
   public boolean isEnforceable() {
     return key.columns().stream().allMatch(number -> child.definition().column(number).isPresent())
         && parent.uniqueIndex(key.parentColumns()).isPresent()
-        && child.spec().placement().domains().equals(parent.spec().placement().domains())
+        && keepsResidency()
         && IntStream.range(0, key.columns().size()).allMatch(this::hasMatchingTypes);
+  }
+
+  /**
+   * A check sends the values of one table to the homes of the other. Global rows are everywhere.
+   */
+  public boolean keepsResidency() {
+    Set<DomainName> ofParent = parent.spec().placement().domains();
+    return child.spec().placement().domains().equals(ofParent)
+        || (parent.isGlobal() && ofParent.isEmpty());
   }
 
   private boolean hasMatchingTypes(int i) {

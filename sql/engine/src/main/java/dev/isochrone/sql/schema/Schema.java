@@ -125,6 +125,7 @@ public final class Schema {
               object,
               id -> object(id).filter(entries -> !object.isCopy()).map(SqlObject::spec),
               materialization(object),
+              stored.border(),
               (owner, text) -> binder.bind(around(object.spec().name()), owner, text));
       return Stream.<Relation>concat(Stream.of(table), table.allIndexes().stream()).toList();
     } else if (body instanceof SequenceDefinition sequence) {

@@ -4,6 +4,7 @@ import com.google.common.collect.Streams;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.type.Type;
 import java.util.Comparator;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A table. Equal only to itself; each {@link Schema} has its own. */
 public final class Table implements Relation {
@@ -25,6 +27,8 @@ public final class Table implements Relation {
   private final List<Index> indexes;
   private final Index primary;
   private final RowCodec codec;
+  private final Border border;
+  private final List<String> homes;
   private final Optional<Materialization> materialization;
   private final Map<Class<?>, Object> derived = new ConcurrentHashMap<>();
 
@@ -33,10 +37,14 @@ public final class Table implements Relation {
       SqlObject object,
       LongFunction<Optional<TableSpec>> entries,
       Optional<Materialization> materialization,
+      Border border,
       BiFunction<Table, String, Formula> binder) {
     this.object = object;
     this.materialization = materialization;
     this.definition = (TableDefinition) object.definition().body();
+    this.border = border;
+    this.homes =
+        border.narrow(object.spec(), definition.locality().map(Locality::homes).orElse(List.of()));
     this.codec = new RowCodec(object.spec(), definition.columns());
     List<Index> read =
         parts(Part.Indexed.class).stream()
@@ -230,8 +238,23 @@ public final class Table implements Relation {
 
   /** The home of its locality in which a region looks first, and puts its new rows. */
   public String nearHome(Region region) {
-    return HomeKeys.ofRegion(spec(), homes(), region.name())
-        .orElse(locality().orElseThrow().anchor());
+    return HomeKeys.ofRegion(spec(), homes(), region.name()).orElseGet(this::anchor);
+  }
+
+  /** The {@link Locality#anchor}, or the home that stands in for it in this residency domain. */
+  public String anchor() {
+    String anchor = locality().orElseThrow().anchor();
+    return homes.contains(anchor) ? anchor : homes.get(0);
+  }
+
+  /** The same for the {@link Locality#arbiter} of a value. */
+  public String arbiter(@Nullable Object value) {
+    String arbiter = locality().orElseThrow().arbiter(value);
+    return homes.contains(arbiter) ? arbiter : anchor();
+  }
+
+  public Border border() {
+    return border;
   }
 
   /** The homes from which a region gets each row once. Empty without a locality. */
@@ -251,9 +274,9 @@ public final class Table implements Relation {
     return locality().isPresent() && !isGlobal();
   }
 
-  /** The homes of its locality, if it has one. */
+  /** The homes of its locality, if it has one, without those of other residency domains. */
   public List<String> homes() {
-    return locality().map(Locality::homes).orElse(List.of());
+    return homes;
   }
 
   /** The position of the column of its locality. */

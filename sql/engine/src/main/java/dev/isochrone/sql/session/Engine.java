@@ -15,6 +15,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.spill.Scratch;
 import dev.isochrone.sql.spill.SpillFile;
 import dev.isochrone.sql.spill.SpillSpace;
+import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -94,7 +95,7 @@ public final class Engine {
         locks,
         this,
         scope,
-        new Settings("", Map.of()),
+        new Settings("", Map.of(Border.SETTING, Border.LOCAL)),
         0,
         () -> transaction,
         (notice, isWarning) -> {});

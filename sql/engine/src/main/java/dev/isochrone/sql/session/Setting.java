@@ -3,9 +3,11 @@ package dev.isochrone.sql.session;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.optimize.Planner;
+import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.syntax.Names;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +93,10 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               fixed("is_superuser", "off"),
               choice(CONSISTENCY, "strong", "bounded-staleness", "snapshot", "eventual"),
               new Setting(MAX_STALENESS, "10s", SettingValues::staleness),
+              new Setting(
+                  Border.SETTING,
+                  "",
+                  value -> value.isEmpty() ? value : new DomainName(value).name()),
               flag("isochrone.plain_keys", "off"),
               flag(PUSH_DOWN, "on"),
               choice(REGIONS, "all", "local"),

@@ -44,6 +44,9 @@ public interface StagedCommit {
    */
   List<TableSpec> upload(List<Upload> uploads);
 
+  /** Has a node of each other domain do some work, and add its rows to the uploads so far. */
+  void delegate(DomainWork work);
+
   /**
    * Commits the uploads with a change, which may be empty. When it returns true, {@link
    * Store#tables} shows the change.

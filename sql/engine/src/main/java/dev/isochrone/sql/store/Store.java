@@ -135,7 +135,7 @@ public interface Store {
     return 1;
   }
 
-  /** Whether this region stores all rows of a table. */
+  /** Whether this region stores all rows of a table that are inside the {@link Border}. */
   boolean hasCopy(TableSpec table);
 
   /** Whether rows of these tables with equal partition keys are now in the same partitions. */

@@ -12,7 +12,11 @@ import java.util.List;
  * @param version grows with each change
  * @param all the values of a {@link SharedMap}, or else each change costs a pass over them
  */
-public record StoredTables(long version, List<TableSpec> all) {
+public record StoredTables(long version, List<TableSpec> all, Border border) {
+  public StoredTables(long version, List<TableSpec> all) {
+    this(version, all, Border.NONE);
+  }
+
   public SharedMap<Integer, TableSpec> byId() {
     return new SqlTables(all).byId();
   }
@@ -31,6 +35,6 @@ public record StoredTables(long version, List<TableSpec> all) {
     for (TableSpec table : puts) {
       tables = table.equals(tables.get(table.id())) ? tables : tables.with(table.id(), table);
     }
-    return new StoredTables(otherVersion, tables.values());
+    return new StoredTables(otherVersion, tables.values(), border);
   }
 }

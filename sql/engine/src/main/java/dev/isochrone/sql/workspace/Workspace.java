@@ -1,5 +1,6 @@
 package dev.isochrone.sql.workspace;
 
+import com.google.common.base.Preconditions;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
@@ -20,6 +21,8 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.spill.PrivateRows;
 import dev.isochrone.sql.spill.Scratch;
+import dev.isochrone.sql.store.Border;
+import dev.isochrone.sql.store.DomainWork;
 import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.StagedCommit;
@@ -60,12 +63,17 @@ public final class Workspace {
 
   /** What a rollback restores. */
   public record Mark(
-      PrivateSchema definitions, Map<Integer, Overlay> overlays, long rows, int closedCount) {}
+      PrivateSchema definitions,
+      Map<Integer, Overlay> overlays,
+      long rows,
+      int closedCount,
+      int domainSteps) {}
 
   private final Store store;
   private final Supplier<Schema> committed;
   private final Supplier<Scratch> scratches;
   private final Scratch scratch;
+  private final DomainLog domainLog;
   private final SessionLocks locks;
   private final Runnable checkCancelled;
   private final Consumer<SqlException> notices;
@@ -84,6 +92,9 @@ public final class Workspace {
   /** The mark of the rows at the last commit. */
   private long committedRows;
 
+  /** Whether it repeats the work of a gateway in another domain, which has closed the tables. */
+  private boolean isDelegate;
+
   /** {@code committed} gives the cluster's newest schema. */
   public Workspace(
       Store store,
@@ -99,11 +110,42 @@ public final class Workspace {
     this.locks = locks;
     this.checkCancelled = checkCancelled;
     this.notices = notices;
+    this.domainLog = new DomainLog(store, this);
   }
 
   /** An empty workspace for a transaction beside that of the session. */
   public Workspace sibling() {
     return new Workspace(store, committed, scratches, locks, checkCancelled, notices);
+  }
+
+  public DomainLog domainLog() {
+    return domainLog;
+  }
+
+  public void becomeDelegate() {
+    isDelegate = true;
+  }
+
+  /** Repeats an edit of the gateway whose delegate this is. */
+  public void repeat(DomainWork.Edited edit) {
+    PrivateSchema before = requireRebased();
+    definitions =
+        before.with(
+            new TableChange(
+                before.schema().stored(), edit.created(), edit.changed(), edit.dropped()));
+    overlay(edit.created(), /* isWhole= */ true);
+  }
+
+  /** A delegate's rows of a table that is new or replaced. */
+  public Iterable<Write> rowsOf(int tableId) {
+    if (!sequences.isEmpty()) { // The gateway has handed out the same values.
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "a sequence can't fill a column before its own commit; create the sequence first, and then add a column with DEFAULT nextval(...)");
+    }
+    Upload upload =
+        uploadOf(Objects.requireNonNull(schema().stored().byId().get(tableId)), List::of);
+    Preconditions.checkState(upload.role() != Role.PATCH, "no task has replaced the table");
+    return upload.writes();
   }
 
   public TemporaryTables temporary() {
@@ -170,6 +212,7 @@ public final class Workspace {
       draft.affected().stream().filter(this::isLockable).forEach(lock);
       if (locks.savepoint() == lockCount || before.basis().equals(basis())) {
         definitions = before.with(change);
+        domainLog.onEdit(shared);
         overlay(change.created(), /* isWhole= */ true);
         return result;
       }
@@ -240,7 +283,9 @@ public final class Workspace {
       if (!definitions().isEdited(table.spec())) {
         locks.lockTable(table.spec(), LockMode.EXCLUSIVE);
       }
-      staged().close(open);
+      if (!isDelegate) {
+        staged().close(open);
+      }
       open.forEach(spec -> closed.put(spec.id(), spec));
       if (!(requireRebased().schema().relation(table.oid()).orElse(null) instanceof Table now
           && now.hasDefinitionOf(table.spec()))) {
@@ -276,6 +321,9 @@ public final class Workspace {
 
   /** Removes all rows of a table that is closed or new. Scans that have begun still find them. */
   public void clear(Table table) {
+    Preconditions.checkState(
+        !Border.divides(table.spec()) || domainLog.isInTask() || isDelegate,
+        "the other domains would lose their rows");
     overlay(table.specs(), /* isWhole= */ true);
   }
 
@@ -299,7 +347,7 @@ public final class Workspace {
   }
 
   public Mark mark() {
-    return new Mark(definitions(), overlays, markRows(), closed.size());
+    return new Mark(definitions(), overlays, markRows(), closed.size(), domainLog.mark());
   }
 
   /** Rows that share the marks of this workspace, and end with its transaction. */
@@ -314,6 +362,7 @@ public final class Workspace {
   /** Undoes the edits and writes after a mark. The tables stay closed. */
   public void undo(Mark mark) {
     definitions = mark.definitions();
+    domainLog.rollBackTo(mark.domainSteps());
     overlays = mark.overlays();
     scratch.rollBackTo(mark.rows());
     sequences.retain(mark.definitions().schema());
@@ -353,12 +402,17 @@ public final class Workspace {
     boolean isPatching =
         all.stream()
             .anyMatch(each -> each.role() == Role.PATCH && !Iterables.isEmpty(each.writes()));
-    List<Upload> uploads = all.stream().filter(each -> isNeeded(each, isPatching)).toList();
+    List<DomainWork> delegated = domainLog.toWork();
+    List<Upload> uploads =
+        all.stream().filter(each -> isNeeded(each, isPatching || !delegated.isEmpty())).toList();
     if (!uploads.isEmpty()) {
       staged().upload(uploads).stream()
           .map(TableSpec::visibleName)
           .distinct()
           .forEach(this::warnOfLostMoves);
+    }
+    delegated.forEach(staged()::delegate);
+    if (!uploads.isEmpty()) {
       // The uploads may have the rows of the dropped tables.
       closeRest(
           Sets.union(
@@ -375,11 +429,14 @@ public final class Workspace {
     }
   }
 
-  /** A new index may be empty only because of a patch. Its upload hides the moments before that. */
-  private static boolean isNeeded(Upload upload, boolean isPatching) {
+  /**
+   * A new index may be empty only because of a patch. Its upload hides the moments before that. Or
+   * its entries may all come from other domains.
+   */
+  private static boolean isNeeded(Upload upload, boolean needsIndexes) {
     boolean isIndex = upload.table().attributes().links().kind() == Links.Kind.INDEX;
     return upload.role() == Role.REPLACEMENT
-        || (isPatching && isIndex && upload.role() == Role.NEW)
+        || (needsIndexes && isIndex && upload.role() == Role.NEW)
         || !Iterables.isEmpty(upload.writes());
   }
 
@@ -437,6 +494,7 @@ public final class Workspace {
     overlays = temporary.rows();
 
     closed.clear();
+    domainLog.clear();
     sequences.clear();
     temporary.onEnd();
     scratch.rollBackTo(committedRows);

@@ -51,13 +51,8 @@ public final class Defaults {
   /** Whether another region would have to confirm that a random value is unique. */
   private boolean isFarId(Table table, @Nullable Object value) {
     return value instanceof UUID
-        && table
-            .locality()
-            .filter(
-                own ->
-                    !own.isGlobal()
-                        && !own.arbiter(value).equals(table.nearHome(context.store().region())))
-            .isPresent();
+        && table.isByRow()
+        && !table.arbiter(value).equals(table.nearHome(context.store().region()));
   }
 
   public static RowExpression bind(

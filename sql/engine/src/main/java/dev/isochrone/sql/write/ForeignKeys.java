@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.read.RowLocker;
@@ -15,6 +16,8 @@ import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Border;
+import dev.isochrone.sql.store.DomainWork;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.Constraint.Action;
@@ -203,6 +206,9 @@ final class ForeignKeys {
           });
       return;
     }
+    if (reference.parent().isGlobal() && Border.divides(reference.child().spec())) {
+      checkOtherDomains(reference, changes);
+    }
     Action action = removal.action();
     StoreTransaction transaction = context.transaction();
     if (changes.size() > VALIDATED_PARENTS_MAX && transaction.isClosed(reference.parent().spec())) {
@@ -224,6 +230,29 @@ final class ForeignKeys {
     if (action == Action.SET_DEFAULT) { // A default may be the old value.
       forParents(changes, parents -> checkRemoved(reference, parents));
     }
+  }
+
+  /** Lets the commit fail if other residency domains have children. No action can reach those. */
+  private void checkOtherDomains(Reference reference, EditSpool changes) {
+    Table child = reference.child();
+    if (!(context.transaction() instanceof SessionTransaction session)
+        || changes.size() > VALIDATED_PARENTS_MAX) {
+      throw SqlException.notSupported(
+          "removing keys of \"%s\" outside SQL, or more than %s at once, because \"%s\" refers to them from several residency domains"
+              .formatted(reference.parent().name(), VALIDATED_PARENTS_MAX, child.name()));
+    }
+    session.enlarge(List.of(child.spec()));
+    List<List<?>> keys = new ArrayList<>();
+    forParents(
+        changes,
+        parents ->
+            parents.forEach(row -> keys.add(RowCodec.values(row, reference.parentColumns()))));
+    var task =
+        new DomainWork.Task(
+            DomainWork.Kind.REQUIRE_UNREFERENCED,
+            child.oid(),
+            List.of((long) reference.key().number(), keys));
+    session.domainLog().run(child, List.of(task), () -> {});
   }
 
   private static void forParents(EditSpool changes, Consumer<List<@Nullable Object[]>> action) {

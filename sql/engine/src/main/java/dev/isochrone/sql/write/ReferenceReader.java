@@ -45,8 +45,24 @@ public final class ReferenceReader {
     }
   }
 
+  /** Refuses any child of the global rows that have these values in the key's columns. */
+  public void checkUnreferenced(
+      List<List<Object>> keys, TableReader reader, Environment environment) {
+    List<@Nullable Object[]> parents = new ArrayList<>();
+    for (List<Object> key : keys) {
+      @Nullable Object[] parent = new Object[reference.parent().columns().size()];
+      for (int i = 0; i < key.size(); i++) {
+        parent[parentColumns.get(i)] = key.get(i);
+      }
+      parents.add(parent);
+    }
+    if (children(parents, reader, Guard.NONE).hasNext()) {
+      throw Violations.stillReferenced(reference, parents.get(0), environment);
+    }
+  }
+
   /** Whether a child refers to a row. With a null it does not. */
-  boolean needsParent(@Nullable Object[] child) {
+  public boolean needsParent(@Nullable Object[] child) {
     if (hasMixedNulls(child)) {
       throw Violations.mixedNulls(reference);
     }

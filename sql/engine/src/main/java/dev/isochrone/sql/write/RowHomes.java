@@ -162,7 +162,10 @@ public final class RowHomes {
           .error(
               "a row of \"%s\" must have one of the homes %s",
               table.name(), String.join(", ", table.homes()))
-          .withHint("To add a new region, set the table's locality again.");
+          .withHint(
+              table.locality().orElseThrow().homes().contains(HomeKeys.homeOf(row))
+                  ? "That home is in another residency domain. Insert the rows through a node there; to move them, then delete them here."
+                  : "To add a new region, set the table's locality again.");
     }
   }
 

@@ -29,13 +29,16 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.store.DomainWork;
 import dev.isochrone.sql.store.IndexFilter;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.MultiMasterStore;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
+import dev.isochrone.sql.workspace.DomainLog;
 import dev.isochrone.sql.workspace.Overlay;
 import dev.isochrone.sql.workspace.Workspace;
 import java.time.Duration;
@@ -200,6 +203,7 @@ public final class SessionTransaction implements StoreTransaction {
     tables.forEach(table -> checkNothingPending(table, "TRUNCATE"));
     List<TableSpec> specs = tables.stream().flatMap(table -> table.specs().stream()).toList();
     if (specs.stream().allMatch(spec -> spec.attributes().isTransactional() && isOrdinary(spec))
+        && specs.stream().noneMatch(Border::divides)
         && !hasMoreRowsThan(specs, TRUNCATED_ROWS_MAX)) {
       for (TableSpec spec : specs) {
         Lists.newArrayList(Iterators.transform(scan(spec, ScanRange.ALL, Guard.VALIDATE), Row::key))
@@ -208,7 +212,10 @@ public final class SessionTransaction implements StoreTransaction {
       }
     } else {
       tables.forEach(this::close);
-      tables.forEach(workspace::clear);
+      for (Table table : tables) {
+        var task = new DomainWork.Task(DomainWork.Kind.TRUNCATE, table.oid(), List.of());
+        domainLog().run(table, List.of(task), () -> workspace.clear(table));
+      }
     }
     specs.forEach(spec -> held.add(spec.id()));
   }
@@ -234,6 +241,10 @@ public final class SessionTransaction implements StoreTransaction {
   @Override
   public Optional<MultiMasterStore> multiMaster() {
     return inner.multiMaster();
+  }
+
+  DomainLog domainLog() {
+    return workspace.domainLog();
   }
 
   private boolean hasMoreRowsThan(List<TableSpec> specs, int count) {
@@ -360,6 +371,7 @@ public final class SessionTransaction implements StoreTransaction {
     StoreTransaction other = beginOwn(store, WriteConcern.HOME, checkCancelled);
     try {
       return hidden.isEmpty()
+          && !Border.divides(table.spec())
           && table.specs().stream()
               .allMatch(
                   spec ->
@@ -513,6 +525,7 @@ public final class SessionTransaction implements StoreTransaction {
 
   private Iterator<Row> scan(
       TableSpec table, List<ScanRange> ranges, Guard guard, Function<Guard, Iterator<Row>> stored) {
+    domainLog().onScan(table);
     return route(table, ranges, guard)
         .map(
             overlay ->
@@ -531,6 +544,7 @@ public final class SessionTransaction implements StoreTransaction {
   @Override
   public Iterator<Row> scanInOrder(
       TableSpec table, List<ScanRange> ranges, Order order, Guard guard) {
+    domainLog().onScan(table);
     return route(table, ranges, guard)
         .map(
             overlay ->
@@ -586,6 +600,7 @@ public final class SessionTransaction implements StoreTransaction {
 
   @Override
   public Computation.Pages compute(Computation computation) {
+    domainLog().onScan(computation.table());
     checkLocal(computation.table(), computation.ranges());
     if (isValidated()) {
       validated.add(computation.table().id());
@@ -620,6 +635,7 @@ public final class SessionTransaction implements StoreTransaction {
       own.get().write(table, writes);
       return;
     }
+    domainLog().onWrite(table);
     // The store would refuse documents with columns that it does not know yet.
     if (workspace.definitions().isEdited(table) && workspace.overlayOf(table).isEmpty()) {
       close(ownerOf(table));

@@ -68,7 +68,7 @@ class DefinitionsTest {
       quoteCharacter = '`',
       textBlock =
           """
-          (r text, a int UNIQUE) WITH (home_column = r, residency = 'by-home:eu,us')  | 42501
+          (a int) WITH (locality = global, residency = 'by-home:eu,us')                | 22023
           (a int REFERENCES open) WITH (residency = eu)                                | 42501
           (r text, a int) WITH (home_column = r, home = 'eu-west')                     | 22023
           (r text, a int) WITH (home_column = a)                                       | 42804
@@ -248,12 +248,16 @@ class DefinitionsTest {
   }
 
   @Test
-  void createIndex_homeColumnIsNoPlainKey_isRefusedWithResidencyByHome() {
+  void createIndex_homeColumnIsNoPlainKey_isKeptInEachResidencyDomain() {
     session.run(
         "CREATE TABLE t (r text, a int) WITH (home_column = r, residency = 'by-home:eu,us')");
 
-    assertThat(session.stateOf("CREATE INDEX ON t (lower(r), a) INCLUDE (r) WHERE r <> ''"))
-        .isEqualTo("42501");
+    session.run("CREATE INDEX ON t (lower(r), a) INCLUDE (r) WHERE r <> ''");
+
+    assertThat(table("t").specs().get(1).placement().rule())
+        .isInstanceOfSatisfying(
+            HomeRule.ByValue.class,
+            rule -> assertThat(rule.regions()).containsOnlyKeys("eu", "us"));
   }
 
   @Test

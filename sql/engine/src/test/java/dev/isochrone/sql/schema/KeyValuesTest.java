@@ -16,6 +16,7 @@ import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.type.Interval;
 import dev.isochrone.sql.type.Type;
@@ -90,6 +91,7 @@ class KeyValuesTest {
     var entry =
         new EntryCodec(
                 spec,
+                Border.NONE,
                 EntryCodec.Space.PLAIN,
                 Lists.transform(columns, SqlColumn::field),
                 () ->
@@ -132,6 +134,7 @@ class KeyValuesTest {
     var entry =
         new EntryCodec(
                 spec,
+                Border.NONE,
                 EntryCodec.Space.PLAIN,
                 List.of("", ""),
                 () -> List.of(key, key),

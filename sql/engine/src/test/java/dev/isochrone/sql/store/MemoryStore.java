@@ -543,6 +543,9 @@ public final class MemoryStore implements Store {
     }
 
     @Override
+    public void delegate(DomainWork work) {}
+
+    @Override
     public void reopen(List<TableSpec> wanted) {
       synchronized (MemoryStore.this) {
         wanted.forEach(

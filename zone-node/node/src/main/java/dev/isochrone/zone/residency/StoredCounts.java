@@ -21,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Counts a replica's records of a table by the domain to which their keys belong. It reads the
@@ -71,6 +72,16 @@ public final class StoredCounts {
       addConflicts(store);
     }
     return next;
+  }
+
+  /** Whether a store still has rows of a purged table that may be an earlier form of this one. */
+  public boolean hasPurgedPast(PartitionStore store) {
+    try (StoreSnapshot snapshot = store.snapshot()) {
+      return IntStream.range(table.firstId(), table.id())
+          .filter(directory::wasDropped)
+          .anyMatch(
+              id -> snapshot.rows(StoredKeyRange.ofSlots(id, Slot.FIRST, Slot.LAST)).hasNext());
+    }
   }
 
   private void addConflicts(PartitionStore store) {

@@ -39,7 +39,7 @@ public final class ScannedHomes {
   public static Outcome<SortedSet<Region>> ofRange(
       Directory directory, TableSpec table, ScanRange range) {
     Key prefix = range.prefix().orElse(null);
-    if (prefix == null || !table.placement().rule().columns().equals(table.key().subList(0, 1))) {
+    if (prefix == null || !isHomeFirst(table)) {
       return Outcome.done(
           new TreeSet<>(TableHomes.of(directory, table).stream().map(Home::region).toList()));
     }
@@ -60,6 +60,28 @@ public final class ScannedHomes {
                         heir ->
                             withMovedKeys(directory, table, heir.home(), heir.former().keySet()))
                     .orElseGet(() -> withMovedKeys(directory, table, byRule, Set.of())));
+  }
+
+  /**
+   * The same for a reader in a region. A range that names no home ends at the border of the
+   * region's residency domain.
+   */
+  public static Outcome<SortedSet<Region>> ofRange(
+      Directory directory, TableSpec table, ScanRange range, Region reader) {
+    Outcome<SortedSet<Region>> all = ofRange(directory, table, range);
+    boolean isNarrowed =
+        table.placement().isResidentByHome()
+            && directory.mayHold(table, reader)
+            && (range.prefix().isEmpty() || !isHomeFirst(table));
+    return isNarrowed
+        ? all.map(
+            homes ->
+                new TreeSet<>(Sets.filter(homes, home -> directory.mayHold(table, home, reader))))
+        : all;
+  }
+
+  private static boolean isHomeFirst(TableSpec table) {
+    return table.placement().rule().columns().equals(table.key().subList(0, 1));
   }
 
   /**

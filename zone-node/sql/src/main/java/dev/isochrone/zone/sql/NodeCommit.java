@@ -2,18 +2,26 @@ package dev.isochrone.zone.sql;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.SessionToken;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.fragment.Outputs;
+import dev.isochrone.sql.store.DomainWork;
 import dev.isochrone.sql.store.StagedCommit;
 import dev.isochrone.sql.store.StoreTransaction.Write;
 import dev.isochrone.sql.store.TableChange;
@@ -27,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -57,6 +66,11 @@ final class NodeCommit implements StagedCommit {
   private final AtomicReference<SessionToken> seen;
   private final List<Need> replacements = new ArrayList<>();
   private final Map<PatchTable, Iterable<Write>> patches = new LinkedHashMap<>();
+
+  /** The hidden tables that get all rows of a table, by the ids that the transaction uses. */
+  private final Map<Integer, TableSpec> filled = new HashMap<>();
+
+  private final Map<DomainName, ResidencyDomain> domainsAtBegin;
   private DirectoryChanges.@Nullable Commit steps;
   private boolean hasBegunToApply;
 
@@ -75,6 +89,7 @@ final class NodeCommit implements StagedCommit {
     this.room = room;
     this.waiter = waiter;
     this.seen = seen;
+    this.domainsAtBegin = context.directory().domains();
   }
 
   private DirectoryChanges.Commit steps() {
@@ -134,6 +149,7 @@ final class NodeCommit implements StagedCommit {
                       upload.writes(),
                       some -> writer.write(table, PatchTable.encode(some))));
             } else {
+              filled.put(upload.table().id(), table);
               send(table, upload.writes(), some -> writer.write(table, some));
             }
           });
@@ -141,6 +157,81 @@ final class NodeCommit implements StagedCommit {
     }
     requireRoom(patchBytes);
     return unmoved;
+  }
+
+  @Override
+  public void delegate(DomainWork work) {
+    Map<Integer, Integer> hiddenIds =
+        Maps.transformValues(
+            Maps.filterValues(filled, table -> table.placement().domains().equals(work.domains())),
+            TableSpec::id);
+    Waiter whileOpen =
+        new Waiter(
+            waiter.ticker(),
+            () -> {
+              waiter.checkCancelled().run();
+              checkOpen();
+            },
+            waiter.usedNanos());
+    List<CompletableFuture<Outcome<Bytes>>> calls = new ArrayList<>();
+    try {
+      for (ResidencyDomain domain :
+          Maps.filterKeys(domainsAtBegin, work.domains()::contains).values()) {
+        if (!domain.regions().contains(context.gateway().localRegion())) {
+          calls.add(
+              context
+                  .statements()
+                  .delegate(servingRegions(domain), grants.caller(), work, hiddenIds));
+        }
+      }
+      for (var call : calls) {
+        Bytes output = SqlErrors.valueOf(whileOpen.await(call));
+        Outputs.read(Iterators.singletonIterator(output), 0).forEachRemaining(row -> {});
+      }
+    } finally {
+      calls.forEach(call -> call.cancel(/* mayInterruptIfRunning= */ false));
+    }
+    if (!context.directory().domains().equals(domainsAtBegin)) { // A home may have been left out.
+      throw SqlErrors.of(Refusals.conflict("the residency domains have changed meanwhile"));
+    }
+  }
+
+  private List<Region> servingRegions(ResidencyDomain domain) {
+    Directory directory = context.directory();
+    List<Region> regions =
+        domain.regions().stream()
+            .filter(region -> !directory.overrides().versions().failovers().containsKey(region))
+            .filter(
+                region ->
+                    directory.region(region).filter(entry -> !entry.nodes().isEmpty()).isPresent())
+            .toList();
+    if (regions.isEmpty()) {
+      throw SqlErrors.of(
+          Refusal.of(
+              RefusalCode.REGIONS_UNREACHABLE,
+              "no region of the residency domain " + domain.name() + " is in service"));
+    }
+    return regions;
+  }
+
+  /** Adds this domain's rows to a hidden table of another gateway's commit. */
+  void fill(int hiddenId, Iterable<Write> writes) {
+    TableSpec hidden =
+        context
+            .directory()
+            .table(hiddenId)
+            .filter(TableSpec::isHidden)
+            .orElseThrow(() -> SqlErrors.of(Refusals.TABLE_GONE));
+    try (var writer = new CommitWriter(context, hidden.load().open().orElseThrow().id(), waiter)) {
+      send(hidden, writes, some -> writer.write(hidden, some));
+      finish(writer);
+    }
+  }
+
+  private void checkOpen() {
+    if (steps != null) {
+      steps.checkOpen();
+    }
   }
 
   /** Returns the tables that lose moves. */
@@ -192,7 +283,7 @@ final class NodeCommit implements StagedCommit {
         batch.add(write);
         bytes += write.estimateBytes();
       }
-      steps().checkOpen();
+      checkOpen();
       admitRows(table, batch);
       sink.accept(batch.iterator());
     }

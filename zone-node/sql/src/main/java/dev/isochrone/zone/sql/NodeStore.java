@@ -283,7 +283,10 @@ final class NodeStore implements Store {
     grants.scan(table, List.of(ScanRange.ALL), StoreTransaction.Guard.NONE, ReadLevel.EVENTUAL);
     var scope =
         new FeedScope(
-            Optional.empty(), Optional.empty(), FeedScope.Shard.WHOLE, FeedOrder.TRANSACTION);
+            Optional.empty(),
+            context.domainOf(table, ScanRange.ALL),
+            FeedScope.Shard.WHOLE,
+            FeedOrder.TRANSACTION);
     var request =
         new FeedRequest(context.newHeader(), table.name(), scope, start, 0, Duration.ZERO);
     Outcome<FeedPage> page = waiter(() -> {}).await(context.feeds().apply(request));
@@ -391,6 +394,10 @@ final class NodeStore implements Store {
     if (!userRegion.equals(region())) {
       throw SqlException.notSupported("a change of tables by a forwarded statement");
     }
+    return newCommit(checkCancelled);
+  }
+
+  NodeCommit newCommit(Runnable checkCancelled) {
     return new NodeCommit(schema, closed, changes, room, waiter(checkCancelled), seen);
   }
 

@@ -7,9 +7,14 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.audit.AuditTrail;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.session.DomainRun;
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.store.DomainWork;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoredTables;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -44,9 +49,31 @@ public final class NodeStores {
   /** Runs a statement that a node of another region has forwarded. It blocks. */
   public StatementCalls.Answer runForwarded(
       Caller caller, Region origin, Function<Store, Bytes> statement) {
-    TableGrants grants = new TableGrants(context, caller, Optional.empty(), "sql from " + origin);
-    NodeStore store = new NodeStore(this::tables, grants, changes, room, audit, origin);
+    NodeStore store = storeFrom(origin, caller);
     return new StatementCalls.Answer(statement.apply(store), store.written());
+  }
+
+  /** Does the work of a gateway in another residency domain, and returns its error. It blocks. */
+  public Optional<SqlException> runDelegated(
+      Caller caller,
+      Region origin,
+      Engine engine,
+      DomainWork work,
+      Map<Integer, Integer> hiddenIds,
+      Runnable checkCancelled) {
+    NodeStore store = storeFrom(origin, caller);
+    NodeCommit commit = store.newCommit(checkCancelled);
+    return DomainRun.run(
+        store,
+        engine,
+        work,
+        checkCancelled,
+        rows -> hiddenIds.forEach((id, hiddenId) -> commit.fill(hiddenId, rows.rowsOf(id))));
+  }
+
+  private NodeStore storeFrom(Region origin, Caller caller) {
+    TableGrants grants = new TableGrants(context, caller, Optional.empty(), "sql from " + origin);
+    return new NodeStore(this::tables, grants, changes, room, audit, origin);
   }
 
   StoreContext context() {
@@ -67,9 +94,14 @@ public final class NodeStores {
     known =
         new Known(
             directory.version(),
-            delta.removed().equals(delta.added())
+            (delta.removed().equals(delta.added())
+                    && last.border() instanceof NodeBorder border
+                    && border.directory().domains().equals(directory.domains()))
                 ? last
-                : new StoredTables(directory.version(), all));
+                : new StoredTables(
+                    directory.version(),
+                    all,
+                    new NodeBorder(directory, context.gateway().localRegion())));
     return known.tables();
   }
 }

@@ -127,7 +127,8 @@ final class PlainRows {
             ScanRange.ALL,
             Optional.of(ReadLevel.EVENTUAL),
             new ScanRequest.Limits(rowsMax, 0),
-            Optional.empty());
+            Optional.empty(),
+            context.domainOf(table, ScanRange.ALL));
     ScanPage<ScannedRow> page = SqlErrors.valueOf(waiter.await(context.scans().apply(request)));
     return new Store.FirstRows(
         page.rows().stream()
@@ -315,7 +316,8 @@ final class PlainRows {
                 range,
                 Optional.of(level),
                 new ScanRequest.Limits(rowsMax, 0),
-                token(resume)));
+                token(resume),
+                context.domainOf(table, range)));
     long start = waiter.ticker().nanos();
     ScanPage<ScannedRow> page =
         SqlErrors.valueOf(

@@ -5,7 +5,10 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.server.access.Caller;
+import dev.isochrone.sql.store.DomainWork;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,4 +23,14 @@ public interface StatementCalls {
   /** Empty if no node of the region is connected. */
   Optional<CompletableFuture<Outcome<Answer>>> send(
       Region home, Caller caller, Bytes statement, boolean isWrite);
+
+  /**
+   * Has a node in one of these regions do work on the rows of its domain, at most once. A cancel of
+   * the future ends the work.
+   *
+   * @param hiddenIds the tables to fill, by the ids that the work uses
+   * @return an output of a fragment: no rows, or an error
+   */
+  CompletableFuture<Outcome<Bytes>> delegate(
+      List<Region> regions, Caller caller, DomainWork work, Map<Integer, Integer> hiddenIds);
 }

@@ -13,6 +13,7 @@ import dev.isochrone.model.scan.ScanPage;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
@@ -20,17 +21,20 @@ import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.placement.TableHomes;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.routing.RowRouter;
 import dev.isochrone.zone.routing.ScannedHomes;
 import dev.isochrone.zone.transaction.coordinator.Coordinator;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
@@ -97,7 +101,9 @@ public record StoreContext(
     }
     return key.isPresent()
         ? new TreeSet<>(Set.of(key.get().home().region()))
-        : ScannedHomes.ofRange(directory, table, range).toOptional().orElseGet(TreeSet::new);
+        : ScannedHomes.ofRange(directory, table, range, gateway.localRegion())
+            .toOptional()
+            .orElseGet(TreeSet::new);
   }
 
   /** The regions that are the home of any transactional rows. */
@@ -118,14 +124,33 @@ public record StoreContext(
   }
 
   boolean hasCopy(TableSpec table) {
-    return !table.placement().isResidentByHome()
-        && directory().holdsDomain(table, gateway.localRegion());
+    return directory().holdsDomain(table, gateway.localRegion());
+  }
+
+  /** The domain that a plain read of a range must name. Refuses the rows of other domains. */
+  Optional<DomainName> domainOf(TableSpec table, ScanRange range) {
+    if (!table.placement().isResidentByHome()) {
+      return Optional.empty();
+    }
+    for (Region home : homes(table, range)) {
+      SqlErrors.throwIfRefused(
+          RowRouter.checkResidency(directory(), table, Optional.of(home), gateway.localRegion()));
+    }
+    return range
+            .prefix()
+            .filter(key -> key.parts().size() >= table.partitionKeyColumns())
+            .isPresent()
+        ? Optional.empty()
+        : directory().domain(table, gateway.localRegion()).map(ResidencyDomain::name);
   }
 
   /**
    * The rows of a hidden or closed table that may pass through this region. It checks no grants.
    */
   Iterator<StoreTransaction.Row> scanClosed(TableSpec table, Waiter waiter) {
+    if (homes(table, ScanRange.ALL).isEmpty()) {
+      return Collections.emptyIterator();
+    }
     return new PagedRows(
         (resume, rowsMax) ->
             PagedRows.Page.of(

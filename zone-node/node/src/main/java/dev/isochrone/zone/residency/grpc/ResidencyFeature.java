@@ -86,6 +86,13 @@ public record ResidencyFeature(Gateway gateway, ReplicaManager replicas, Compari
     if (!left.isEmpty()) {
       int partition = left.firstKey();
       try {
+        if (counts.hasPurgedPast(left.values().iterator().next().store())) {
+          throw Refusal.of(
+                  RefusalCode.REGION_BUSY,
+                  "this node is still removing purged tables, which may have former rows of "
+                      + table.visibleName())
+              .asException();
+        }
         next =
             Optional.of(
                 counts

@@ -197,7 +197,8 @@ public final class Coordinator {
             () -> {
               Routes routes = calls.routes();
               TableSpec table = routes.table(tableId);
-              ScanCursor cursor = ScanCursor.of(routes, table, ScanRange.ALL, resume);
+              ScanCursor cursor =
+                  ScanCursor.of(routes, table, ScanRange.ALL, resume, gateway.localRegion());
               if (!routes
                   .directory()
                   .mayHold(table, cursor.home().region(), gateway.localRegion())) {

@@ -3,13 +3,13 @@ package dev.isochrone.zone.transaction.coordinator;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.row.OriginPartition;
-import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.transaction.protocol.Call;
@@ -57,9 +57,13 @@ public final class FragmentCalls {
   }
 
   /** Refuses a range whose rows must not pass through this region. */
-  public void requireResident(TableSpec table, ScanRange range, List<RegionEntry> homes)
-      throws RefusedException {
-    view.statements.requireResident(table, range, homes);
+  public void requireResident(TableSpec table, List<RegionEntry> homes) throws RefusedException {
+    view.statements.requireResident(table, homes);
+  }
+
+  /** The region of this node. */
+  public Region region() {
+    return view.statements.gateway().localRegion();
   }
 
   /** Runs work that uses the methods below as one statement of the transaction. */

@@ -144,8 +144,9 @@ public final class OrderedScan {
     List<OrderedSource> sources = new ArrayList<>();
     for (ScanRange bounds : request.ranges()) {
       RangeLocation location = RangePlacement.place(routes.directory(), table, bounds).orThrow();
-      List<RegionEntry> homes = routes.homes(table, bounds, location);
-      statements.requireResident(table, bounds, homes);
+      List<RegionEntry> homes =
+          routes.homes(table, bounds, location, statements.gateway().localRegion());
+      statements.requireResident(table, homes);
       int skippedBytes =
           request.skipped() == 0
               ? 0

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.transaction.coordinator;
 
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -42,10 +43,16 @@ record ScanCursor(
   private static final int FORMAT = 1;
 
   /** The cursor of a resume token; without one, that at the beginning. */
-  static ScanCursor of(Routes routes, TableSpec table, ScanRange range, Bytes resume)
+  static ScanCursor of(Routes routes, TableSpec table, ScanRange range, Bytes resume, Region reader)
       throws RefusedException {
     RangeLocation location = RangePlacement.place(routes.directory(), table, range).orThrow();
-    List<RegionEntry> homes = routes.homes(table, range, location);
+    List<RegionEntry> homes = routes.homes(table, range, location, reader);
+    if (homes.isEmpty()) {
+      throw Refusal.of(
+              RefusalCode.NOT_RESIDENT,
+              "the residency domain of " + reader + " has no home of " + table.visibleName())
+          .asException();
+    }
     Slot first = location.partitionKey().map(RangeLocation.PartitionKey::slot).orElse(Slot.FIRST);
     ByteReader in =
         new ByteReader(

@@ -25,12 +25,14 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.routing.RowRouter;
 import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.routing.ScannedHomes;
 import dev.isochrone.zone.routing.TableLookup;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -159,15 +161,11 @@ record Statements(
     }
   }
 
-  void requireResident(TableSpec table, ScanRange range, List<RegionEntry> homes)
-      throws RefusedException {
+  /** The table of a scan by gRPC, whose caller would take the rows of one domain for all. */
+  TableSpec scannedWhole(TableName name, ScanRange range) throws RefusedException {
+    TableSpec table = table(name);
     if (table.placement().isResidentByHome()
-        && (range.prefix().isEmpty()
-            || homes.stream()
-                    .map(home -> gateway.directory().domain(table, home.region()))
-                    .distinct()
-                    .count()
-                > 1)) {
+        && (range.prefix().isEmpty() || spansDomains(table, range))) {
       throw Refusal.of(
               RefusalCode.NOT_RESIDENT,
               "a transaction runs in one domain of "
@@ -175,6 +173,20 @@ record Statements(
                   + ", so a scan must name the home of its rows")
           .asException();
     }
+    return table;
+  }
+
+  private boolean spansDomains(TableSpec table, ScanRange range) throws RefusedException {
+    Directory directory = gateway.directory();
+    return RangePlacement.place(directory, table, range).orThrow().partitionKey().isEmpty()
+        && ScannedHomes.ofRange(directory, table, range).orThrow().stream()
+                .map(home -> directory.domain(table, home))
+                .distinct()
+                .count()
+            > 1;
+  }
+
+  void requireResident(TableSpec table, List<RegionEntry> homes) throws RefusedException {
     for (RegionEntry home : homes) {
       requireResident(table, home.region());
     }
@@ -223,7 +235,9 @@ record Statements(
     for (Map.Entry<TableSpec, List<ScanRange>> each : ranges.entrySet()) {
       TableSpec table = current(each.getKey());
       for (ScanRange range : each.getValue()) {
-        partitions.addAll(ScanCursor.of(calls.routes(), table, range, Bytes.EMPTY).allPartitions());
+        partitions.addAll(
+            ScanCursor.of(calls.routes(), table, range, Bytes.EMPTY, gateway.localRegion())
+                .allPartitions());
       }
     }
     return reads.prepare(partitions, deadline);
@@ -235,8 +249,8 @@ record Statements(
       throws RefusedException {
     int rowsMax =
         rowsWanted < 1 ? ROWS_PER_STATEMENT_MAX : Math.min(rowsWanted, ROWS_PER_STATEMENT_MAX);
-    ScanCursor cursor = ScanCursor.of(calls.routes(), table, range, resume);
-    requireResident(table, range, cursor.homes());
+    ScanCursor cursor = ScanCursor.of(calls.routes(), table, range, resume, gateway.localRegion());
+    requireResident(table, cursor.homes());
     if (cursor.range().keys().isEmpty()) {
       return Step.done(new Transaction.Page(List.of(), cursor.afterSegment()));
     }

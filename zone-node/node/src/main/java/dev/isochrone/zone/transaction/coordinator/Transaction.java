@@ -359,7 +359,9 @@ public final class Transaction {
     View view = viewOfPage(resume);
     Statements scan = view.statements;
     return readPage(
-        view, deadline, () -> scan.scan(scan.table(table), range, resume, rowsMax, deadline));
+        view,
+        deadline,
+        () -> scan.scan(scan.scannedWhole(table, range), range, resume, rowsMax, deadline));
   }
 
   /** The same in a view, so that scans can take turns. */

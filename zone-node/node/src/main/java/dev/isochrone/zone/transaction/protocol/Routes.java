@@ -311,13 +311,14 @@ public record Routes(Directory directory) {
             directory.regionName(partition.origin()).map(Region::name).orElse("a new region"));
   }
 
-  /** The homes of a range, by their origins. */
-  public List<RegionEntry> homes(TableSpec table, ScanRange range, RangeLocation location)
+  /** The homes of a range that a region reads, by their origins. */
+  public List<RegionEntry> homes(
+      TableSpec table, ScanRange range, RangeLocation location, Region reader)
       throws RefusedException {
     Set<Region> homes =
         location.partitionKey().isPresent()
             ? Set.of(location.partitionKey().get().home().region())
-            : ScannedHomes.ofRange(directory, table, range).orThrow();
+            : ScannedHomes.ofRange(directory, table, range, reader).orThrow();
     return homes.stream()
         .map(this::region)
         .sorted(Comparator.comparing(RegionEntry::origin))

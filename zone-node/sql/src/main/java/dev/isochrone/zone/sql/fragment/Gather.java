@@ -107,9 +107,9 @@ public final class Gather {
     Map<Origin, Set<Piece>> pieces = new TreeMap<>();
     for (ScanRange range : computation.ranges()) {
       RangeLocation location = RangePlacement.place(routes.directory(), table, range).orThrow();
-      List<RegionEntry> regions = routes.homes(table, range, location);
+      List<RegionEntry> regions = routes.homes(table, range, location, view.region());
       for (TableSpec each : tables()) {
-        view.requireResident(each, range, regions);
+        view.requireResident(each, regions);
       }
       for (RegionEntry region : regions) {
         copiesAt.ifPresent(any -> copied.add(region.origin()));

@@ -1,6 +1,9 @@
 package dev.isochrone.zone.sql.grpc;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import dev.isochrone.api.internal.v1.RunDomainWorkAnswer;
+import dev.isochrone.api.internal.v1.RunDomainWorkRequest;
 import dev.isochrone.api.internal.v1.RunStatementAnswer;
 import dev.isochrone.api.internal.v1.RunStatementRequest;
 import dev.isochrone.api.internal.v1.SqlSessionsGrpc;
@@ -23,8 +26,11 @@ import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.audit.AuditLevel;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.server.directory.FetchedDirectory;
+import dev.isochrone.sql.fragment.Outputs;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.session.ForwardedRun;
+import dev.isochrone.sql.store.DomainWork;
+import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.security.grpc.Delegations;
@@ -32,24 +38,35 @@ import dev.isochrone.zone.sql.NodeStores;
 import dev.isochrone.zone.sql.SqlErrors;
 import dev.isochrone.zone.sql.StatementCalls;
 import io.grpc.ConnectivityState;
+import io.grpc.Context;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Both ends of the call by which a statement travels to its only home (ADR 0160). */
+/**
+ * Both ends of the calls by which a statement travels to its only home (ADR 0160), and work on rows
+ * to other residency domains (ADR 0169).
+ */
 final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
   private static final int THREADS_MAX = 64;
   private static final Duration QUERY_MAX = Duration.ofSeconds(3);
 
   /** Leaves a commit the time to outlast an election. */
   private static final Duration WRITE_MAX = Duration.ofSeconds(15);
+
+  /** The pings of the connection notice a dead node. */
+  private static final Duration WORK_MAX = Duration.ofDays(1);
 
   private static final Refusal BUSY =
       Refusal.later(
@@ -80,15 +97,7 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
   @Override
   public Optional<CompletableFuture<Outcome<Answer>>> send(
       Region home, Caller caller, Bytes statement, boolean isWrite) {
-    List<Address> connected =
-        node.directory().get().region(home).stream()
-            .flatMap(region -> region.nodes().values().stream())
-            .map(entry -> Address.of(entry.internal()))
-            .filter(
-                address ->
-                    node.channels().to(address).getState(/* requestConnection= */ true)
-                        == ConnectivityState.READY)
-            .toList();
+    List<Address> connected = nodesOf(home).filter(this::isConnected).toList();
     if (connected.isEmpty()
         || node.clockProber().regions().isSilent(home)
         || !caller.meets(Demand.KNOWN_CALLER)) {
@@ -104,6 +113,45 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
             .completeOnTimeout(false, AGE_MAX.toMillis(), TimeUnit.MILLISECONDS)
             .thenAccept(isAnswered -> turn.compareAndSet(taken, isAnswered ? taken : taken + 1));
     return Optional.of(call.thenApply(outcome -> outcome.map(this::read)));
+  }
+
+  private Stream<Address> nodesOf(Region name) {
+    return node.directory().get().region(name).stream()
+        .flatMap(region -> region.nodes().values().stream())
+        .map(entry -> Address.of(entry.internal()));
+  }
+
+  private boolean isConnected(Address address) {
+    return node.channels().to(address).getState(/* requestConnection= */ true)
+        == ConnectivityState.READY;
+  }
+
+  @Override
+  public CompletableFuture<Outcome<Bytes>> delegate(
+      List<Region> regions, Caller caller, DomainWork work, Map<Integer, Integer> hiddenIds) {
+    List<Address> all =
+        regions.stream().flatMap(this::nodesOf).collect(Collectors.toCollection(ArrayList::new));
+    Collections.rotate(all, (int) node.random().getAsLong());
+    Address chosen = Iterables.tryFind(all, this::isConnected).or(all.get(0));
+    var request =
+        DomainWorkWire.toProto(work)
+            .setCaller(requestOf(caller, Bytes.EMPTY))
+            .putAllHiddenIds(hiddenIds)
+            .build();
+    Context.CancellableContext call = Context.ROOT.withCancellation();
+    CompletableFuture<Outcome<Bytes>> result = new CompletableFuture<>();
+    call.run(
+        () -> {
+          var unused =
+              new ControllerClient(node.channels(), List.of(chosen), WORK_MAX)
+                  .callAny(SqlSessionsGrpc.getRunDomainWorkMethod(), request)
+                  .thenAccept(
+                      outcome ->
+                          result.complete(
+                              outcome.map(answer -> Bytes.wrap(answer.getOutput().toByteArray()))));
+        });
+    var unused = result.whenComplete((outcome, failure) -> call.close());
+    return result;
   }
 
   private RunStatementRequest requestOf(Caller caller, Bytes statement) {
@@ -134,20 +182,18 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
         SqlErrors.valueOf(SessionToken.parse(answer.getSessionToken())));
   }
 
-  void serve(Services servers, NodeStores stores) {
+  void serve(Services servers, NodeStores stores, DirectorySpread spread) {
+    servers.add(
+        SqlSessionsGrpc.getRunDomainWorkMethod(),
+        request -> {
+          Context call = Context.current();
+          return start(request.getCaller(), () -> runWork(request, stores, spread, call));
+        },
+        (Bytes output) ->
+            RunDomainWorkAnswer.newBuilder().setOutput(ProtoBytes.toProto(output)).build());
     servers.add(
         SqlSessionsGrpc.getRunStatementMethod(),
-        request -> {
-          if (!request.getClusterId().equals(node.cluster().hex())
-              || request.getAuditLevels() > auditLevels()) {
-            throw new RefusedException(UNFIT);
-          }
-          try {
-            return CompletableFuture.supplyAsync(() -> Outcome.done(run(request, stores)), threads);
-          } catch (RejectedExecutionException e) {
-            throw new RefusedException(BUSY);
-          }
-        },
+        request -> start(request, () -> run(request, stores)),
         (Answer answer) ->
             RunStatementAnswer.newBuilder()
                 .setAnswer(ByteString.copyFrom(answer.bytes().shared()))
@@ -156,9 +202,50 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
                 .build());
   }
 
-  private Answer run(RunStatementRequest request, NodeStores stores) {
-    observe(request.getClock());
-    Region origin = new Region(request.getRegion());
+  private <T> CompletableFuture<Outcome<T>> start(RunStatementRequest request, Supplier<T> work)
+      throws RefusedException {
+    if (!request.getClusterId().equals(node.cluster().hex())
+        || request.getAuditLevels() > auditLevels()) {
+      throw new RefusedException(UNFIT);
+    }
+    try {
+      return CompletableFuture.supplyAsync(() -> Outcome.done(work.get()), threads);
+    } catch (RejectedExecutionException e) {
+      throw new RefusedException(BUSY);
+    }
+  }
+
+  private Bytes runWork(
+      RunDomainWorkRequest request, NodeStores stores, DirectorySpread spread, Context call) {
+    RunStatementRequest from = request.getCaller();
+    observe(from.getClock());
+    Runnable checkCancelled =
+        () -> {
+          if (call.isCancelled() || threads.isShutdown()) {
+            throw SqlErrors.of(BUSY);
+          }
+        };
+    // No row returns to the gateway, so the border between the two nodes does not count.
+    Caller caller =
+        access.callerOf(connectionOf(from), /* authorization= */ null, demand -> Optional.empty());
+    return spread
+        .awaitHere(() -> globalVersion() >= from.getGlobalVersion())
+        .join()
+        .map(SqlErrors::of)
+        .or(
+            () ->
+                stores.runDelegated(
+                    caller,
+                    new Region(from.getRegion()),
+                    engine,
+                    DomainWorkWire.fromProto(request),
+                    request.getHiddenIdsMap(),
+                    checkCancelled))
+        .map(Outputs::of)
+        .orElseGet(() -> new Outputs().toBytes());
+  }
+
+  private static Caller.Connection connectionOf(RunStatementRequest request) {
     Optional<Identity> identity =
         Optional.of(request.getPrincipal())
             .filter(name -> !name.isEmpty())
@@ -172,9 +259,15 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
                         Optional.of(request.getCallerRegion())
                             .filter(Region::isName)
                             .map(Region::new)));
+    return new Caller.Connection(request.getAddress(), /* hasTls= */ false, identity);
+  }
+
+  private Answer run(RunStatementRequest request, NodeStores stores) {
+    observe(request.getClock());
+    Region origin = new Region(request.getRegion());
     Caller caller =
         access.callerOf(
-            new Caller.Connection(request.getAddress(), /* hasTls= */ false, identity),
+            connectionOf(request),
             /* authorization= */ null,
             demand -> Delegations.checkBorder(node, demand, origin));
     return stores.runForwarded(

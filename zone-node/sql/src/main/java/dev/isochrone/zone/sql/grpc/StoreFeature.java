@@ -142,7 +142,7 @@ final class StoreFeature implements NodeFeature {
     spread.serve(servers);
     room.serve(servers);
     backends.serve(servers);
-    statements.serve(servers, stores);
+    statements.serve(servers, stores, spread);
     lockCalls.serve(servers, locks.keeper());
   }
 

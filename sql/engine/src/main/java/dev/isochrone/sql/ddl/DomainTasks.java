@@ -1,0 +1,203 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import dev.isochrone.sql.bind.Expressions;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.RowExpression;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Border;
+import dev.isochrone.sql.store.DomainWork;
+import dev.isochrone.sql.store.DomainWork.Kind;
+import dev.isochrone.sql.store.DomainWork.Task;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.workspace.Workspace;
+import dev.isochrone.sql.write.ReferenceReader;
+import dev.isochrone.sql.write.SessionTransaction;
+import dev.isochrone.sql.write.StoredContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Turns the work of DDL on rows into tasks, and runs these in another residency domain (ADR 0169).
+ */
+public final class DomainTasks {
+  /** The settings on which the values of expressions depend. */
+  private static final List<String> SETTINGS =
+      List.of(
+          "timezone",
+          "search_path",
+          "datestyle",
+          "intervalstyle",
+          "extra_float_digits",
+          "bytea_output");
+
+  private final Editor editor;
+  private final Context context;
+  private final SessionTransaction transaction;
+
+  /** The context has a delegate's workspace, and its transaction. */
+  public DomainTasks(Library library, Context context) {
+    this.editor = new Editor(library, context, Editor.Mode.WITHOUT_WRITERS);
+    this.context = context;
+    this.transaction = editor.transaction().orElseThrow();
+  }
+
+  private static Task sessionOf(Context context, Table table) {
+    List<List<String>> settings =
+        SETTINGS.stream()
+            .flatMap(name -> context.setting(name).map(value -> List.of(name, value)).stream())
+            .toList();
+    return new Task(
+        Kind.SESSION,
+        table.oid(),
+        List.of(context.user(), context.transactionStart(), context.statementStart(), settings));
+  }
+
+  static List<Task> of(Context context, Rewrite rewrite) {
+    List<List<?>> values = new ArrayList<>();
+    rewrite
+        .values()
+        .forEach(
+            (at, each) ->
+                values.add(
+                    List.of(
+                        (long) at, each.value().text(/* isPretty= */ false), each.isForNulls())));
+    return List.of(
+        sessionOf(context, rewrite.before()),
+        new Task(Kind.REWRITE, rewrite.before().oid(), List.of(values)));
+  }
+
+  /**
+   * Checks the rows here. Other domains follow at the commit, or at once if the part is committed.
+   */
+  static void validate(Editor editor, Validation work) {
+    Context context = editor.context();
+    Workspace workspace = context.workspace();
+    Table table = work.table();
+    boolean isDivided = Border.divides(table.spec());
+    List<?> arguments =
+        List.of(
+            (long) work.part().number(),
+            (long) work.notNull().map(SqlColumn::number).orElse(0),
+            hasPrivateParents(workspace, work.part()));
+    List<Task> tasks =
+        List.of(sessionOf(context, table), new Task(Kind.VALIDATE, table.oid(), arguments));
+    boolean isEdited = workspace.definitions().isEdited(table.spec());
+    boolean isLogged = isEdited && (isDivided || work.part() instanceof Part.Indexed);
+    workspace.domainLog().run(table, isLogged ? tasks : List.of(), () -> work.checkRows(editor));
+    if (isDivided && !isEdited) {
+      String database = context.schema().databaseOf(table.spec().name()).name();
+      context
+          .store()
+          .stage(context::checkCancelled)
+          .delegate(
+              new DomainWork(table.spec().placement().domains(), database, List.copyOf(tasks)));
+    }
+  }
+
+  /** Whether a foreign key leads to global rows or entries that only this node has so far. */
+  private static boolean hasPrivateParents(Workspace workspace, Part part) {
+    return part instanceof Part.ForeignKey key
+        && workspace
+            .schema()
+            .table(key.parent())
+            .filter(Table::isGlobal)
+            .filter(
+                parent ->
+                    workspace.domainLog().isWritten(parent)
+                        || parent.specs().stream().anyMatch(workspace::hasAllRows))
+            .isPresent();
+  }
+
+  /** Runs a task, given the schema before the last edit. */
+  public void run(Task task, Schema former) {
+    Table table = (Table) context.schema().relation(task.tableOid()).orElseThrow();
+    transaction.nextStatement();
+    TableReader reader = new TableReader(transaction, context);
+    switch (task.kind()) {
+      case SESSION ->
+          task.<List<List<String>>>argument(3)
+              .forEach(pair -> context.set(pair.get(0), pair.get(1), /* isLocal= */ false));
+      case TRUNCATE -> context.workspace().clear(table);
+      case REWRITE -> rewrite((Table) former.relation(table.oid()).orElseThrow(), table, task);
+      case VALIDATE -> {
+        if (mayHaveRows(table)) {
+          checkRows(table, task, reader);
+        }
+      }
+      case REQUIRE_EMPTY -> {
+        if (mayHaveRows(table) && reader.scan(table, Guard.NONE).hasNext()) {
+          throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+              "the migration's queries and writes have missed rows of \"%s\"; run them in each domain, in transactions without DDL",
+              table.name());
+        }
+      }
+      case REQUIRE_UNREFERENCED -> {
+        if (mayHaveRows(table)) {
+          references(table, task).checkUnreferenced(task.argument(1), reader, context);
+        }
+      }
+    }
+  }
+
+  /** False until the step that adds this domain to the table's residency. */
+  private static boolean mayHaveRows(Table table) {
+    return table.spec().placement().domains().isEmpty()
+        || table.border().domainOf(table.spec()).isPresent();
+  }
+
+  private void rewrite(Table before, Table after, Task task) {
+    if (!mayHaveRows(before)) {
+      context.workspace().clear(after);
+      return;
+    }
+    Edit view = editor.view();
+    Map<Integer, Rewrite.Conversion> values = new TreeMap<>();
+    for (List<?> each : task.<List<List<?>>>argument(0)) {
+      int at = ((Long) each.get(0)).intValue();
+      boolean isDefault = (Boolean) each.get(2);
+      RowExpression value =
+          Expressions.over(
+              view.library(),
+              isDefault ? StoredContext.of(context) : view.context(),
+              before.name(),
+              before.fields(),
+              Parser.expression((String) each.get(1)),
+              after.columns().get(at).type(),
+              "transform expressions");
+      values.put(at, new Rewrite.Conversion(value, isDefault));
+    }
+    new Rewrite(before, values).copyRows(view, transaction, context.workspace());
+  }
+
+  private void checkRows(Table table, Task task, TableReader reader) {
+    Part part = Iterables.find(table.definition().parts(), each -> each.number() == task.number(0));
+    boolean hasPrivateParents = task.argument(2);
+    if (!hasPrivateParents) {
+      boolean isEdited = context.workspace().definitions().isEdited(table.spec());
+      new Validation(table, part, table.definition().column(task.number(1)))
+          .checkRows(isEdited ? editor : new Editor(editor.library(), context));
+    } else if (Iterators.any(
+        reader.scan(table, Guard.NONE), references(table, task)::needsParent)) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "foreign key \"%s\" needs uncommitted rows of a global table; commit those first",
+          part.name());
+    }
+  }
+
+  private ReferenceReader references(Table child, Task task) {
+    return new ReferenceReader(
+        Iterables.find(
+            context.schema().referencesFrom(child), each -> each.key().number() == task.number(0)));
+  }
+}

@@ -1,0 +1,251 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterators;
+import com.google.common.graph.SuccessorsFunction;
+import com.google.common.graph.Traverser;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.model.table.TableSpec.Placement;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Border;
+import dev.isochrone.sql.syntax.Option;
+import dev.isochrone.sql.workspace.DomainLog;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives existing tables a residency, and keeps their indexes and foreign keys within it (ADR 0169).
+ */
+final class Residencies {
+  private Residencies() {}
+
+  static boolean isSetBy(Option option) {
+    return option.name().equals("residency");
+  }
+
+  /**
+   * The last part of {@code ALTER TABLE ... SET (...)}, after the other options have placed the
+   * table.
+   */
+  static void apply(Editor editor, Table table, List<Option> all) {
+    List<Option> own = all.stream().filter(Residencies::isSetBy).toList();
+    if (!own.isEmpty()) {
+      DomainLog.checkIsOn(editor.context().store());
+      set(editor, table, TableOptions.ofTable(own, editor.context()));
+    }
+    editor.view().schema().referencesTo(table).forEach(Residencies::check);
+  }
+
+  private static void set(Editor editor, Table named, TableOptions options) {
+    Edit before = editor.view();
+    List<Table> tables =
+        related(before.schema(), before.current(named)).stream()
+            .filter(table -> !options.placementOf(table).equals(table.spec().placement()))
+            .toList();
+    tables.forEach(table -> checkChange(before, table, options.placementOf(table)));
+    for (Table table : tables) {
+      editor.run(edit -> plan(edit, edit.current(table), options));
+      SequenceHomes.follow(editor, table, before.schema(), /* isPlaced= */ true);
+    }
+    tables.forEach(table -> checkRelations(editor, table));
+  }
+
+  /** The table, and all that foreign keys tie to it, other than global parents. */
+  private static List<Table> related(Schema schema, Table first) {
+    SuccessorsFunction<Table> neighbours =
+        table ->
+            Stream.concat(
+                    schema.referencesTo(table).stream().map(Reference::child),
+                    schema.referencesFrom(table).stream()
+                        .map(Reference::parent)
+                        .filter(parent -> !parent.isGlobal()))
+                .toList();
+    return ImmutableList.copyOf(Traverser.forGraph(neighbours).breadthFirst(first));
+  }
+
+  private static void checkChange(Edit view, Table table, Placement next) {
+    Edit.checkTransactional(table.spec());
+    Localities.checkNotMapped(table);
+    checkKnown(view, table, next);
+    if (!next.domains().containsAll(table.spec().placement().domains())) {
+      throw SqlState.INSUFFICIENT_PRIVILEGE
+          .error(
+              "the rows of \"%s\" must stay in %s",
+              table.name(), table.spec().placement().domains())
+          .withHint(
+              "Keep these domains in the list. To change their regions, use 'isochrone residency alter'.");
+    } else if (next.isResidentByHome()
+        && (table.isGlobal() || next.rule() instanceof HomeRule.Pinned)) {
+      throw SqlState.INVALID_TABLE_DEFINITION
+          .error("residency by home needs homes by row, which \"%s\" lacks", table.name())
+          .withHint(
+              "Give it locality = 'by-row' or home_of first. If it is a parent that all domains share, make it global.");
+    } else if (next.isResidentByHome()
+        && view.editor().context().workspace().domainLog().isWritten(table)) {
+      throw SqlException.notSupported(
+              "residency by home for \"%s\" in a transaction that has changed its rows"
+                  .formatted(table.name()))
+          .withHint("Commit first.");
+    }
+  }
+
+  static void checkKnown(Edit edit, Table table, Placement placement) {
+    for (DomainName domain : placement.domains()) {
+      if (regionsOf(edit, table, domain).isEmpty()) {
+        throw SqlState.INVALID_PARAMETER_VALUE
+            .error("residency domain \"%s\" does not exist", domain)
+            .withHint("Create it with 'isochrone residency create'.");
+      }
+    }
+  }
+
+  private static SortedSet<Region> regionsOf(Edit edit, Table table, DomainName domain) {
+    Placement anywhere =
+        new Placement(
+            TableLocality.REGIONAL_BY_ROW, new HomeRule.ByRegionColumn("home"), Partitioning.HASH);
+    return edit.store()
+        .possibleHomes(
+            EntryCodec.newSpec(
+                Integer.MAX_VALUE,
+                table.spec().name(),
+                anywhere.withResidency(domain),
+                TableAttributes.DEFAULT));
+  }
+
+  private static void plan(Edit edit, Table table, TableOptions options) {
+    Placement next = options.placementOf(table);
+    List<String> homes =
+        next.domains().stream()
+            .flatMap(domain -> regionsOf(edit, table, domain).stream())
+            .map(Region::name)
+            .distinct()
+            .sorted()
+            .toList();
+    Rewrite.planKey(
+        edit,
+        table,
+        table.definition().withLocality(table.locality().map(own -> own.withHomes(homes))),
+        next,
+        table.spec().partitionKeyColumns());
+    if (table.spec().placement().domains().isEmpty()) {
+      edit.notice(
+          "\"%s\" gets the residency, which ends its history and feeds; back up each domain anew, and delete the older backups"
+              .formatted(table.name()));
+    }
+    List<String> unique =
+        table.indexes().stream().filter(Index::isUnique).map(Index::name).toList();
+    if (next.domains().size() > 1 && !unique.isEmpty()) {
+      edit.notice(
+          "the values of %s are unique only within each domain"
+              .formatted(String.join(", ", unique)));
+    }
+  }
+
+  /**
+   * Of the rows that a rewrite reads, those that this node must write. Other domains take the rest.
+   */
+  static Iterator<@Nullable Object[]> share(
+      Table before, Table after, Iterator<@Nullable Object[]> rows) {
+    if (after.isGlobal()
+        || before.spec().placement().domains().equals(after.spec().placement().domains())) {
+      return rows;
+    }
+    return Iterators.filter(
+        rows,
+        row -> {
+          Border.Side side = after.border().sideOf(after.spec(), RowCodec.keyOf(row));
+          if (side == Border.Side.NO_DOMAIN) {
+            throw SqlState.CHECK_VIOLATION
+                .error(
+                    "rows of \"%s\" have their home outside %s",
+                    after.name(), after.spec().placement().domains())
+                .withHint("Give them a home inside first.");
+          }
+          // With an earlier residency, no other domain has read the row. The upload then refuses
+          // it.
+          return side == Border.Side.INSIDE
+              || !Border.divides(after.spec())
+              || !before.spec().placement().domains().isEmpty();
+        });
+  }
+
+  /** Each child must find its parent in its own domain, and no view may keep rows outside. */
+  private static void checkRelations(Editor editor, Table converted) {
+    Schema schema = editor.view().schema();
+    Table table = editor.view().current(converted);
+    schema.referencesTo(table).forEach(Residencies::check);
+    for (Reference reference : schema.referencesFrom(table)) {
+      check(reference);
+      if (Border.divides(reference.parent().spec())
+          && reference.key().isValid()
+          && !reference.givesHome()) {
+        DomainTasks.validate(editor, new Validation(table, reference.key(), Optional.empty()));
+      }
+    }
+    schema.tables().stream()
+        .filter(
+            view ->
+                view.materialization().isPresent()
+                    && view.spec().attributes().links().parents().contains(table.spec().name()))
+        .findAny()
+        .ifPresent(
+            view -> {
+              throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST
+                  .error("materialized view \"%s\" has rows of \"%s\"", view.name(), table.name())
+                  .withHint("Drop the view, and create it again afterwards, with a residency.");
+            });
+  }
+
+  static void check(Reference reference) {
+    if (!reference.keepsResidency()) {
+      throw SqlState.INSUFFICIENT_PRIVILEGE
+          .error(
+              "foreign key \"%s\" would take values out of their residency domain",
+              reference.key().name())
+          .withHint(
+              "Give both tables the same residency, or give the parent locality = 'global' and no residency.");
+    }
+  }
+
+  /** Places an index that lacks the home column in one region of each domain. */
+  static Placement ofIndex(Edit edit, Table table, Part.Indexed index) {
+    Placement rows = table.spec().placement();
+    DomainLog.checkIsOn(edit.store());
+    checkKnown(edit, table, rows);
+    Region here = edit.store().region();
+    SortedMap<String, Region> homes = new TreeMap<>();
+    for (DomainName domain : rows.domains()) {
+      SortedSet<Region> regions = regionsOf(edit, table, domain);
+      homes.put(domain.name(), regions.contains(here) ? here : regions.first());
+    }
+    edit.notice(
+        "index \"%s\" lacks the home column, so each residency domain keeps its own, in %s"
+            .formatted(index.name(), homes.values()));
+    String column =
+        StoredNames.field(EntryCodec.DOMAIN_COLUMN, field -> Layouts.isFieldUsed(table, field));
+    return new Placement(
+            TableLocality.REGIONAL_BY_ROW, new HomeRule.ByValue(column, homes), Partitioning.HASH)
+        .with(rows.copies())
+        .withResidencyByHome(rows.domains());
+  }
+}

@@ -1,0 +1,45 @@
+package dev.isochrone.sql.store;
+
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableSpec;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What each other residency domain must do to its own rows for a transaction (ADR 0169).
+ *
+ * @param domains those of the tables, perhaps with that of this node
+ */
+public record DomainWork(Set<DomainName> domains, String database, List<Step> steps) {
+  /** A part of the work. The steps run in their order. */
+  public sealed interface Step {}
+
+  /** An edit of the transaction's schema. */
+  public record Edited(List<TableSpec> created, List<TableSpec> changed, List<TableSpec> dropped)
+      implements Step {}
+
+  /** The kinds of tasks. Their names travel between nodes. */
+  public enum Kind {
+    /** Gives the next task the user, times and settings of the session. */
+    SESSION,
+    VALIDATE,
+    REWRITE,
+    TRUNCATE,
+    REQUIRE_EMPTY,
+    REQUIRE_UNREFERENCED
+  }
+
+  /**
+   * Work on the rows of one table. Its arguments are values of SQL, and none is from such a row.
+   */
+  public record Task(Kind kind, int tableOid, List<?> arguments) implements Step {
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Both ends know the types.
+    public <T> T argument(int position) {
+      return (T) arguments.get(position);
+    }
+
+    public int number(int position) {
+      return this.<Long>argument(position).intValue();
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.sql.operator.PathBound.Side;
+import dev.isochrone.sql.store.Border;
+import dev.isochrone.zone.routing.ScannedHomes;
+import java.util.Optional;
+import java.util.SortedSet;
+
+/** The border around a region, by one version of the directory. Pure. */
+record NodeBorder(Directory directory, Region here) implements Border {
+  @Override
+  public Side sideOf(TableSpec planned, Key key) {
+    // A table that a transaction has given another rule or residency will lose its moved homes.
+    boolean keepsMoves =
+        directory
+            .table(planned.id())
+            .map(TableSpec::placement)
+            .filter(
+                old ->
+                    old.rule().equals(planned.placement().rule())
+                        && old.domains().equals(planned.placement().domains()))
+            .isPresent();
+    TableSpec table =
+        keepsMoves ? planned : planned.as(Integer.MAX_VALUE, planned.name(), LoadState.NONE);
+    Outcome<Region> home =
+        key.parts().size() < table.key().size()
+            ? ScannedHomes.ofRange(directory, table, ScanRange.of(key)).map(SortedSet::first)
+            : Placement.place(directory, table, key).map(place -> place.home().region());
+    return home.toOptional()
+        .filter(region -> directory.mayHold(table, region))
+        .map(region -> directory.mayHold(table, region, here) ? Side.INSIDE : Side.OTHER_DOMAIN)
+        .orElse(Side.NO_DOMAIN);
+  }
+
+  @Override
+  public Optional<DomainName> domainOf(TableSpec table) {
+    return directory.domain(table, here).map(ResidencyDomain::name);
+  }
+}
