@@ -226,22 +226,13 @@ final class CutSurvey {
                 warnings.add(
                     "the failover of %s has not ended, so transactions can tear"
                         .formatted(region)));
-    String linked = linkedTables();
-    if (!warnings.isEmpty() && !linked.isEmpty()) {
+    if (!warnings.isEmpty()
+        && inherited.values().stream()
+            .flatMap(Collection::stream)
+            .anyMatch(table -> table.attributes().hasDefinition())) {
       warnings.add(
-          "indexes and foreign keys can then disagree with their rows. Afterwards, drop and create those of "
-              + linked);
+          "indexes and foreign keys can then disagree with their rows. Afterwards, see 'isochrone verify --indexes --foreign-keys'");
     }
     return warnings;
-  }
-
-  private String linkedTables() {
-    return inherited.values().stream()
-        .flatMap(Collection::stream)
-        .filter(survey.directory().sqlTables()::isLinked)
-        .map(table -> table.visibleName().toString())
-        .distinct()
-        .sorted()
-        .collect(Collectors.joining(", "));
   }
 }

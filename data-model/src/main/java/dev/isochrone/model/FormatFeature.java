@@ -128,6 +128,10 @@ public enum FormatFeature {
   WEAK_READS(4),
   /** Multi-master tables have history: that of each region's copy. */
   MULTI_MASTER_HISTORY(4),
+  /** Indexes and sequences move with the rows of their table. */
+  OWNED_TABLES_MOVE(4),
+  /** Nodes verify indexes and foreign keys after a failover, and note that in a file. */
+  VERIFIED_FAILOVERS(4),
   /** SQL creates databases, and a grant can name the namespaces with a prefix. */
   DATABASES(4),
 

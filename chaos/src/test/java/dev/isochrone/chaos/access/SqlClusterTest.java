@@ -332,7 +332,7 @@ class SqlClusterTest {
           .contains(RefusalCode.NOT_SUPPORTED);
     }
     assertThat(cluster.administer("region failover us-east --dry-run --keep-all"))
-        .containsPattern("drop and create those of .*default.books");
+        .contains("verify --indexes --foreign-keys");
   }
 
   @Test

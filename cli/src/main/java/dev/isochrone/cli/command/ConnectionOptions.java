@@ -58,6 +58,11 @@ public final class ConnectionOptions {
     return cluster.connectFrom(region);
   }
 
+  /** The certificates and the token, for connections to the port for SQL. */
+  public ClientConfig clientConfig() throws InputException {
+    return cluster.endpoints().clientConfig();
+  }
+
   /** Whether the options name an authority or a certificate. */
   public boolean hasTls() throws InputException {
     ClientConfig config = cluster.endpoints().clientConfig();

@@ -6,6 +6,7 @@ import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.TableColumns;
+import dev.isochrone.cli.sql.TableChecks;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.RegionComparisons;
 import dev.isochrone.client.RegionComparisons.Result;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,13 +34,17 @@ import picocli.CommandLine.Option;
 @Command(
     name = "verify",
     description = {
-      "Compares the rows of each home region with their copies in other regions, while both"
+      "Checks copies in other regions, indexes and foreign keys; all three, unless options choose.",
+      "--regions compares the rows of each home region with their copies in other regions, while both"
           + " change. Multi-master rows are compared from every region.",
       "match: the copies agree with the changes that their region has received. diverged: some do not.",
       "starved: the region has not received the latest changes, so they can't be compared.",
       "unknown: not everything was compared; the column WHY has the cause."
     },
-    footer = "  isochrone verify --regions --from eu-west")
+    footer = {
+      "  isochrone verify --regions --from eu-west",
+      "  isochrone verify --indexes --repair"
+    })
 public final class VerifyCommand extends ClientCommand {
   private static final String REPAIRED = "repaired";
 
@@ -65,6 +71,32 @@ public final class VerifyCommand extends ClientCommand {
   private boolean regions;
 
   @Option(
+      names = "--indexes",
+      description = "Compare indexes with their rows, and the replicas of global tables.")
+  private boolean indexes;
+
+  @Option(names = "--foreign-keys", description = "Look for rows without their parents.")
+  private boolean foreignKeys;
+
+  @Option(
+      names = "--table",
+      paramLabel = "TABLE",
+      description = "Only the indexes and foreign keys of this table.")
+  private String table = "";
+
+  @Option(
+      names = "--database",
+      paramLabel = "NAME",
+      description = "Only the indexes and foreign keys in this database.")
+  private String database = "";
+
+  @Option(
+      names = "--sql-port",
+      paramLabel = "PORT",
+      description = "The nodes' port for SQL (default: 4 above that for clients).")
+  private Optional<Integer> sqlPort = Optional.empty();
+
+  @Option(
       names = "--from",
       paramLabel = "REGION",
       description = "Only rows with their home in this region.")
@@ -78,7 +110,7 @@ public final class VerifyCommand extends ClientCommand {
       description =
           "If a copy is missing, older or altered, write the row again in its home region, so that"
               + " all regions replace their copies. Missing or older multi-master rows are sent"
-              + " again; altered ones are only reported.")
+              + " again; altered ones are only reported. Indexes get their missing entries, and lose surplus ones.")
   private boolean repair;
 
   VerifyCommand() {
@@ -87,9 +119,44 @@ public final class VerifyCommand extends ClientCommand {
 
   @Override
   protected ExitCode run() throws Exception {
-    if (!regions) {
-      throw new InputException("say what to verify: --regions");
+    boolean namesRegions = !(from + to).isEmpty();
+    boolean namesTables = !(table + database).isEmpty();
+    boolean isChosen = regions || indexes || foreignKeys;
+    if (isChosen && ((namesRegions && !regions) || (namesTables && !indexes && !foreignKeys))) {
+      throw new InputException(
+          "--from and --to need --regions; --table and --database need --indexes or --foreign-keys");
     }
+    CommandOutput text = new CommandOutput();
+    List<ExitCode> codes = new ArrayList<>();
+    if (isChosen ? regions : (namesRegions || !namesTables)) {
+      codes.add(compareRegions(text));
+    }
+    if (isChosen ? (indexes || foreignKeys) : (namesTables || !namesRegions)) {
+      codes.addAll(checkTables(codes.isEmpty() ? text : text.line("")));
+    }
+    output.print(text);
+    return codes.stream()
+        .filter(code -> code != ExitCode.DONE)
+        .sorted()
+        .findFirst()
+        .orElse(ExitCode.DONE);
+  }
+
+  /** Indexes come first, because a parent without its entry would make its children orphans. */
+  private List<ExitCode> checkTables(CommandOutput text) throws InputException, RefusedException {
+    TableChecks checks =
+        new TableChecks(connect().directory(), connection.clientConfig(), sqlPort, err());
+    var tables = checks.select(database, table);
+    if (indexes || !foreignKeys) {
+      checks.checkIndexes(tables, repair);
+    }
+    if (foreignKeys || !indexes) {
+      checks.checkForeignKeys(tables);
+    }
+    return checks.report(text);
+  }
+
+  private ExitCode compareRegions(CommandOutput text) throws InputException, RefusedException {
     IsochroneClient client = connect();
     Directory directory = client.directory();
     checkRegion("--from", from, directory.regions().keySet());
@@ -97,7 +164,7 @@ public final class VerifyCommand extends ClientCommand {
     RegionComparisons comparisons = new RegionComparisons(client);
     List<Result> results = compare(directory, comparisons);
     Map<Repair, String> repairs = repair ? repair(results, comparisons, directory) : Map.of();
-    output.print(toOutput(results, repairs, directory));
+    report(text, results, repairs, directory);
     return exitCode(results, repairs, directory);
   }
 
@@ -151,8 +218,8 @@ public final class VerifyCommand extends ClientCommand {
     return results;
   }
 
-  private static CommandOutput toOutput(
-      List<Result> results, Map<Repair, String> repairs, Directory directory) {
+  private static void report(
+      CommandOutput text, List<Result> results, Map<Repair, String> repairs, Directory directory) {
     TableColumns<Found> rows =
         new TableColumns<Found>()
             .text("HOME", found -> found.result().home())
@@ -174,11 +241,11 @@ public final class VerifyCommand extends ClientCommand {
             .text("DIFFERENT", result -> result.differences().size())
             .add("WHY", "why", Result::why)
             .json("different", result -> differences(result, rows));
-    CommandOutput text = new CommandOutput().table("comparisons", columns, results);
+    text.table("comparisons", columns, results);
     List<Found> found = results.stream().flatMap(result -> found(result).stream()).toList();
-    return found.isEmpty()
-        ? text
-        : text.line("").table(rows.headers(), found.stream().map(rows::cells).toList());
+    if (!found.isEmpty()) {
+      text.line("").table(rows.headers(), found.stream().map(rows::cells).toList());
+    }
   }
 
   private static List<Found> found(Result result) {

@@ -1,5 +1,6 @@
 package dev.isochrone.region.directory;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.LastResult;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
@@ -11,6 +12,7 @@ import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
@@ -72,6 +74,49 @@ public record HomeScopes(GlobalDirectoryState state) {
       scopes.put(own.scope().token(), own);
     }
     return scopes.values().stream().filter(each -> each.home().equals(region)).toList();
+  }
+
+  /** The indexes, sequences and state of a view that move with a table. */
+  public List<TableSpec> ownedBy(TableSpec table) {
+    return state.sqlTables().linkedTo(table.name()).stream()
+        .filter(each -> each.attributes().links().isOwnedBy(table.name()))
+        .filter(any -> FormatFeature.OWNED_TABLES_MOVE.isOn(state.formatLevel()))
+        .toList();
+  }
+
+  /**
+   * Whether two tables have the same rule, apart from the name of its column. An index must have
+   * its owner's column.
+   */
+  public boolean haveSameRule(TableSpec first, TableSpec second) {
+    HomeRule rule = first.placement().rule();
+    HomeRule other = second.placement().rule();
+    if (rule instanceof HomeRule.ByValue left
+        && other instanceof HomeRule.ByValue right
+        && !left.equals(right)) {
+      return left.regions().equals(right.regions())
+          && (second.attributes().links().kind() != Links.Kind.INDEX
+              || other.equals(
+                  state.tables().getOrDefault(second.visibleName(), first).placement().rule()));
+    }
+    return rule.equals(other)
+        || (rule instanceof HomeRule.ByRegionColumn && other instanceof HomeRule.ByRegionColumn);
+  }
+
+  /**
+   * The same scope in another table. Empty if the rules differ, or the scope has only a token,
+   * which depends on its table.
+   */
+  public Optional<ScopePath> translate(ScopeId scope, TableSpec from, TableSpec to) {
+    return scope
+        .name()
+        .filter(any -> haveSameRule(from, to))
+        .map(
+            name ->
+                scope.kind() == ScopeId.Kind.REGION
+                    ? ofRuleHome(to, new Region(name)).scope()
+                    : value(to, name))
+        .map(same -> new ScopePath(same, Optional.empty(), ruleHome(to, same)));
   }
 
   public boolean isTransactional(MovedScope scope) {

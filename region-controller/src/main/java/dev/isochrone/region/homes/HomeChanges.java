@@ -6,6 +6,7 @@ import dev.isochrone.model.home.HomeChange;
 import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.home.ScopeId;
+import dev.isochrone.model.home.ScopePath;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.Cut;
@@ -26,7 +27,9 @@ import dev.isochrone.region.homes.HomeCommand.FailOver;
 import dev.isochrone.region.homes.HomeCommand.MoveHome;
 import dev.isochrone.region.tables.CommitChanges;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -107,7 +110,7 @@ final class HomeChanges {
         () ->
             commit(
                 next,
-                List.of(moved(present, scope, move.to(), move.reason(), move.request(), List.of())),
+                withOwned(table, present, move),
                 new HomeChange(
                     next.current(),
                     move.request().id(),
@@ -116,6 +119,29 @@ final class HomeChanges {
                     Optional.of(new HomeChange.Rows(table.name(), scope)),
                     List.of(present.home()),
                     List.of(move.to()))));
+  }
+
+  /** The moved rows, and the same scope of each index and sequence that can follow them. */
+  private List<MovedScope> withOwned(TableSpec table, MovedScope present, MoveHome move) {
+    Map<ScopeId, MovedScope> all = new LinkedHashMap<>(Map.of(move.path().scope(), present));
+    for (TableSpec owned : scopes.ownedBy(table)) {
+      Optional<ScopePath> path = scopes.translate(move.path().scope(), table, owned);
+      path.flatMap(same -> scopes.find(owned, same))
+          .filter(rows -> !rows.home().equals(move.to()) && owned.checkChangeable().isEmpty())
+          .filter(rows -> checks.checkMove(Operation.MOVE, owned, rows, move.to()).isEmpty())
+          .ifPresent(rows -> all.put(path.orElseThrow().scope(), rows));
+    }
+    return all.entrySet().stream()
+        .map(
+            each ->
+                moved(
+                    each.getValue(),
+                    each.getKey(),
+                    move.to(),
+                    move.reason(),
+                    move.request(),
+                    List.of()))
+        .toList();
   }
 
   private CommandResult<GlobalDirectoryState> failOver(FailOver command) {

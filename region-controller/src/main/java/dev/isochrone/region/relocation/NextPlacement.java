@@ -44,7 +44,7 @@ import java.util.stream.Collectors;
  * @param time for the history of homes
  */
 record NextPlacement(GlobalDirectoryState state, Instant time) {
-  /** The tables that the order concerns. */
+  /** The tables that the order concerns. If it names one, that is the first. */
   List<TableSpec> tables(RelocationOrder order) throws RefusedException {
     if (order instanceof RelocationOrder.OfDomain change) {
       DomainName name = change.domain().name();
@@ -64,7 +64,7 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
         || (order instanceof RelocationOrder.OfScope move && move.tableId() != table.id())) {
       throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name).asException();
     }
-    return List.of(table);
+    return new Companions(state, table).all(order);
   }
 
   GlobalDirectoryState of(RelocationOrder order) throws RefusedException {
@@ -74,9 +74,13 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
       if (order instanceof RelocationOrder.OfDomain change) {
         next = withDomain(change.domain(), tables);
       } else if (order instanceof RelocationOrder.OfScope move) {
-        next = withMoved(state, move(tables.get(0), move.path(), move.to()).stream().toList());
+        next = withMoved(state, moveAll(tables, move));
       } else {
-        next = withTable(tables.get(0), (RelocationOrder.OfTable) order);
+        next = state;
+        for (TableSpec table : tables) {
+          next =
+              withTable(next, table, partOf((RelocationOrder.OfTable) order, tables.get(0), table));
+        }
       }
       require(
           next.homes().countKeysAndValues()
@@ -88,7 +92,34 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
     }
   }
 
-  private GlobalDirectoryState withTable(TableSpec table, RelocationOrder.OfTable order)
+  /** What an order for one table means for a companion. */
+  private RelocationOrder.OfTable partOf(
+      RelocationOrder.OfTable order, TableSpec named, TableSpec table) {
+    return table.equals(named)
+        ? order
+        : new RelocationOrder.OfTable(
+            table.name(),
+            scopes().haveSameRule(named, table) ? order.homes() : new TreeMap<>(),
+            order.pinned().filter(any -> table.placement().rule() instanceof HomeRule.Pinned),
+            order.copies().filter(any -> table.attributes().links().isOwnedBy(named.name())),
+            order.mayLeaveDomain());
+  }
+
+  private List<MovedScope> moveAll(List<TableSpec> tables, RelocationOrder.OfScope order)
+      throws RefusedException {
+    List<MovedScope> moved = new ArrayList<>();
+    move(tables.get(0), order.path(), order.to()).ifPresent(moved::add);
+    for (TableSpec table : tables.subList(1, tables.size())) {
+      Optional<ScopePath> path = scopes().translate(order.path().scope(), tables.get(0), table);
+      if (path.isPresent()) {
+        move(table, path.get(), order.to()).ifPresent(moved::add);
+      }
+    }
+    return moved;
+  }
+
+  private GlobalDirectoryState withTable(
+      GlobalDirectoryState before, TableSpec table, RelocationOrder.OfTable order)
       throws RefusedException {
     HomeRule rule = table.placement().rule();
     List<MovedScope> moved = new ArrayList<>();
@@ -129,7 +160,7 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
     Copies copies = order.copies().orElse(table.placement().copies());
     TableSpec changed = table.with(table.placement().withRule(rule).with(copies));
     return withMoved(
-        state.copy(
+        before.copy(
             next -> {
               next.tables.put(table.name(), changed);
               next.homes = next.homes.without(table.name(), obsolete);

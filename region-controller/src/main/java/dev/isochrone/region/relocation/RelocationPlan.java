@@ -57,7 +57,7 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
 
     RelocationStatus.Rows describe() {
       return new RelocationStatus.Rows(
-          table.name(),
+          table.visibleName(),
           id.map(ScopeId::toString).orElse("all"),
           before.home,
           after.home,
@@ -81,8 +81,7 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
     GlobalDirectoryState state = withoutLeftovers(present, order);
     NextPlacement next = new NextPlacement(state, time);
     for (TableSpec table : next.tables(order)) {
-      Optional<Refusal> closed =
-          table.checkChangeable().or(() -> checkUnlinked(state, order, table));
+      Optional<Refusal> closed = table.checkChangeable();
       if (closed.isPresent()) {
         throw closed.get().asException();
       }
@@ -98,10 +97,10 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
     }
     Directory directory = state.directory();
     Optional<Scope> leaving =
-        scopes.stream()
-            .filter(scope -> !order.mayLeaveDomain() && scope.leavesDomain(directory))
-            .findFirst();
-    if (leaving.isPresent()) {
+        scopes.stream().filter(scope -> scope.leavesDomain(directory)).findFirst();
+    if (leaving.isPresent() && order.mayLeaveDomain()) {
+      new Companions(state, next.tables(order).get(0)).checkLeaving(order);
+    } else if (leaving.isPresent()) {
       RelocationStatus.Rows rows = leaving.get().describe();
       throw Refusal.of(
               RefusalCode.NOT_RESIDENT,
@@ -110,15 +109,6 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
           .asException();
     }
     return new RelocationPlan(after, scopes);
-  }
-
-  /** An order names one table, so the entries of its indexes would stay behind. */
-  private static Optional<Refusal> checkUnlinked(
-      GlobalDirectoryState state, RelocationOrder order, TableSpec table) {
-    boolean isHarmless = !(order instanceof RelocationOrder.OfTable) && !order.mayLeaveDomain();
-    return isHarmless || !state.sqlTables().isLinked(table)
-        ? Optional.empty()
-        : state.sqlTables().checkUnlinked(table, "this relocation");
   }
 
   /** The same, but empty instead of a refusal. */
@@ -131,11 +121,12 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
     }
   }
 
-  /** The rows whose home or holders change. */
+  /** The rows whose home or holders change. Indexes and sequences count as their tables. */
   List<RelocationStatus.Rows> describe() {
     return scopes.stream()
         .filter(scope -> !scope.before.equals(scope.after))
         .map(Scope::describe)
+        .distinct()
         .toList();
   }
 

@@ -1,17 +1,23 @@
 package dev.isochrone.region.tables;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.home.ScopeId;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.HomeScopes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The moves that a hidden table of a staged commit takes over from its closed table: docs/adr/0145
@@ -27,8 +33,12 @@ record InheritedMoves(GlobalDirectoryState state, TableSpec old, TableSpec hidde
   }
 
   List<MovedScope> all() {
+    return select(this::includes);
+  }
+
+  private List<MovedScope> select(Predicate<MovedScope> isInherited) {
     return state.homes().of(old.name()).values().stream()
-        .filter(this::includes)
+        .filter(isInherited)
         .map(moved -> inherit(moved, scopeOf(moved)))
         .toList();
   }
@@ -45,12 +55,36 @@ record InheritedMoves(GlobalDirectoryState state, TableSpec old, TableSpec hidde
     return moves;
   }
 
+  /**
+   * The moves with which a new table begins: those of its owner, or of a parent in whose domains
+   * its rows must be. {@link NewTableHeirs} places the rows of failed regions.
+   */
+  static List<MovedScope> ofNew(GlobalDirectoryState state, TableSpec table) {
+    if (!FormatFeature.OWNED_TABLES_MOVE.isOn(state.formatLevel())
+        || table.role().orElse(LoadState.Role.NEW) != LoadState.Role.NEW) {
+      return List.of();
+    }
+    Links links = table.attributes().links();
+    return links.targets().stream()
+        .filter(name -> links.isOwnedBy(name) || table.placement().isResidentByHome())
+        .map(name -> state.tables().get(name))
+        .filter(Objects::nonNull)
+        .filter(
+            model ->
+                new HomeScopes(state).haveSameRule(model, table)
+                    && model.placement().domains().equals(table.placement().domains()))
+        .findFirst()
+        .map(model -> new InheritedMoves(state, model, table).select(InheritedMoves::isChosen))
+        .orElse(List.of());
+  }
+
+  private static boolean isChosen(MovedScope moved) {
+    return moved.scope().name().isPresent()
+        && (moved.scope().kind() == ScopeId.Kind.VALUE || moved.reason() == MoveReason.OPERATOR);
+  }
+
   private ScopeId scopeOf(MovedScope moved) {
-    HomeScopes scopes = new HomeScopes(state);
-    String name = moved.scope().name().orElseThrow();
-    return moved.scope().kind() == ScopeId.Kind.REGION
-        ? scopes.ofRuleHome(hidden, new Region(name)).scope()
-        : scopes.value(hidden, name);
+    return new HomeScopes(state).translate(moved.scope(), old, hidden).orElseThrow().scope();
   }
 
   private MovedScope inherit(MovedScope moved, ScopeId scope) {

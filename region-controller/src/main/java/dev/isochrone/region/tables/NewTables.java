@@ -4,6 +4,7 @@ import static dev.isochrone.region.tables.DefinitionChanges.invalid;
 import static dev.isochrone.region.tables.DefinitionChanges.require;
 
 import dev.isochrone.model.Summary;
+import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -65,6 +66,10 @@ record NewTables(GlobalDirectoryState state) {
                 });
     added = state.validated(added).outcome().orThrow();
     for (TableSpec table : tables) {
+      List<MovedScope> moves = InheritedMoves.ofNew(added, table);
+      if (!moves.isEmpty()) {
+        added = added.copy(next -> next.homes = next.homes.with(moves));
+      }
       added = new NewTableHeirs(added, table).assign();
     }
     return added;

@@ -31,6 +31,10 @@ final class PlacementOptions {
                 .locality()
                 .map(locality -> ofLocality(table, locality))
                 .orElseGet(() -> List.of(home(table, placement.rule()))));
+    if (placement.rule() instanceof HomeRule.ByValue rule && table.locality().isEmpty()) {
+      options.set(0, "home_column=" + names(table, rule.columns()));
+      options.add("homes=" + Joiner.on(',').withKeyValueSeparator('=').join(rule.regions()));
+    }
     if (table.materialization().filter(Materialization::isContinuous).isPresent()) {
       options.add("refresh=continuous");
     }

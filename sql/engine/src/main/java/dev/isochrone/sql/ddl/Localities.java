@@ -81,6 +81,9 @@ record Localities(TableOptions options) {
     } else if (options.has("partition_key") || (options.has("home") && options.hasLocality())) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "a table with a locality has neither home nor partition_key");
+    } else if (options.has("homes")) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "parameter \"homes\" needs a table without a locality, whose primary key has the home column");
     } else if (options.isGlobal() && (options.has("home_of") || options.has("home_column"))) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "a global table has neither home_of nor home_column");

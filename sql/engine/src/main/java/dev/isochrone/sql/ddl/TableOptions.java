@@ -4,6 +4,7 @@ import com.google.common.base.Enums;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
@@ -35,6 +36,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -54,6 +56,7 @@ final class TableOptions {
           "random_ids",
           "home",
           "home_column",
+          "homes",
           "partition_key",
           "residency",
           "copies",
@@ -89,7 +92,10 @@ final class TableOptions {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "every region stores and writes a table with a policy, so it takes no home, locality or copies");
     }
-    if (has("random_ids") && !hasLocality()) {
+    if (has("homes") && (!has("home_column") || hasLocality())) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "parameter \"homes\" needs home_column, and no locality");
+    } else if (has("random_ids") && !hasLocality()) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "parameter \"random_ids\" needs locality or home_of");
     }
@@ -212,8 +218,7 @@ final class TableOptions {
 
     Optional<HomeRule> rule = read("home", name -> new HomeRule.Pinned(new Region(name)));
     return placementOf(
-        table,
-        rule.or(() -> homeColumn(table).filter(any -> !hasLocality()).map(TableOptions::byColumn)));
+        table, rule.or(() -> homeColumn(table).filter(any -> !hasLocality()).map(this::byColumn)));
   }
 
   /** The same with this rule instead of the one that the options name. */
@@ -272,12 +277,20 @@ final class TableOptions {
         .withResidencyByHome(old.homeDomains());
   }
 
-  private static HomeRule byColumn(SqlColumn column) {
+  private HomeRule byColumn(SqlColumn column) {
     if (!StoredValues.keyType(column.type()).equals(Optional.of(KeyType.STRING))) {
       throw SqlState.DATATYPE_MISMATCH.error(
           "home column \"%s\" must be of type text or an enum", column.name());
     }
-    return new HomeRule.ByRegionColumn(column.field());
+    return read("homes", text -> byValue(column, text))
+        .orElseGet(() -> new HomeRule.ByRegionColumn(column.field()));
+  }
+
+  private static HomeRule byValue(SqlColumn column, String text) {
+    Map<String, String> homes =
+        Splitter.on(',').withKeyValueSeparator(Splitter.on('=').trimResults()).split(text);
+    return new HomeRule.ByValue(
+        column.field(), new TreeMap<>(Maps.transformValues(homes, Region::new)));
   }
 
   private static Placement withResidency(Placement placement, String text) {

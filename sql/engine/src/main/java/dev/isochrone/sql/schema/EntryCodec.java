@@ -228,10 +228,18 @@ public final class EntryCodec {
     }
   }
 
+  public static boolean isClaim(Key entry) {
+    return isIn(Space.CLAIMS, entry);
+  }
+
   private static boolean isByHome(Key entry) {
+    return isIn(Space.BY_HOME, entry);
+  }
+
+  private static boolean isIn(Space space, Key entry) {
     long bucket =
         ((KeyPart.Int64) entry.parts().get(entry.parts().size() - OWN_KEY_COLUMNS)).value();
-    return bucket - bucket % BUCKETS == Space.BY_HOME.firstBucket;
+    return bucket - bucket % BUCKETS == space.firstBucket;
   }
 
   private static Bytes rowBytes(Key entry) {

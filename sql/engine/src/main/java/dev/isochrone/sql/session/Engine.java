@@ -3,6 +3,7 @@ package dev.isochrone.sql.session;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.SharedMemory;
+import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.catalog.Catalog;
@@ -20,10 +21,12 @@ import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.verify.VerifyFunctions;
 import dev.isochrone.sql.view.ViewFunctions;
 import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.IndexFormulas;
 import dev.isochrone.sql.write.Sequences;
+import dev.isochrone.sql.write.SessionTransaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -43,6 +46,7 @@ public final class Engine {
           Routines.BUILT_IN
               .with(new Sequences()::define)
               .with(ViewFunctions::define)
+              .with(VerifyFunctions::define)
               .with(LockStatements::define));
   private final NodeActivity activity = new NodeActivity();
 
@@ -86,6 +90,26 @@ public final class Engine {
   public Context context(
       Store store, StoreTransaction transaction, StoreLocks locks, TableName table) {
     return context(store, transaction, locks, all -> all.around(table));
+  }
+
+  /** A context in the database of a table, for long work that begins its own transactions. */
+  public Context context(Store store, TableName table, Runnable check) {
+    StoreTransaction ended = SessionTransaction.beginOwn(store, WriteConcern.HOME, check);
+    ended.rollBack();
+    return new SessionContext(
+        store,
+        StoreLocks.IGNORED,
+        this,
+        all -> all.around(table),
+        new Settings("", Map.of()),
+        0,
+        () -> ended,
+        (notice, isWarning) -> {}) {
+      @Override
+      public void checkCancelled() {
+        check.run();
+      }
+    };
   }
 
   private Context context(

@@ -67,6 +67,11 @@ public interface Store {
   /** Refuses a caller who may write no row of a table, before a statement locks it as a writer. */
   default void checkWriter(int tableId) {}
 
+  /** Commits a repair of a table's indexes if the caller may make it, and audits it. */
+  default void auditRepair(TableSpec table, Runnable commit) {
+    commit.run();
+  }
+
   /** The region of this node. */
   Region region();
 

@@ -88,6 +88,7 @@ public final class ViewStep {
     TableSpec source = query.source().spec();
     if (from == null
         || from.sourceId() != source.id()
+        || !context.store().hasCopy(source)
         || from.lineage() != context.store().lineage()) {
       return Result.NEEDS_REFRESH;
     }

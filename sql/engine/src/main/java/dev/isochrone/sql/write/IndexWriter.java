@@ -62,6 +62,16 @@ public final class IndexWriter {
         });
   }
 
+  /**
+   * Writes the entries of locked rows again, without claims and other replicas. Returns the keys of
+   * the rows whose unique values another row has.
+   */
+  public List<Key> restore(List<@Nullable Object[]> rows) {
+    List<Key> duplicates = new ArrayList<>();
+    writeOwn(insertsOf(rows), RowEdit.Phase.BOTH, row -> duplicates.add(RowCodec.keyOf(row)));
+    return duplicates;
+  }
+
   /** Follows changes that the transaction has written to the table. */
   void apply(List<RowEdit> changes, RowEdit.Phase phase) {
     write(

@@ -83,7 +83,8 @@ public final class ReferenceReader {
     return childColumns.stream().filter(at -> child[at] == null).count();
   }
 
-  List<@Nullable Object[]> orphans(
+  /** Those of these children that have no parent. */
+  public List<@Nullable Object[]> orphans(
       List<@Nullable Object[]> children, TableReader reader, Guard guard) {
     List<@Nullable Object[]> referring = children.stream().filter(this::needsParent).toList();
     return withoutParent(referring, childColumns, reader, guard);

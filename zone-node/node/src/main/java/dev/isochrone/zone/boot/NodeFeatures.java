@@ -156,7 +156,7 @@ final class NodeFeatures {
             new TablesFeature(node, sql.undrops()),
             new LoadsFeature(node, replicas::all),
             new HomesFeature(node),
-            new RelocationsFeature(node, replicas::relocatedSlots),
+            new RelocationsFeature(node, replicas::relocatedSlots, sql::checkDomainExit),
             new NodesFeature(node, localNode::region, replicas),
             new LeadersFeature(new LeaderTransferHandler(localNode, replicas, node.disks())),
             new FailoverFeature(node, gateway, replicas, view, comparisons.threads()),

@@ -1,5 +1,7 @@
 package dev.isochrone.zone.boot;
 
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.server.CannotListenException;
 import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.zone.admin.LoadSamples;
@@ -15,6 +17,7 @@ import dev.isochrone.zone.transaction.Transactions;
 import dev.isochrone.zone.transaction.grpc.DefinedStatements;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -49,6 +52,9 @@ public interface SqlLayer {
   DefinedStatements statements();
 
   DefinedUndrops undrops();
+
+  /** Refuses a table whose definition keeps its rows from moving to another domain. */
+  Optional<Refusal> checkDomainExit(TableName table);
 
   /** The statements that the node has run since its start. */
   LoadSamples.Requests requests();

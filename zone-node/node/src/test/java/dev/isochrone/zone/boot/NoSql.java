@@ -1,12 +1,15 @@
 package dev.isochrone.zone.boot;
 
 import com.google.common.reflect.Reflection;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.zone.admin.LoadSamples;
 import dev.isochrone.zone.admin.grpc.DefinedUndrops;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.gateway.grpc.DefinedWrites;
 import dev.isochrone.zone.transaction.grpc.DefinedStatements;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Optional;
 
 /** Lets a node start without the module of SQL. Its tests must use no table that SQL defines. */
 final class NoSql implements SqlLayer, NodeFeature {
@@ -28,6 +31,11 @@ final class NoSql implements SqlLayer, NodeFeature {
   @Override
   public DefinedStatements statements() {
     return failing(DefinedStatements.class);
+  }
+
+  @Override
+  public Optional<Refusal> checkDomainExit(TableName table) {
+    return Optional.empty();
   }
 
   @Override

@@ -401,6 +401,14 @@ final class NodeStore implements Store {
     return new NodeCommit(schema, closed, changes, room, waiter(checkCancelled), seen);
   }
 
+  @Override
+  public void auditRepair(TableSpec table, Runnable commit) {
+    audited(
+        "Sql/RepairIndexes",
+        Demand.toChange(Action.OPERATE).on(grants.demands().table(table)),
+        commit);
+  }
+
   /** Runs a change if the caller may make it, once the audit log has it. */
   void audited(String call, Demand demand, Runnable change) {
     schema.audited(List.of(new SchemaGrants.Need(call, demand)), waiter(() -> {}), change);

@@ -8,15 +8,19 @@ import dev.isochrone.api.internal.v1.FindFrozenAnswer;
 import dev.isochrone.api.internal.v1.FindFrozenRequest;
 import dev.isochrone.api.internal.v1.FreezesGrpc;
 import dev.isochrone.api.internal.v1.HomeDirectoryGrpc;
+import dev.isochrone.api.internal.v1.RelocateScopesRequest;
 import dev.isochrone.api.v1.MoveHomeRequest;
 import dev.isochrone.api.v1.RelocateRequest;
 import dev.isochrone.api.v1.RelocationsGrpc;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.server.FutureOutcomes;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.relocation.RelocationOrder;
 import dev.isochrone.wire.relocation.RelocationWire;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
@@ -24,7 +28,9 @@ import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.grpc.Relay;
 import dev.isochrone.zone.grpc.RowDemands;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
@@ -33,7 +39,10 @@ import java.util.function.IntFunction;
  *
  * @param relocatedSlots the slots that have finished the stage of a home version
  */
-public record RelocationsFeature(NodeParts node, IntFunction<List<SlotRange>> relocatedSlots)
+public record RelocationsFeature(
+    NodeParts node,
+    IntFunction<List<SlotRange>> relocatedSlots,
+    Function<TableName, Optional<Refusal>> checkDomainExit)
     implements NodeFeature {
   @Override
   public void declare(Permissions permissions) {
@@ -78,15 +87,29 @@ public record RelocationsFeature(NodeParts node, IntFunction<List<SlotRange>> re
     Relay relay =
         node.relay(clients, "this cluster has no controllers, so its rows can't be relocated");
     relay.translate(
-        RelocationsGrpc.getBeginMethod(),
-        HomeDirectoryGrpc.getRelocateMethod(),
-        request -> RelocationWire.resolve(request, node.directory().get()));
+        RelocationsGrpc.getBeginMethod(), HomeDirectoryGrpc.getRelocateMethod(), this::resolve);
     relay.forward(RelocationsGrpc.getShowMethod());
     relay.forward(RelocationsGrpc.getCancelMethod());
     servers.add(
         FreezesGrpc.getFindRelocatedMethod(),
         request -> FutureOutcomes.done(findRelocated(request)),
         answer -> answer);
+  }
+
+  private RelocateScopesRequest resolve(RelocateRequest request) throws RefusedException {
+    RelocateScopesRequest resolved = RelocationWire.resolve(request, node.directory().get());
+    RelocationOrder order = RelocationWire.read(resolved);
+    if (order.mayLeaveDomain()) {
+      Optional<Refusal> refusal =
+          checkDomainExit.apply(
+              order instanceof RelocationOrder.OfScope move
+                  ? move.table()
+                  : ((RelocationOrder.OfTable) order).table());
+      if (refusal.isPresent()) {
+        throw refusal.get().asException();
+      }
+    }
+    return resolved;
   }
 
   private FindFrozenAnswer findRelocated(FindFrozenRequest request) throws RefusedException {

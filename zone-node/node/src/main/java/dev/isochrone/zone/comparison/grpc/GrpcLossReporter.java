@@ -37,8 +37,9 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
         directory.regionName(state.identity().orElseThrow().self().origin()).orElseThrow();
     if (!FormatFeature.LOCALITIES.isOn(node.formatLevel())
         || directory.tables().values().stream()
-            .noneMatch(table -> table.attributes().links().kind() == Links.Kind.SEQUENCE)) {
-      return true; // No counter runs ahead of another region.
+            .map(table -> table.attributes().links())
+            .allMatch(links -> links.equals(Links.NONE) || links.equals(Links.NO_ROWS))) {
+      return true; // No counter runs ahead of another region, and no index or foreign key can tear.
     } else if (versions.hasLoss(region, before)) {
       // The freeze refuses the blocks of nodes that don't know of the loss.
       return state.isDeparting() || state.parts().freeze().homeVersion() >= versions.current();

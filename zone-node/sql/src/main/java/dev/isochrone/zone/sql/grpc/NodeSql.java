@@ -1,5 +1,7 @@
 package dev.isochrone.zone.sql.grpc;
 
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.server.CannotListenException;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.zone.admin.LoadSamples;
@@ -8,9 +10,11 @@ import dev.isochrone.zone.boot.FrontEnd;
 import dev.isochrone.zone.boot.SqlLayer;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.gateway.grpc.DefinedWrites;
+import dev.isochrone.zone.sql.DomainExits;
 import dev.isochrone.zone.transaction.grpc.DefinedStatements;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Optional;
 
 /** The SQL of one node. Pass {@code NodeSql::new} to {@code ZoneNode.start}. */
 public final class NodeSql implements SqlLayer {
@@ -50,6 +54,11 @@ public final class NodeSql implements SqlLayer {
   @Override
   public DefinedUndrops undrops() {
     return stores.undrops();
+  }
+
+  @Override
+  public Optional<Refusal> checkDomainExit(TableName table) {
+    return DomainExits.check(stores.nodeStores(), stores.engine(), table);
   }
 
   @Override

@@ -17,6 +17,7 @@ import dev.isochrone.zone.scan.grpc.ScanChunk;
 import dev.isochrone.zone.scan.grpc.ScanForwarder;
 import dev.isochrone.zone.sql.ContinuousViews;
 import dev.isochrone.zone.sql.DefinedTables;
+import dev.isochrone.zone.sql.FailoverChecks;
 import dev.isochrone.zone.sql.GatewayLocks;
 import dev.isochrone.zone.sql.NodeBackends;
 import dev.isochrone.zone.sql.NodeStores;
@@ -46,6 +47,7 @@ final class StoreFeature implements NodeFeature {
   private final GatewayLocks locks;
   private final GrpcDiskRoom room;
   private final PatchRecovery recovery;
+  private final FailoverChecks checks;
   private final NodeStores stores;
   private final Engine engine;
   private final DefinedTables defined;
@@ -104,6 +106,8 @@ final class StoreFeature implements NodeFeature {
     this.indexes = new CopyIndexes(parts, stores::tables, engine, spillSpace);
     scans.filterBy(indexes);
     this.fragmentThreads = new FragmentThreads(node, parts.replicas());
+    this.checks = new FailoverChecks(stores, engine, parts.access().callerOfNode());
+    node.stalls().addSource(checks::listDamages);
     long keptBytesMax = node.config().memory().writeBytes();
     this.fragments =
         parts
@@ -151,12 +155,13 @@ final class StoreFeature implements NodeFeature {
     tasks.every(LOAD_RENEWAL, changes::renewLoads);
     tasks.every(ENGINE_TICK, engine::tick);
     tasks.every(NodeTasks.TICK, views::tick, fragments::tick, indexes::tick, locks.keeper()::tick);
-    tasks.every(LOCK_RENEWAL, locks::renew, recovery::tick);
+    tasks.every(LOCK_RENEWAL, locks::renew, recovery::tick, checks::tick);
     tasks.now(locks.keeper()::tick);
   }
 
   @Override
   public void closeReaders() {
+    checks.close();
     statements.close();
     fragmentThreads.close();
     indexes.close();
@@ -178,6 +183,7 @@ final class StoreFeature implements NodeFeature {
   @Override
   public void kill() {
     statements.kill();
+    checks.close();
     recovery.close();
     undrops.close();
     views.close();

@@ -1,0 +1,118 @@
+package dev.isochrone.region.relocation;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.graph.Traverser;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.HomeScopes;
+import dev.isochrone.wire.relocation.RelocationOrder;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds the tables that a relocation takes along with the table that it names: docs/adr/0170. Pure
+ * functions.
+ */
+record Companions(GlobalDirectoryState state, TableSpec table) {
+  private static final String BY_HAND =
+      "delete the rows in their domain and insert them in the other one";
+
+  /**
+   * The table, and then what it owns. No transaction spans two domains, so rows that may leave
+   * theirs also take their parents, children and views along.
+   */
+  List<TableSpec> all(RelocationOrder order) throws RefusedException {
+    boolean isPlainMove = order instanceof RelocationOrder.OfScope && !order.mayLeaveDomain();
+    if (!FormatFeature.OWNED_TABLES_MOVE.isOn(state.formatLevel())) {
+      if (!isPlainMove
+          && (!table.attributes().links().parents().isEmpty()
+              || isIndex(table)
+              || !neighbours(table).isEmpty())) {
+        throw refused(
+            "%s has indexes, foreign keys or materialized views, which can't follow a relocation during an upgrade; run 'isochrone upgrade finalize'"
+                .formatted(table.label()));
+      }
+      return List.of(table);
+    } else if (!isPlainMove && isIndex(table)) {
+      throw refused("an index follows its table; relocate " + table.visibleName());
+    }
+    Set<TableSpec> all = new LinkedHashSet<>();
+    for (TableSpec each : order.mayLeaveDomain() ? connected() : List.of(table)) {
+      all.add(each);
+      all.addAll(new HomeScopes(state).ownedBy(each));
+    }
+    return List.copyOf(all);
+  }
+
+  /** Refuses an order whose rows would leave their domain without the rows that belong to them. */
+  void checkLeaving(RelocationOrder order) throws RefusedException {
+    for (TableSpec each : connected()) {
+      for (TableSpec other : neighbours(each)) {
+        if (!other.placement().domains().isEmpty() && !canFollow(other)) {
+          throw refused(
+              isIndex(other)
+                  ? "an index of %s lacks the home column, so its entries can't follow rows to another domain; drop it, and create it again afterwards"
+                      .formatted(each.label())
+                  : "rows of %s would leave their domain, and %s can't follow, because it has another rule; drop the materialized view or foreign key between them first"
+                      .formatted(each.label(), other.label()));
+        }
+      }
+    }
+    if (neighbours(table).stream().noneMatch(this::canFollow)) {
+      return;
+    } else if (order instanceof RelocationOrder.OfScope move
+        && move.path().scope().name().isEmpty()) {
+      throw refused(
+          "the index entries and related rows of %s are placed by the values that its rule lists, and would stay behind; move such a value, or %s"
+              .formatted(table.label(), BY_HAND));
+    }
+    for (TableSpec each : connected()) {
+      if (state.homes().of(each.name()).values().stream()
+          .anyMatch(moved -> moved.scope().name().isEmpty())) {
+        throw refused(
+            "single keys of %s have homes of their own, and could stay behind without their index entries and related rows; %s"
+                .formatted(each.label(), BY_HAND));
+      }
+    }
+  }
+
+  private List<TableSpec> connected() {
+    return ImmutableList.copyOf(
+        Traverser.<TableSpec>forGraph(each -> Iterables.filter(neighbours(each), this::canFollow))
+            .breadthFirst(table));
+  }
+
+  private boolean canFollow(TableSpec other) {
+    return table.placement().isResidentByHome()
+        && other.placement().isResidentByHome()
+        && new HomeScopes(state).haveSameRule(table, other);
+  }
+
+  /** The indexes, children, views, parents and sources of a table. */
+  private List<TableSpec> neighbours(TableSpec of) {
+    return Stream.concat(
+            state.sqlTables().linkedTo(of.name()).stream()
+                .filter(other -> other.attributes().links().follows(of.name())),
+            of.attributes().links().parents().stream()
+                .map(name -> state.tables().get(name))
+                .filter(Objects::nonNull))
+        .toList();
+  }
+
+  private static boolean isIndex(TableSpec table) {
+    return table.attributes().links().kind() == Links.Kind.INDEX;
+  }
+
+  private static RefusedException refused(String why) {
+    return Refusal.of(RefusalCode.NOT_SUPPORTED, why).asException();
+  }
+}

@@ -1,0 +1,106 @@
+package dev.isochrone.sql.verify;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.write.IndexWriter;
+import dev.isochrone.sql.write.SessionTransaction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Corrects entries that were wrong at a snapshot. Like a writer, each of its small transactions
+ * locks rows and then entries, and acts on their newest versions.
+ */
+record IndexRepair(Context context, Index index) {
+  private static final int ROWS_MAX = 256;
+  private static final int ATTEMPTS_MAX = 10;
+
+  /** Writers wait for the rows that a waiting repair has locked already. */
+  private static final Duration LOCK_WAIT_MAX = Duration.ofSeconds(5);
+
+  /** Gives rows their entries. Returns the rows whose unique values another row has. */
+  List<Key> add(List<Key> rows) {
+    return inBatches(
+        rows,
+        ROWS_MAX,
+        1,
+        (transaction, some) ->
+            new IndexWriter(index, transaction, context)
+                .restore(lock(transaction, some).stream().flatMap(Optional::stream).toList()));
+  }
+
+  /** Removes those of these entries that still name a row without their values. */
+  void remove(List<Row> entries) {
+    List<Key> unused = inBatches(entries, ROWS_MAX, 1, this::remove);
+  }
+
+  private List<Key> remove(StoreTransaction transaction, List<Row> entries) {
+    TableSpec spec = index.entries().spec();
+    List<Key> keys = entries.stream().map(Row::key).toList();
+    var rows = lock(transaction, entries.stream().map(EntryCodec::rowOf).toList());
+    List<Optional<Document>> newest = transaction.get(spec, keys, Guard.LOCK);
+    List<Key> surplus =
+        IntStream.range(0, keys.size())
+            .filter(i -> newest.get(i).equals(Optional.of(entries.get(i).document())))
+            .filter(
+                i ->
+                    rows.get(i)
+                        .filter(row -> TableReader.hasEntry(index, row, keys.get(i)))
+                        .isEmpty())
+            .mapToObj(keys::get)
+            .toList();
+    transaction.write(spec, Lists.transform(surplus, StoreTransaction.Write::delete));
+    return surplus;
+  }
+
+  private List<Optional<@Nullable Object[]>> lock(StoreTransaction transaction, List<Key> rows) {
+    return new TableReader(transaction, context).get(index.table(), rows, Guard.LOCK);
+  }
+
+  /** Commits the work for each batch, and joins the results. A conflict halves its batch. */
+  private <T> List<Key> inBatches(
+      List<T> all, int size, int attempt, BiFunction<StoreTransaction, List<T>, List<Key>> work) {
+    List<Key> results = new ArrayList<>();
+    for (List<T> batch : Lists.partition(all, size)) {
+      try {
+        results.addAll(commit(transaction -> work.apply(transaction, batch)));
+      } catch (SqlException e) {
+        if (!e.state().code().startsWith("40") || attempt == ATTEMPTS_MAX) {
+          throw e;
+        }
+        results.addAll(inBatches(batch, (batch.size() + 1) / 2, attempt + 1, work));
+      }
+    }
+    return results;
+  }
+
+  private List<Key> commit(Function<StoreTransaction, List<Key>> work) {
+    StoreTransaction transaction =
+        SessionTransaction.beginOwn(context.store(), WriteConcern.HOME, context::checkCancelled);
+    try {
+      transaction.setLockTimeout(LOCK_WAIT_MAX);
+      List<Key> result = work.apply(transaction);
+      context.store().auditRepair(index.spec(), transaction::commit);
+      return result;
+    } finally {
+      transaction.rollBack();
+    }
+  }
+}

@@ -1,0 +1,260 @@
+package dev.isochrone.sql.verify;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Chunks;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.HomeKeys;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.ChunkReader;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.verify.Finding.Problem;
+import dev.isochrone.sql.write.Batches;
+import dev.isochrone.sql.write.IndexWriter;
+import dev.isochrone.sql.write.ReferenceReader;
+import dev.isochrone.sql.write.RowProgress;
+import dev.isochrone.sql.write.SessionTransaction;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Checks one table at one snapshot, in batches and without locks. Not thread-safe. */
+public final class Verification {
+  /** The rows of so many entries are in memory together. */
+  private static final int ENTRIES_MAX = 500;
+
+  private final Context context;
+  private final Table table;
+  private final boolean repairs;
+  private final StoreTransaction snapshot;
+  private final Map<List<Object>, Finding> findings = new LinkedHashMap<>();
+
+  /** By the ids of their hidden tables, the entries that agree with a row. */
+  private final Map<Integer, Long> matched = new HashMap<>();
+
+  private Verification(Context context, Table table, boolean repairs) {
+    this.context = context;
+    this.table = table;
+    this.repairs = repairs;
+    this.snapshot =
+        SessionTransaction.beginOwn(context.store(), WriteConcern.HOME, context::checkCancelled);
+  }
+
+  /** Checks the valid indexes, and the replicas of a global table. A repair changes no row. */
+  public static List<Finding> ofIndexes(Context context, Table table, boolean repairs) {
+    return hasIndexes(table)
+        ? new Verification(context, table, repairs).run(Verification::checkIndexes)
+        : List.of();
+  }
+
+  /** Checks the valid foreign keys of a child. It trusts the indexes of the parents. */
+  public static List<Finding> ofForeignKeys(Context context, Table table) {
+    return hasForeignKeys(table)
+        ? new Verification(context, table, /* repairs= */ false).run(Verification::checkForeignKeys)
+        : List.of();
+  }
+
+  public static boolean hasForeignKeys(Table table) {
+    return table.parts(Part.ForeignKey.class).stream().anyMatch(Part::isValid);
+  }
+
+  /** Whether {@link #ofIndexes} has anything to check. */
+  public static boolean hasIndexes(Table table) {
+    return table.spec().attributes().isTransactional()
+        && (table.isGlobal() || !indexesOf(table).isEmpty());
+  }
+
+  private static List<Index> indexesOf(Table table) {
+    return table.allIndexes().stream()
+        .filter(index -> index.hasEntries() && index.isValid())
+        .toList();
+  }
+
+  private List<Finding> run(Consumer<Verification> check) {
+    try {
+      snapshot.pinAll(/* isLocal= */ false);
+      check.accept(this);
+      return List.copyOf(findings.values());
+    } finally {
+      snapshot.rollBack();
+    }
+  }
+
+  private void checkForeignKeys() {
+    TableReader reader = new TableReader(snapshot, context);
+    List<Reference> references =
+        context.schema().referencesFrom(table).stream()
+            .filter(each -> each.key().isValid())
+            .toList();
+    forEachBatch(
+        rows -> {
+          for (Reference reference : references) {
+            new ReferenceReader(reference)
+                .orphans(rows, reader, Guard.NONE)
+                .forEach(
+                    row -> report(reference.key().name(), Problem.ORPHAN, RowCodec.keyOf(row)));
+          }
+        });
+  }
+
+  private void checkIndexes() {
+    forEachBatch(
+        rows -> {
+          indexesOf(table)
+              .forEach(index -> index.withClaims().forEach(each -> findMissing(each, rows)));
+          if (table.isGlobal()) {
+            compareReplicas(Lists.transform(rows, RowCodec::keyOf));
+          }
+        });
+    for (Index index : indexesOf(table)) {
+      // Counting the entries is far cheaper than fetching their rows.
+      TableSpec entries = index.entries().spec();
+      if (Streams.stream(scan(entries)).count() != matched.getOrDefault(entries.id(), 0L)) {
+        Iterators.partition(scan(entries), ENTRIES_MAX)
+            .forEachRemaining(some -> findSurplus(index, some));
+      }
+    }
+  }
+
+  private void findMissing(Index index, List<@Nullable Object[]> rows) {
+    TableSpec spec = index.entries().spec();
+    List<Row> wanted =
+        rows.stream().flatMap(row -> index.entry(row, context::checkCancelled).stream()).toList();
+    List<Optional<Document>> stored =
+        snapshot.get(spec, wanted.stream().map(Row::key).toList(), Guard.NONE);
+    List<Key> missing = new ArrayList<>();
+    for (int i = 0; i < wanted.size(); i++) {
+      Row entry = wanted.get(i);
+      Row present = stored.get(i).map(document -> new Row(entry.key(), document)).orElse(null);
+      if (entry.equals(present)) {
+        matched.merge(spec.id(), 1L, Long::sum);
+      } else if (present != null
+          && !EntryCodec.rowOf(present).equals(EntryCodec.rowOf(entry))
+          && withoutRows(index, List.of(present)).isEmpty()) {
+        report(index.name(), Problem.DUPLICATE, EntryCodec.rowOf(entry));
+      } else {
+        missing.add(EntryCodec.rowOf(entry));
+      }
+    }
+    if (repairs) {
+      List<Key> duplicates = new IndexRepair(context, index).add(missing);
+      duplicates.forEach(row -> report(index.name(), Problem.DUPLICATE, row));
+      missing.removeAll(Set.copyOf(duplicates));
+    }
+    missing.forEach(row -> report(index.name(), Problem.MISSING, row));
+  }
+
+  /** An index shares its hidden table with its claims. */
+  private void findSurplus(Index index, List<Row> entries) {
+    for (Index each : index.withClaims()) {
+      if (!IndexWriter.mayLeaveBehind(each)) {
+        List<Row> surplus =
+            withoutRows(
+                each,
+                entries.stream()
+                    .filter(entry -> EntryCodec.isClaim(entry.key()) == each.isClaims())
+                    .toList());
+        if (repairs) {
+          new IndexRepair(context, each).remove(surplus);
+        }
+        surplus.forEach(entry -> report(index.name(), Problem.SURPLUS, EntryCodec.rowOf(entry)));
+      }
+    }
+  }
+
+  /** The entries whose rows are absent, or have other values. */
+  private List<Row> withoutRows(Index index, List<Row> entries) {
+    List<Key> keys = entries.stream().map(EntryCodec::rowOf).toList();
+    List<Optional<Document>> rows = snapshot.get(table.spec(), keys, Guard.NONE);
+    return IntStream.range(0, keys.size())
+        .filter(
+            i ->
+                rows.get(i).isEmpty()
+                    || decode(new Row(keys.get(i), rows.get(i).orElseThrow()))
+                        .filter(row -> !TableReader.hasEntry(index, row, entries.get(i).key()))
+                        .isPresent())
+        .mapToObj(entries::get)
+        .toList();
+  }
+
+  /** Counts a row at the first home that has it. */
+  private void compareReplicas(List<Key> keys) {
+    var byRow =
+        Lists.partition(
+            snapshot.get(table.spec(), HomeKeys.replicas(table, keys), Guard.NONE),
+            table.homes().size());
+    for (int i = 0; i < keys.size(); i++) {
+      List<Optional<Document>> replicas = byRow.get(i);
+      if (Set.copyOf(replicas).size() > 1
+          && Iterables.indexOf(replicas, Optional::isPresent)
+              == table.homes().indexOf(HomeKeys.homeOf(keys.get(i)))) {
+        report(table.name(), Problem.DIVERGED, keys.get(i));
+      }
+    }
+  }
+
+  /** Passes on all whole rows. Each replica of a global row counts as a row. */
+  private void forEachBatch(Consumer<List<@Nullable Object[]>> action) {
+    Iterator<@Nullable Object[]> rows =
+        Streams.stream(scan(table.spec()))
+            .filter(stored -> !Chunks.isChunk(table.spec(), stored.key()))
+            .flatMap(
+                stored -> {
+                  Optional<@Nullable Object[]> row = decode(stored);
+                  if (row.isEmpty()) {
+                    report(table.name(), Problem.INCOMPLETE, stored.key());
+                  }
+                  return row.stream();
+                })
+            .iterator();
+    RowProgress progress = new RowProgress(context, table, "verified");
+    while (rows.hasNext()) {
+      List<@Nullable Object[]> batch = Batches.take(rows);
+      action.accept(batch);
+      progress.add(batch.size());
+    }
+  }
+
+  private Iterator<Row> scan(TableSpec stored) {
+    return snapshot.scan(stored, ScanRange.ALL, Guard.NONE);
+  }
+
+  /** Empty if a chunk is missing. */
+  private Optional<@Nullable Object[]> decode(Row stored) {
+    context.checkCancelled();
+    return new ChunkReader(snapshot, table.spec(), Guard.NONE)
+        .find(stored.key(), stored.document())
+        .map(whole -> table.codec().decode(stored.key(), whole));
+  }
+
+  private void report(String name, Problem problem, Key row) {
+    boolean isRepaired = repairs && (problem == Problem.MISSING || problem == Problem.SURPLUS);
+    findings.merge(
+        List.of(name, problem),
+        new Finding(name, problem, 1, isRepaired ? 1 : 0, row),
+        Finding::plus);
+  }
+}
