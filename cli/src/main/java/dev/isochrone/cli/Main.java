@@ -22,6 +22,7 @@ import dev.isochrone.cli.command.FileErrors;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Program;
 import dev.isochrone.cli.conflict.ConflictsCommand;
+import dev.isochrone.cli.conflict.LostCommand;
 import dev.isochrone.cli.debug.DebugCommand;
 import dev.isochrone.cli.debug.LogCommand;
 import dev.isochrone.cli.demo.DemoCommand;
@@ -128,6 +129,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ReplicationCommand.class,
       VerifyCommand.class,
       ConflictsCommand.class,
+      LostCommand.class,
       ControllerCommand.class,
       InitCommand.class,
       DirectoryCommand.class,

@@ -594,6 +594,11 @@ public final class IsochroneClient implements AutoCloseable {
     return new Failovers(this);
   }
 
+  /** The transactions that failovers have lost. */
+  public LostTransactions lostTransactions() {
+    return new LostTransactions(this);
+  }
+
   /** Asks the nodes what a dashboard shows. */
   public Monitoring monitoring() {
     return new Monitoring(this);

@@ -124,6 +124,8 @@ public enum FormatFeature {
   SHORT_COMMITS(4),
   /** The global directory replaces standbys that are away or behind. */
   STANDBY_CHOICES(4),
+  /** Leaders find lost transactions, and settle records whose rows a transaction has written. */
+  REPLAYED_TRANSACTIONS(4),
   /** An index records when it was filled, and fragments run on copies. */
   WEAK_READS(4),
   /** Multi-master tables have history: that of each region's copy. */

@@ -110,7 +110,7 @@ public final class ConflictsWire {
                 settlement(request.getSettlementValue(), FieldPath.of("settlement"))));
   }
 
-  private static Settlement settlement(int number, FieldPath path) throws RefusedException {
+  public static Settlement settlement(int number, FieldPath path) throws RefusedException {
     return path.enumConstant(Settlement.values(), Settlement::number, number);
   }
 

@@ -36,6 +36,10 @@ final class SampleCommands {
       conflicts show: notes CONFLICT_0
       conflicts replay: notes CONFLICT_0 --timeout 90
       conflicts drop: notes CONFLICT_1 --timeout 90
+      lost list:
+      lost show: 0
+      lost replay: --all
+      lost drop: --all
       table create: new_ROLE --key id:int64 --pinned eu-west
       table list:
       table describe: orders

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
     name = "replay",
     description = {
       "Writes a lost version again, as a new write, and marks its conflict as replayed.",
-      "Refused if the row has changed since the version was lost. Repeating the command is safe. --all replays nothing in a transactional table."
+      "Refused if the row has changed since the version was lost. Repeating the command is safe. --all replays nothing in a transactional table; see 'isochrone lost'."
     },
     footerHeading = "%nExamples:%n",
     footer = {

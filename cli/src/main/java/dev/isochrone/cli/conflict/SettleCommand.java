@@ -75,7 +75,7 @@ abstract class SettleCommand extends ClientCommand {
           .text(
               "skipped",
               result.ofTransactions()
-                  + ", because the table is transactional: single rows would tear transactions, and what these read is gone. Run the transactions again and drop the records, or replay a record by its ID")
+                  + ", because the table is transactional: single rows would tear transactions. Use 'isochrone lost replay', or replay a record by its ID")
           .json("skipped_of_transactions", result.ofTransactions());
     }
     output.print(lines);

@@ -140,6 +140,9 @@ class TransactionFailoverTest {
             "replayed +0\nskipped +" + lostWrites + ", because the table is transactional");
     assertThat(replay.code()).isEqualTo(ExitCode.READ_AGAIN.number());
     assertThat(total()).isZero();
+    assertThat(json(run("lost replay --all --timeout 60 -o json")).path("replayed").asInt())
+        .isEqualTo(lost);
+    assertThat(total()).isZero();
     assertThat(
             done(
                 run(

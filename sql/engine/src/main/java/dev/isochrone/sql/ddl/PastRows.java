@@ -13,6 +13,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.KeptSchema;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.ChunkReader;
 import dev.isochrone.sql.store.Store;
@@ -64,13 +65,23 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
         .min(Comparator.naturalOrder());
   }
 
+  /** The definition of a table's present or kept form. */
+  static Table formOf(Table live, TableSpec stored, Store store, Schema schema) {
+    return stored.dropped().isEmpty()
+        ? live
+        : KeptSchema.around(stored, store.keptTables(), schema).tables().stream()
+            .filter(each -> each.spec().id() == stored.id())
+            .findAny()
+            .orElseThrow();
+  }
+
   boolean hasField(String field) {
     return field.isEmpty()
         || source.columns().stream().anyMatch(column -> column.name().equals(field));
   }
 
   /** A restored copy may share the first id of its original, but no load has made it. */
-  private static boolean areFormsOfOneTable(TableSpec first, TableSpec second) {
+  static boolean areFormsOfOneTable(TableSpec first, TableSpec second) {
     TableSpec newer = first.id() > second.id() ? first : second;
     return first.firstId() == second.firstId()
         && first.attributes().ancestry().copy() == second.attributes().ancestry().copy()

@@ -14,7 +14,6 @@ import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
-import dev.isochrone.sql.schema.KeptSchema;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Schema;
@@ -82,15 +81,7 @@ public final class RowUndrop {
     this.schema = view.schema();
     this.table = view.current(wanted);
     this.past = PastRows.of(backfill.store(), table, options.moment());
-    this.former =
-        past.source().dropped().isEmpty()
-            ? table
-            : KeptSchema.around(past.source(), backfill.store().keptTables(), schema)
-                .tables()
-                .stream()
-                .filter(each -> each.spec().id() == past.source().id())
-                .findAny()
-                .orElseThrow();
+    this.former = PastRows.formOf(table, past.source(), backfill.store(), schema);
     this.positions = table.columns().stream().map(this::formerPosition).toList();
   }
 
@@ -288,7 +279,7 @@ public final class RowUndrop {
   }
 
   /** Gives the value of a column that the past rows lack. */
-  private interface Added {
+  interface Added {
     @Nullable Object valueAt(int position);
   }
 

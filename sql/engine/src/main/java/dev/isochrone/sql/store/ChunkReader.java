@@ -48,10 +48,23 @@ public final class ChunkReader {
 
   /** Takes the guard with which the rows are read. The lock of a row covers its chunks. */
   public ChunkReader(StoreTransaction transaction, TableSpec table, Guard guard) {
+    this(
+        transaction,
+        table,
+        guard,
+        transaction.chunkSource(table, guard == Guard.LOCK ? Guard.CLOSED : guard));
+  }
+
+  /** The same for chunks from another source. */
+  public ChunkReader(
+      StoreTransaction transaction,
+      TableSpec table,
+      Guard guard,
+      Function<List<Key>, List<Optional<Document>>> source) {
     this.transaction = transaction;
     this.table = table;
     this.guard = guard;
-    this.source = transaction.chunkSource(table, guard == Guard.LOCK ? Guard.CLOSED : guard);
+    this.source = source;
   }
 
   /** The whole rows of a scan, which returns chunks as rows. */

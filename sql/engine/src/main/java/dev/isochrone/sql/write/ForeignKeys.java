@@ -71,6 +71,7 @@ final class ForeignKeys {
   private final RowWriter writer;
   private final Map<Reference, List<@Nullable Object[]>> newChildren = new LinkedHashMap<>();
   private final Map<Removal, EditSpool> removedParents = new LinkedHashMap<>();
+  private boolean hasActions = true;
 
   ForeignKeys(Context context, Schema schema, Defaults defaults, RowWriter writer) {
     this.schema = schema;
@@ -146,6 +147,10 @@ final class ForeignKeys {
         && columns.stream().allMatch(at -> requireNonNull(change.after())[at] == null);
   }
 
+  void disableActions() {
+    hasActions = false;
+  }
+
   void finish() {
     while (!removedParents.isEmpty()) {
       Removal removal =
@@ -209,7 +214,8 @@ final class ForeignKeys {
     if (reference.parent().isGlobal() && Border.divides(reference.child().spec())) {
       checkOtherDomains(reference, changes);
     }
-    Action action = removal.action();
+    Action action =
+        (hasActions || removal.cause() == Cause.MOVE) ? removal.action() : Action.NO_ACTION;
     StoreTransaction transaction = context.transaction();
     if (changes.size() > VALIDATED_PARENTS_MAX && transaction.isClosed(reference.parent().spec())) {
       transaction.enlarge(List.of(reference.child().spec()));

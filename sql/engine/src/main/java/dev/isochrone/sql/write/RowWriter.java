@@ -87,6 +87,17 @@ public final class RowWriter {
     return keyed;
   }
 
+  /** Inserts rows that end with a former key, whose hidden part they keep. */
+  public void reinsert(Table table, List<@Nullable Object[]> rows) {
+    homes.place(table, rows);
+    rows.forEach(row -> RowChecks.of(library, context, table).check(null, row, context));
+    insertWithKeys(
+        table,
+        rows.stream()
+            .map(row -> table.codec().withKey(row, () -> KeyValues.last(RowCodec.keyOf(row))))
+            .toList());
+  }
+
   /** Inserts rows that have their keys, and need no {@link RowChecks}. */
   public void insertWithKeys(Table planned, List<@Nullable Object[]> keyed) {
     Table table = writable(planned);
@@ -157,6 +168,12 @@ public final class RowWriter {
   public void finish() {
     foreignKeys.finish();
     pending().ifPresent(PendingChecks::runDue);
+  }
+
+  /** The same, as if all foreign keys had NO ACTION. */
+  public void finishWithoutActions() {
+    foreignKeys.disableActions();
+    finish();
   }
 
   Optional<PendingChecks> pending() {

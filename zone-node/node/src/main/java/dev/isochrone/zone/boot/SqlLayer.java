@@ -6,6 +6,7 @@ import dev.isochrone.server.CannotListenException;
 import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.zone.admin.LoadSamples;
 import dev.isochrone.zone.admin.grpc.DefinedUndrops;
+import dev.isochrone.zone.conflicts.grpc.DefinedReplays;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feed.Feeds;
@@ -55,6 +56,8 @@ public interface SqlLayer {
 
   /** Refuses a table whose definition keeps its rows from moving to another domain. */
   Optional<Refusal> checkDomainExit(TableName table);
+
+  DefinedReplays replays();
 
   /** The statements that the node has run since its start. */
   LoadSamples.Requests requests();

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.conflicts;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Region;
@@ -12,7 +13,6 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.Settlement;
-import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Placement;
@@ -32,6 +32,7 @@ import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.LocatedRow;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /**
@@ -51,21 +52,27 @@ public record ConflictSettler(
           RefusalCode.NOT_SUPPORTED,
           "servers of 0.1.0 can't read settled conflicts; run 'isochrone upgrade finalize' or, without controllers, configure limits of the outbox");
 
+  private static final Refusal NOT_TRANSACTIONAL =
+      Refusal.of(
+          RefusalCode.NOT_SUPPORTED,
+          "only a transactional table can keep its constraints in a replay");
+
   private static final Refusal LEVEL_UNKNOWN =
       Refusal.of(
           RefusalCode.NOT_READY, "this node has not heard from a controller since its start");
 
+  /** Replays a row as a transaction. Answers false if the record is unknown. Never blocks. */
+  @FunctionalInterface
+  public interface Replay {
+    CompletableFuture<Outcome<Boolean>> run(
+        ConflictId id, HlcTimestamp committedAt, Settlement how);
+  }
+
   /** Answers with the settled record, or without one if this region has none. Idempotent. */
-  public CompletableFuture<Outcome<ConflictResult>> settle(SettleOrder order) {
+  public CompletableFuture<Outcome<ConflictResult>> settle(SettleOrder order, Replay defined) {
     try {
       ConflictQuery query = order.conflict();
       TableSpec table = view.table(query.table());
-      Optional<Refusal> defined =
-          SqlTables.checkNoDefinition(
-              table, "'isochrone put' with the lost version, and then drop its record");
-      if (defined.isPresent() && !table.isMultiMaster() && order.settlement() != Settlement.DROP) {
-        throw defined.get().asException();
-      }
       ConflictId id = ConflictPageToken.decodeId(query.id(), table.id());
       LocatedRow row = locate(table, id);
       PartitionReplica leader = leader(row, query.header());
@@ -74,6 +81,18 @@ public record ConflictSettler(
         return CompletableFuture.completedFuture(Outcome.done(found));
       }
       Conflict settled = found.conflict().get().settledBy(order.settlement());
+      if (table.attributes().hasDefinition()
+          && table.placement().locality().isHomed()
+          && order.settlement() != Settlement.DROP) {
+        HlcTimestamp committedAt =
+            settled.committedAt().orElseThrow(NOT_TRANSACTIONAL::asException);
+        Function<Boolean, ConflictResult> toResult =
+            isFound ->
+                new ConflictResult(found.header(), Optional.of(settled).filter(any -> isFound));
+        return defined
+            .run(id, committedAt, order.settlement())
+            .thenApply(outcome -> outcome.map(toResult));
+      }
       Mutation.RoutedBy routedBy =
           new Mutation.RoutedBy(row.home().ruleVersion(), row.home().epoch(), row.homeVersion());
       return leader

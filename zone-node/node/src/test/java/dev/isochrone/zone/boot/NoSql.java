@@ -5,6 +5,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.zone.admin.LoadSamples;
 import dev.isochrone.zone.admin.grpc.DefinedUndrops;
+import dev.isochrone.zone.conflicts.grpc.DefinedReplays;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.gateway.grpc.DefinedWrites;
 import dev.isochrone.zone.transaction.grpc.DefinedStatements;
@@ -36,6 +37,14 @@ final class NoSql implements SqlLayer, NodeFeature {
   @Override
   public Optional<Refusal> checkDomainExit(TableName table) {
     return Optional.empty();
+  }
+
+  @Override
+  public DefinedReplays replays() {
+    return caller ->
+        (id, committedAt, how) -> {
+          throw new UnsupportedOperationException();
+        };
   }
 
   @Override

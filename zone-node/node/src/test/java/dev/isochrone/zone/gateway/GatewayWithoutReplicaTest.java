@@ -113,7 +113,15 @@ class GatewayWithoutReplicaTest {
             ScanLimits.DEFAULT);
     ConflictView view = ConflictView.of(self, gateway, node.clock(), NO_REPLICAS);
     var settler = new ConflictSettler(self, gateway, view, NO_REPLICAS, () -> FormatLevel.NEWEST);
-    var conflicts = new ConflictsService(settler, scans, () -> "r-1", gateway.redirects());
+    var conflicts =
+        new ConflictsService(
+            settler,
+            caller -> {
+              throw new AssertionError();
+            },
+            scans,
+            () -> "r-1",
+            gateway.redirects());
     String name = InProcessServerBuilder.generateName();
     server = InProcessServerBuilder.forName(name).addService(conflicts).build().start();
     channel = InProcessChannelBuilder.forName(name).build();

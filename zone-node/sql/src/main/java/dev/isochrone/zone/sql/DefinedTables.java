@@ -403,11 +403,11 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
   }
 
   @FunctionalInterface
-  interface Work<T> {
+  public interface Work<T> {
     T run() throws RefusedException;
   }
 
-  static <T> CompletableFuture<Outcome<T>> on(Executor pool, Work<T> work) {
+  public static <T> CompletableFuture<Outcome<T>> on(Executor pool, Work<T> work) {
     try {
       return CompletableFuture.supplyAsync(() -> outcomeOf(work), pool);
     } catch (RejectedExecutionException e) {

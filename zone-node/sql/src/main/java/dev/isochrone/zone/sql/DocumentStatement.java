@@ -51,6 +51,7 @@ final class DocumentStatement {
   private final Transaction.View view;
   private final DocumentWriter writer;
   private final SessionLocks locks;
+  private final Context session;
 
   DocumentStatement(
       Engine engine,
@@ -79,7 +80,7 @@ final class DocumentStatement {
     this.waiter = new Waiter(deadline.ticker(), () -> {});
     this.deadline = deadline;
     this.view = joined.join(transaction);
-    Context session =
+    this.session =
         engine.context(
             store,
             joined,
@@ -92,6 +93,10 @@ final class DocumentStatement {
 
   Document complete(TableSpec table, Key key, Document row) {
     return writer.complete(table, key, row);
+  }
+
+  Context session() {
+    return session;
   }
 
   ColumnView columns(TableSpec table) {

@@ -17,6 +17,7 @@ import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.UnaryResponses;
+import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.audit.AuditLevel;
 import dev.isochrone.wire.conflict.ConflictListQuery;
 import dev.isochrone.wire.conflict.ConflictPage;
@@ -32,6 +33,7 @@ import dev.isochrone.zone.routing.Redirects;
 import dev.isochrone.zone.routing.RowViews;
 import dev.isochrone.zone.routing.ShownRows;
 import dev.isochrone.zone.scan.ScanManager;
+import dev.isochrone.zone.security.grpc.AccessInterceptor;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +47,7 @@ import java.util.function.Supplier;
 public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase implements NodeFeature {
   private final ConflictView view;
   private final ConflictSettler settler;
+  private final DefinedReplays replays;
   private final ScanManager readExecutor;
   private final Supplier<String> requestIds;
   private final Redirects redirects;
@@ -57,11 +60,13 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase impl
    */
   public ConflictsService(
       ConflictSettler settler,
+      DefinedReplays replays,
       ScanManager readExecutor,
       Supplier<String> requestIds,
       Redirects redirects) {
     this.view = settler.view();
     this.settler = settler;
+    this.replays = replays;
     this.readExecutor = readExecutor;
     this.requestIds = requestIds;
     this.redirects = redirects;
@@ -113,8 +118,14 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase impl
   @Override
   public void settle(SettleConflictRequest request, StreamObserver<ShowConflictAnswer> observer) {
     var query = ConflictsWire.fromProto(request, requestIds);
+    Caller caller = AccessInterceptor.CALLER.get();
+    ConflictSettler.Replay defined =
+        (id, time, how) -> replays.of(caller.copy()).run(id, time, how);
     CompletableFuture<Outcome<ConflictResult>> result =
-        read(query, order -> Outcome.done(settleShown(order, request.getHeader().getSqlColumns())))
+        read(
+                query,
+                order ->
+                    Outcome.done(settleShown(order, defined, request.getHeader().getSqlColumns())))
             .thenCompose(
                 begun ->
                     begun.fold(
@@ -152,9 +163,11 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase impl
   }
 
   private CompletableFuture<Outcome<ConflictResult>> settleShown(
-      SettleOrder order, boolean isByColumn) {
+      SettleOrder order, ConflictSettler.Replay defined, boolean isByColumn) {
     ShownRows rows = views.open(order.conflict().table(), isByColumn);
-    return settler.settle(order).thenApply(outcome -> rows.show(outcome, ConflictsService::shown));
+    return settler
+        .settle(order, defined)
+        .thenApply(outcome -> rows.show(outcome, ConflictsService::shown));
   }
 
   private static ConflictResult shown(ConflictResult result, ColumnView columns) {

@@ -9,14 +9,16 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.Cause;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.zone.store.record.StoredRow;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * Versions of rows with a home that repeat the content of an earlier version, their <b>source</b>.
  * An heir <b>rewrites</b> its row over a late version, and an operator <b>replays</b> a late one.
  */
-final class RepeatedVersions {
+public final class RepeatedVersions {
   private RepeatedVersions() {}
 
   /** The cause of a rewrite; without a source if the heir had no row. */
@@ -58,6 +60,17 @@ final class RepeatedVersions {
     } catch (FormatException e) {
       return Optional.of(row.version()); // A peer's bytes must not stop apply.
     }
+  }
+
+  /**
+   * Whether the row's content is from before a lost version. That includes an earlier commit over
+   * regions that an heir has completed during a cut.
+   */
+  public static boolean precedes(RowVersion row, RowVersion lost, List<Cut> cuts) {
+    return content(row).filter(source -> source.compareTo(lost.version()) >= 0).isEmpty()
+        || (row.cause().cause() == Cause.TRANSACTION
+            && lost.time().isAfter(row.time())
+            && cuts.stream().anyMatch(cut -> cut.hides(row.version().stamp().at())));
   }
 
   static RowVersion decode(StoredKey key, StoredRow row) {

@@ -123,14 +123,16 @@ public record RowApplier(
       return ApplyResult.Acknowledged.NOTED;
     }
     ConflictRecord conflict = found.get();
+    // A version that is written already leaves its row alone, like a dropped one.
+    Settlement ofRow = settle.isWritten() ? Settlement.DROP : settlement;
     Mutation replay = SettlementRules.replay(conflict, settle.routedBy());
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     Optional<ApplyResult.Refused> refused =
         rules
             .checkRouting(replay)
-            .or(() -> SettlementRules.check(conflict, settlement, rows.newest(conflict.key())))
+            .or(() -> SettlementRules.check(conflict, ofRow, rows.newest(conflict.key())))
             .map(ApplyResult.Refused::new);
-    if (refused.isEmpty() && settlement != Settlement.DROP) {
+    if (refused.isEmpty() && ofRow != Settlement.DROP) {
       RowVersion.CauseOf cause = RepeatedVersions.replayOf(conflict.loser().version());
       refused =
           addMutation(

@@ -170,11 +170,21 @@ public sealed interface RowCommand extends Command {
     }
   }
 
-  /** Replays or drops a lost version, once: docs/adr/0037. It is routed like a write of its row. */
-  record Settle(ConflictId id, Settlement settlement, Mutation.RoutedBy routedBy)
+  /**
+   * Replays or drops a lost version, once: docs/adr/0037. It is routed like a write of its row.
+   *
+   * @param isWritten whether a transaction has replayed the version, so that only the record
+   *     changes
+   */
+  record Settle(ConflictId id, Settlement settlement, Mutation.RoutedBy routedBy, boolean isWritten)
       implements RowCommand {
 
     private static final CommandKind KIND = new CommandKind(34, "settle", Settle::read);
+    private static final int WRITTEN = 4;
+
+    public Settle(ConflictId id, Settlement settlement, Mutation.RoutedBy routedBy) {
+      this(id, settlement, routedBy, /* isWritten= */ false);
+    }
 
     @Override
     public boolean usesTimestamp() {
@@ -184,7 +194,7 @@ public sealed interface RowCommand extends Command {
     @Override
     public Bytes encode() {
       Mutation.RoutedBy by = routedBy;
-      ByteWriter out = new ByteWriter().u8(settlement.number());
+      ByteWriter out = new ByteWriter().u8(isWritten ? WRITTEN : settlement.number());
       out.u32(by.ruleVersion()).u32(by.homeEpoch()).u32(by.homeVersion());
       return KIND.frame(out.bytes(id.encode()));
     }
@@ -193,7 +203,9 @@ public sealed interface RowCommand extends Command {
       int number = in.u8();
       Settlement settlement =
           Arrays.stream(Settlement.values())
-              .filter(known -> known.number() == number)
+              .filter(
+                  known ->
+                      number == WRITTEN ? known == Settlement.REPLAY : known.number() == number)
               .findAny()
               .orElseThrow(() -> new FormatException(Problem.NEWER_FORMAT, "settlement " + number));
       Mutation.RoutedBy routedBy =
@@ -201,7 +213,7 @@ public sealed interface RowCommand extends Command {
               in.nonNegativeInt("rule version"),
               in.nonNegativeInt("home epoch"),
               in.nonNegativeInt("home version"));
-      return new Settle(ConflictId.decode(in.bytes()), settlement, routedBy);
+      return new Settle(ConflictId.decode(in.bytes()), settlement, routedBy, number == WRITTEN);
     }
 
     @Override

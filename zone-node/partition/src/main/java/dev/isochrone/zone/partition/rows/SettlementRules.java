@@ -2,7 +2,6 @@ package dev.isochrone.zone.partition.rows;
 
 import dev.isochrone.conflict.merge.Edit;
 import dev.isochrone.conflict.merge.LostValues;
-import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -12,6 +11,7 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.zone.store.record.StoredRow;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -63,9 +63,8 @@ final class SettlementRules {
     } else if (conflict.arrivedLate().isEmpty()) {
       return row.version().equals(conflict.winner());
     }
-    Optional<Version> content =
-        RepeatedVersions.content(RepeatedVersions.decode(conflict.key(), row));
-    return content.isEmpty() || content.get().compareTo(conflict.loser().version()) < 0;
+    return RepeatedVersions.precedes(
+        RepeatedVersions.decode(conflict.key(), row), conflict.loser(), List.of());
   }
 
   private static boolean isMergeable(ConflictRecord conflict) {

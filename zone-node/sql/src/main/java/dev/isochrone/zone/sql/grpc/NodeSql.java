@@ -8,6 +8,7 @@ import dev.isochrone.zone.admin.LoadSamples;
 import dev.isochrone.zone.admin.grpc.DefinedUndrops;
 import dev.isochrone.zone.boot.FrontEnd;
 import dev.isochrone.zone.boot.SqlLayer;
+import dev.isochrone.zone.conflicts.grpc.DefinedReplays;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.gateway.grpc.DefinedWrites;
 import dev.isochrone.zone.sql.DomainExits;
@@ -20,9 +21,11 @@ import java.util.Optional;
 public final class NodeSql implements SqlLayer {
   private final StoreFeature stores;
   private final SqlFeature connections;
+  private final LostFeature lost;
 
   public NodeSql(Parts parts) {
     this.stores = new StoreFeature(parts);
+    this.lost = new LostFeature(parts, stores);
     this.connections = new SqlFeature(parts.node(), parts.access(), stores);
   }
 
@@ -59,6 +62,11 @@ public final class NodeSql implements SqlLayer {
   @Override
   public Optional<Refusal> checkDomainExit(TableName table) {
     return DomainExits.check(stores.nodeStores(), stores.engine(), table);
+  }
+
+  @Override
+  public DefinedReplays replays() {
+    return lost;
   }
 
   @Override

@@ -1,0 +1,323 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Chunks;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.LockWait;
+import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.read.RowLocker;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.HomeKeys;
+import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.Locality;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.ChunkReader;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.WriteBatcher;
+import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.write.Defaults;
+import dev.isochrone.sql.write.EditBatcher;
+import dev.isochrone.sql.write.RowWriter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the rows of a lost transaction again, as one statement: docs/adr/0172. It changes no other
+ * rows, because the effects of the transaction's cascades are among its own.
+ */
+public final class RowReplay {
+
+  /**
+   * A lost version of a stored row or chunk. An empty document stands for no row.
+   *
+   * @param base what the row must be before the replay, unless it {@code isChanged} anyway
+   */
+  public record Write(
+      Key key, Optional<Document> document, Optional<Document> base, boolean isChanged) {}
+
+  /** Which rows a replay accepts, besides those that equal their bases. */
+  public enum Tolerance {
+    NONE,
+    /** Rows that have their lost values. */
+    REPLAYED,
+    ANY
+  }
+
+  private static final String CHANGED =
+      "has a row that has changed since, or that lacks an earlier lost transaction; replay that first, add --overwrite, or drop this one";
+  private static final String WRITTEN =
+      "has changed, and all rows have their lost values already; if a replay was interrupted, --overwrite finishes it";
+
+  private final Library library;
+  private final Context context;
+  private final RowWriter writer;
+  private final Tolerance tolerance;
+
+  /** A table in which a row has changed to its lost values, which is not tolerated. */
+  private @Nullable OfTable changed;
+
+  private boolean areAllWritten = true;
+
+  public RowReplay(Library library, Context context, Tolerance tolerance) {
+    this.library = library;
+    this.context = context;
+    this.writer = new RowWriter(library, context);
+    this.tolerance = tolerance;
+  }
+
+  /** The table in use that is, or has replaced, a stored table. */
+  public static Optional<Table> successor(Schema schema, TableSpec stored) {
+    return stored.dropped().isEmpty()
+        ? schema.table(stored.name()).filter(live -> live.spec().id() == stored.id())
+        : schema.stored().all().stream()
+            .filter(live -> PastRows.areFormsOfOneTable(stored, live))
+            .findAny()
+            .flatMap(live -> schema.table(live.name()));
+  }
+
+  /** Takes the writes by the tables that they were written to. After an exception, roll back. */
+  public void run(Map<TableSpec, List<Write>> writes) {
+    writes.entrySet().stream()
+        .map(each -> new OfTable(each.getKey(), each.getValue()))
+        .sorted(Comparator.comparingInt(each -> ancestors(each.table)))
+        .forEach(OfTable::write);
+    if (changed != null) {
+      throw changed.refusal(areAllWritten ? WRITTEN : CHANGED);
+    }
+    writer.finishWithoutActions();
+  }
+
+  /** Parents come first if they give their children homes. */
+  private int ancestors(Table table) {
+    Set<Long> seen = new HashSet<>();
+    Optional<Table> next = Optional.of(table);
+    while (next.isPresent() && seen.add(next.get().id())) {
+      next = Reference.ofHomes(context.schema(), next.get()).map(Reference::parent);
+    }
+    return seen.size();
+  }
+
+  private final class OfTable {
+    private final StoreTransaction transaction = context.transaction();
+    private final Table table;
+
+    /** The definition by which the lost rows are read. */
+    private final Table former;
+
+    private final List<Write> writes = new ArrayList<>();
+    private final Map<Key, Document> chunks = new HashMap<>();
+
+    OfTable(TableSpec stored, List<Write> all) {
+      this.table =
+          successor(context.schema(), stored)
+              .orElseThrow(() -> SqlState.SERIALIZATION_FAILURE.error("a table has changed"));
+      this.former = PastRows.formOf(table, stored, context.store(), context.schema());
+      Set<Key> global = new HashSet<>();
+      for (Write write : all) {
+        if (Chunks.isChunk(stored, write.key())) {
+          write.document().ifPresent(chunk -> chunks.put(write.key(), chunk));
+        } else if (!former.isGlobal() || global.add(HomeKeys.withoutHome(write.key()))) {
+          writes.add(write);
+        }
+      }
+    }
+
+    void write() {
+      context.locks().lockTable(table.spec(), LockMode.ROW_EXCLUSIVE);
+      require(
+          keyFields(former).equals(keyFields(table)),
+          "has another key since; write the rows with SQL");
+      List<Key> keys = writes.stream().map(write -> presentKey(write.key())).toList();
+      require(
+          Set.copyOf(keys).size() == keys.size(),
+          "has another locality since; write the rows with SQL");
+      var unused = new RowLocker(transaction, table).lock(keys, RowLockMode.WRITE, LockWait.WAIT);
+      require(
+          transaction.lockUnerased(table.spec(), keys).size() == keys.size(),
+          "has erased rows since, which must not return; write the others with SQL");
+      if (table.spec().attributes().hasDefinition()) {
+        writeRows(keys);
+      } else {
+        writeDocuments(keys);
+      }
+    }
+
+    /** Without a definition there are no constraints, and columns would not keep every value. */
+    private void writeDocuments(List<Key> keys) {
+      var present = transaction.get(table.spec(), keys, Guard.LOCK);
+      WriteBatcher batcher = new WriteBatcher(transaction, table.spec());
+      for (int i = 0; i < keys.size(); i++) {
+        Write write = writes.get(i);
+        Key key = keys.get(i);
+        checkUnchanged(write, present.get(i)::equals);
+        write
+            .document()
+            .ifPresentOrElse(
+                row -> batcher.put(new StoreTransaction.Row(key, row)), () -> batcher.delete(key));
+      }
+      batcher.flush();
+    }
+
+    private void writeRows(List<Key> keys) {
+      List<Optional<@Nullable Object[]>> found = lock(keys);
+      List<@Nullable Object[]> deleted = new ArrayList<>();
+      EditBatcher updates = writer.edit(table);
+      List<@Nullable Object[]> inserted = new ArrayList<>();
+      for (int i = 0; i < keys.size(); i++) {
+        Write write = writes.get(i);
+        Optional<@Nullable Object[]> present = found.get(i);
+        checkUnchanged(write, version -> isSame(write.key(), version, present));
+        if (write.document().isEmpty()) {
+          present.ifPresent(deleted::add);
+          continue;
+        }
+        var row = decode(write.key(), write.document().get(), present);
+        require(
+            row.isPresent(), "lacks a large value that a lost row had; write the rows with SQL");
+        present.ifPresentOrElse(
+            old -> updates.update(old, row.orElseThrow()), () -> inserted.add(row.orElseThrow()));
+      }
+      new RowLocker(transaction, table).lockKeys(deleted);
+      writer.delete(table, deleted);
+      updates.finish();
+      writer.reinsert(table, inserted);
+    }
+
+    /** Follows rows to other homes, unless all are new, or the transaction has moved one itself. */
+    private List<Optional<@Nullable Object[]>> lock(List<Key> keys) {
+      TableReader reader = new TableReader(transaction, context);
+      boolean mayHaveMoved =
+          table.isByRow()
+              && (tolerance != Tolerance.NONE
+                  || writes.stream().anyMatch(it -> it.base().isPresent()))
+              && keys.stream().map(HomeKeys::withoutHome).distinct().count() == keys.size();
+      return mayHaveMoved
+          ? HomeKeys.findInAnyHome(table, keys, some -> reader.get(table, some, Guard.LOCK))
+          : reader.get(table, keys, Guard.LOCK);
+    }
+
+    private void checkUnchanged(Write write, Predicate<Optional<Document>> isPresent) {
+      boolean isWritten = isPresent.test(write.document());
+      areAllWritten &= isWritten;
+      if (tolerance != Tolerance.ANY && (write.isChanged() || !isPresent.test(write.base()))) {
+        require(isWritten, CHANGED);
+        changed = tolerance == Tolerance.NONE ? this : null;
+      }
+    }
+
+    private boolean isSame(Key key, Optional<Document> version, Optional<@Nullable Object[]> row) {
+      Function<@Nullable Object[], Document> encode = each -> table.codec().encode(each).document();
+      return (version.isEmpty() || row.isEmpty())
+          ? version.isEmpty() == row.isEmpty()
+          : decode(key, version.get(), row).map(encode).equals(row.map(encode));
+    }
+
+    private Key presentKey(Key lost) {
+      @Nullable Object[] row = convert(lost, Document.EMPTY, at -> null);
+      if (table.isGlobal() || (table.isByRow() && row[table.homePosition()] == null)) {
+        row[table.homePosition()] = table.nearHome(context.store().region());
+      }
+      return RowCodec.keyOf(table.codec().withKey(row, () -> KeyValues.last(lost)));
+    }
+
+    /** Empty if a large value is neither among the lost chunks nor in the present row. */
+    private Optional<@Nullable Object[]> decode(
+        Key key, Document stored, Optional<@Nullable Object[]> present) {
+      Function<Key, Optional<Document>> find =
+          chunk ->
+              Optional.ofNullable(chunks.get(chunk))
+                  .or(() -> present.flatMap(row -> chunkOf(row, chunk)));
+      var reader =
+          new ChunkReader(
+              transaction, table.spec(), Guard.LOCK, keys -> Lists.transform(keys, find::apply));
+      Document whole = reader.find(key, stored).orElse(null);
+      if (whole == null) {
+        return Optional.empty();
+      }
+      Defaults defaults = new Defaults(library, context);
+      @Nullable Object[] row =
+          convert(
+              key, whole, at -> present.isPresent() ? present.get()[at] : defaults.of(table, at));
+      if (present.isPresent() && table.locality().filter(Locality::isHidden).isPresent()) {
+        row[table.homePosition()] = HomeKeys.homeOf(present.get());
+      }
+      return Optional.of(row);
+    }
+
+    private Optional<Document> chunkOf(@Nullable Object[] row, Key lostChunk) {
+      List<KeyPart> parts = new ArrayList<>(RowCodec.keyOf(row).parts());
+      parts.add(KeyValues.last(lostChunk));
+      return transaction.get(table.spec(), List.of(new Key(parts)), Guard.CLOSED).get(0);
+    }
+
+    /** A row with the present columns, and its lost key. */
+    private @Nullable Object[] convert(Key key, Document stored, RowUndrop.Added added) {
+      @Nullable Object[] old = former.codec().decode(key, stored);
+      @Nullable Object[] row = new Object[table.columns().size() + 1];
+      List<Integer> numbers = Lists.transform(former.columns(), SqlColumn::number);
+      for (int i = 0; i < table.columns().size(); i++) {
+        SqlColumn column = table.columns().get(i);
+        int at = numbers.indexOf(column.number());
+        row[i] = at < 0 ? added.valueAt(i) : cast(old[at], former.columns().get(at), column);
+      }
+      row[row.length - 1] = key;
+      return row;
+    }
+
+    private @Nullable Object cast(@Nullable Object value, SqlColumn from, SqlColumn to) {
+      require(
+          former.spec().attributes().ancestry().versionOf(from.field())
+              == table.spec().attributes().ancestry().versionOf(to.field()),
+          "has a column whose values were computed anew since; write the rows with SQL");
+      if (value == null || from.type().equals(to.type())) {
+        return value;
+      }
+      return Casts.find(from.type(), to.type(), Casts.Use.ASSIGNMENT)
+          .map(cast -> cast.apply(value, context))
+          .orElseGet(() -> to.type().parse(from.type().format(value, context), context));
+    }
+
+    private void require(boolean condition, String problem) {
+      if (!condition) {
+        throw refusal(problem);
+      }
+    }
+
+    SqlException refusal(String problem) {
+      String message = "table \"%s\" %s".formatted(table.name(), problem);
+      return SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+          .error("%s", message)
+          .causedBy(Refusal.of(RefusalCode.CONDITION_FAILED, message));
+    }
+  }
+
+  private static List<String> keyFields(Table table) {
+    int homes = table.locality().isPresent() ? 1 : 0;
+    return table.spec().key().stream().skip(homes).map(KeyColumn::name).toList();
+  }
+}

@@ -1,0 +1,60 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.ConflictId;
+import dev.isochrone.model.row.ConflictRecord;
+import dev.isochrone.model.row.Settlement;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.sql.ddl.RowReplay;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The conflict records of transactional tables, at the leaders of their rows. Calls block, and
+ * throw {@code SqlException}.
+ */
+public interface LostRecords {
+
+  /**
+   * A record without its version.
+   *
+   * @param transaction the commit time as 16 hexadecimal digits, and a hash of the commit
+   * @param origin the region that has lost it
+   * @param id empty if its key must not enter this region
+   * @param previous see {@code LostRecord.previous}
+   */
+  record Entry(
+      String transaction,
+      TableSpec table,
+      boolean isChunk,
+      Origin origin,
+      Region home,
+      ConflictRecord.State state,
+      Optional<ConflictId> id,
+      long previous) {
+    boolean isOpen() {
+      return state == ConflictRecord.State.RECORDED;
+    }
+
+    public StoredKey key() {
+      return id.orElseThrow().key();
+    }
+  }
+
+  /**
+   * The records of the transactions whose ids follow one id and have a prefix, in the order of
+   * these ids.
+   */
+  Iterator<Entry> find(Directory directory, String after, String prefix);
+
+  /** The versions of records, except for erasures and erased rows. */
+  Map<Entry, RowReplay.Write> read(List<Entry> entries);
+
+  /** Settles records, and writes no row. */
+  void mark(List<Entry> entries, Settlement settlement);
+}

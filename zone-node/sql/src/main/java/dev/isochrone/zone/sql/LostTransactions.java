@@ -1,0 +1,470 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import com.google.common.collect.PeekingIterator;
+import com.google.common.collect.Sets;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.row.ConflictId;
+import dev.isochrone.model.row.ConflictRecord.State;
+import dev.isochrone.model.row.Settlement;
+import dev.isochrone.model.table.ColumnView;
+import dev.isochrone.model.table.Cut;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.server.access.Caller;
+import dev.isochrone.server.access.Demand;
+import dev.isochrone.server.audit.AuditLevel;
+import dev.isochrone.sql.ddl.RowReplay;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.conflict.LostTransaction;
+import dev.isochrone.zone.disk.OutboxLimits;
+import dev.isochrone.zone.sql.LostRecords.Entry;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Groups conflict records into the transactions that wrote them, and settles these whole:
+ * docs/adr/0172. It serves one request. Calls block, and throw {@code SqlException}.
+ */
+public final class LostTransactions {
+  private static final int PAGE_MAX = 1_000;
+  private static final int PAGE_BYTES_MAX = 1 << 20;
+
+  /** After this time a request begins no further replay, so that its caller gets an answer. */
+  private static final Duration SLICE = Duration.ofSeconds(2);
+
+  private static final int ATTEMPTS_MAX = 5;
+
+  private final NodeStores stores;
+  private final StoreContext context;
+  private final Engine engine;
+  private final LostRecords records;
+  private final TableGrants grants;
+
+  /** It is older than the records, so a failover that has ended in it has left them all. */
+  private final Directory directory;
+
+  private final Schema schema;
+  private final Map<Integer, Optional<Table>> successors = new HashMap<>();
+
+  /** All records of a transaction, and those among them that users know as rows. */
+  private record Group(String id, List<Entry> all, List<Entry> rows) {
+    HlcTimestamp time() {
+      return new HlcTimestamp(HexFormat.fromHexDigitsToLong(id, 0, 2 * Long.BYTES));
+    }
+  }
+
+  public LostTransactions(NodeStores stores, Engine engine, LostRecords records, Caller caller) {
+    this.stores = stores;
+    this.context = stores.context();
+    this.engine = engine;
+    this.records = records;
+    this.grants = new TableGrants(context, caller, Optional.empty(), "replay");
+    this.directory = context.directory();
+    this.schema = engine.schemaOf(stores.tables());
+    if (!stores.storeOf(grants).isOn(FormatFeature.REPLAYED_TRANSACTIONS)) {
+      throw refused(
+          RefusalCode.NOT_SUPPORTED,
+          "servers of 0.3.0 know no lost transactions; run 'isochrone upgrade finalize'");
+    } else if (!directory.sqlTables().inUseById().values().equals(schema.stored().all())) {
+      throw SqlErrors.of(Refusals.OTHER_DIRECTORY);
+    }
+  }
+
+  public LostTransaction.Page list(String after, boolean withSettled) {
+    return new LostTransaction.Page(
+        find(after, "")
+            .filter(
+                group -> withSettled ? !group.rows().isEmpty() : has(group.rows(), State.RECORDED))
+            .limit(PAGE_MAX)
+            .map(this::describe)
+            .toList(),
+        List.of());
+  }
+
+  public LostTransaction.Page show(String id, long skip) {
+    Group group = find(id).orElse(null);
+    if (group == null) {
+      return new LostTransaction.Page(List.of(), List.of());
+    }
+    admit("Show", group.rows(), AuditLevel.ALL, Action.READ);
+    Comparator<Entry> order =
+        Comparator.comparing((Entry row) -> row.table().id())
+            .thenComparing(row -> row.key().tuple());
+    List<Entry> next = group.rows().stream().sorted(order).skip(skip).limit(PAGE_MAX).toList();
+    Map<Entry, RowReplay.Write> writes = records.read(next);
+    List<LostTransaction.Row> rows = new ArrayList<>();
+    for (int bytes = 0; rows.size() < next.size() && bytes < PAGE_BYTES_MAX; ) {
+      Entry entry = next.get(rows.size());
+      ColumnView view = ColumnView.of(entry.table());
+      Map<String, Value> key = new HashMap<>();
+      List<KeyPart> parts = keyOf(entry).parts();
+      view.table().key().forEach(column -> key.put(column.name(), parts.get(key.size()).toValue()));
+      Optional<Document> row =
+          Optional.ofNullable(writes.get(entry)).flatMap(RowReplay.Write::document).map(view::show);
+      rows.add(new LostTransaction.Row(nameOf(entry), Document.of(key), row));
+      bytes += entry.key().bytes().length() + row.map(LostTransactions::sizeOf).orElse(0);
+    }
+    return new LostTransaction.Page(List.of(describe(group)), rows);
+  }
+
+  private static int sizeOf(Document row) {
+    try {
+      return DocumentCodec.encode(row).length();
+    } catch (FormatException e) {
+      throw new IllegalStateException("a stored row can be encoded", e);
+    }
+  }
+
+  public LostTransaction.Settled settle(String id, Settlement how, boolean isPartial) {
+    Optional<Group> found = find(id);
+    found.ifPresent(group -> checkNotSettled(group.rows(), how));
+    found.ifPresent(group -> settle(group, how, isPartial));
+    return new LostTransaction.Settled(found.isPresent() ? 1 : 0, new TreeMap<>(), "");
+  }
+
+  /** Settles the next transactions. Those without rows, such as a sequence's, are dropped. */
+  public LostTransaction.Settled settleAll(String after, Settlement how, boolean isPartial) {
+    Iterator<Group> open = find(after, "").filter(it -> has(it.all(), State.RECORDED)).iterator();
+    TimeLimit slice = TimeLimit.in(SLICE, context.node().ticker());
+    SortedMap<String, String> skipped = new TreeMap<>();
+    int count = 0;
+    String last = "";
+    while (last.isEmpty() || (!slice.isExpired() && skipped.size() < PAGE_MAX)) {
+      if (!open.hasNext()) {
+        return new LostTransaction.Settled(count, skipped, "");
+      }
+      Group group = open.next();
+      try {
+        settle(group, how, isPartial);
+        count += has(group.rows(), State.RECORDED) ? 1 : 0;
+      } catch (SqlException e) {
+        Refusal refusal = SqlErrors.toRefusal(e);
+        if (refusal.kind() == RefusalKind.NEVER || refusal.code() == RefusalCode.CONDITION_FAILED) {
+          skipped.put(group.id(), refusal.message());
+        } else if (last.isEmpty() || refusal.kind() == RefusalKind.UNKNOWN) {
+          throw e;
+        } else {
+          break; // The next request begins with this transaction, perhaps in another region.
+        }
+      }
+      last = group.id();
+    }
+    return new LostTransaction.Settled(count, skipped, last);
+  }
+
+  private void settle(Group group, Settlement how, boolean isPartial) {
+    if (has(group.rows(), State.RECORDED)) {
+      Optional<String> doubt = findDoubt(group);
+      if (how != Settlement.DROP && !isPartial && doubt.isPresent()) {
+        throw refused(
+            RefusalCode.CONDITION_FAILED,
+            "the transaction may be incomplete, because "
+                + doubt.get()
+                + "; --partial replays the rows that are known");
+      }
+      settle(group, group.all(), how, isPartial);
+    } else {
+      checkRegion(group.all());
+      records.mark(open(group.all()), settlementOf(group));
+    }
+  }
+
+  /** Replays one row. The last open row takes the records of the index entries along. */
+  public boolean replayRow(ConflictId id, HlcTimestamp committedAt, Settlement how) {
+    for (Group group : find("", HexFormat.of().toHexDigits(committedAt.packed())).toList()) {
+      List<Entry> row = group.all().stream().filter(it -> it.id().equals(Optional.of(id))).toList();
+      if (!row.isEmpty()) {
+        if (!isRow(row.get(0))) {
+          throw refused(
+              RefusalCode.NOT_SUPPORTED,
+              "the record is of no row that users write; use 'isochrone lost replay'");
+        }
+        checkNotSettled(row, how);
+        boolean isLast =
+            open(group.rows()).equals(row)
+                && group.all().stream().allMatch(it -> it.id().isPresent());
+        settle(group, isLast ? group.all() : row, how, /* isPartial= */ false);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void settle(Group group, List<Entry> chosen, Settlement how, boolean isPartial) {
+    List<Entry> rows = open(chosen).stream().filter(this::isRow).toList();
+    checkRegion(chosen);
+    admit("Settle", rows, AuditLevel.ADMIN, Action.READ, Action.WRITE, Action.DELETE);
+    if (how != Settlement.DROP) {
+      // Only a replayed record proves that equal values come from a replay, and not from n = n + 1.
+      RowReplay.Tolerance unforced =
+          has(group.all(), State.REPLAYED)
+              ? RowReplay.Tolerance.REPLAYED
+              : RowReplay.Tolerance.NONE;
+      commit(
+          read(group, rows, isPartial),
+          how == Settlement.OVERWRITE ? RowReplay.Tolerance.ANY : unforced);
+    }
+    try {
+      records.mark(open(chosen), how);
+    } catch (SqlException e) {
+      throw how == Settlement.DROP
+          ? e
+          : refused(
+              RefusalCode.OUTCOME_UNKNOWN,
+              "the rows of %s are written, but not all its records are settled; repeat the command. %s"
+                  .formatted(group.id(), e.getMessage()));
+    }
+  }
+
+  /** The versions of rows, and the lost chunks of their tables. */
+  private Map<TableSpec, List<RowReplay.Write>> read(
+      Group group, List<Entry> rows, boolean isPartial) {
+    Stream<Entry> chunks = group.all().stream().filter(it -> it.isChunk() && it.id().isPresent());
+    List<Entry> wanted = Stream.concat(rows.stream(), chunks).toList();
+    Map<Entry, RowReplay.Write> found = records.read(wanted);
+    Map<TableSpec, List<RowReplay.Write>> writes =
+        new TreeMap<>(Comparator.comparing(TableSpec::id));
+    for (Entry entry : wanted) {
+      RowReplay.Write write = found.get(entry);
+      if (write != null
+          && (entry.isChunk() ? writes.containsKey(entry.table()) : successor(entry).isPresent())) {
+        writes.computeIfAbsent(entry.table(), any -> new ArrayList<>()).add(write);
+      } else if (!isPartial && !entry.isChunk()) {
+        String problem =
+            write == null
+                ? "a row of %s was erased; if that erasure was lost, erase again"
+                : "%s was dropped; undrop it";
+        throw refused(
+            RefusalCode.CONDITION_FAILED,
+            problem.formatted(nameOf(entry))
+                + ". 'isochrone lost replay --partial' leaves such rows out");
+      }
+    }
+    return writes;
+  }
+
+  private void commit(Map<TableSpec, List<RowReplay.Write>> writes, RowReplay.Tolerance tolerance) {
+    var options =
+        new Transaction.Options(
+            Optional.empty(),
+            /* locksAll= */ false,
+            /* waivesStandbys= */ false,
+            /* isReadCommitted= */ true);
+    for (int attempt = 1; !writes.isEmpty(); attempt++) {
+      TableName any = writes.keySet().iterator().next().undropped().name();
+      long rows = writes.values().stream().mapToLong(List::size).sum();
+      TimeLimit deadline = new Waiter(context.node().ticker(), () -> {}).deadline(10 * rows);
+      Transaction transaction = SqlErrors.valueOf(context.coordinator().begin(options));
+      try {
+        var statement =
+            new DocumentStatement(engine, stores.storeOf(grants), any, transaction, deadline);
+        new RowReplay(engine.library(), statement.session(), tolerance).run(writes);
+        var unused = statement.commit(WriteConcern.HOME);
+        return;
+      } catch (SqlException e) {
+        RefusalCode code = SqlErrors.toRefusal(e).code();
+        if (code == RefusalCode.COMMITTED_NOT_APPLIED) {
+          return;
+        } else if (attempt == ATTEMPTS_MAX
+            || (code != RefusalCode.TRANSACTION_CONFLICT && code != RefusalCode.DEADLOCK)) {
+          throw e;
+        }
+      } finally {
+        transaction.rollBack();
+      }
+    }
+  }
+
+  private Optional<Group> find(String id) {
+    return find("", id + "/").filter(group -> !group.rows().isEmpty()).findAny();
+  }
+
+  private Stream<Group> find(String after, String prefix) {
+    var entries = Iterators.peekingIterator(records.find(directory, after, prefix));
+    return Stream.generate(() -> entries).takeWhile(Iterator::hasNext).map(this::takeGroup);
+  }
+
+  private Group takeGroup(PeekingIterator<Entry> entries) {
+    String id = Objects.requireNonNull(entries.peek()).transaction();
+    List<Entry> all = new ArrayList<>();
+    while (entries.hasNext() && entries.peek().transaction().equals(id)) {
+      all.add(entries.next());
+    }
+    return new Group(id, all, all.stream().filter(this::isRow).toList());
+  }
+
+  private LostTransaction describe(Group group) {
+    SortedMap<String, Integer> rows = new TreeMap<>();
+    group.rows().forEach(row -> rows.merge(nameOf(row), 1, Integer::sum));
+    boolean isOpen = has(group.rows(), State.RECORDED);
+    return new LostTransaction(
+        group.id(),
+        group.time(),
+        rows,
+        isOpen ? Optional.empty() : Optional.of(settlementOf(group)),
+        isOpen ? findDoubt(group) : Optional.empty());
+  }
+
+  /** Why the records may not be the whole transaction. */
+  private Optional<String> findDoubt(Group group) {
+    Origin origin = group.all().get(0).origin();
+    String region = directory.regionName(origin).map(Region::name).orElse("its region");
+    Duration kept =
+        Comparators.min(
+            OutboxLimits.DEFAULT.ageMax(), context.node().config().retention().conflicts());
+    if (new Routes(directory).isFailedOver(origin)) {
+      return Optional.of(region + " has not sent its last writes yet");
+    } else if (directory
+        .departure(origin)
+        .map(Departure::wasLost)
+        .orElse(directory.origin(origin).isEmpty())) {
+      return Optional.of(region + " was lost");
+    } else if (isOlder(group.time(), kept)) {
+      return Optional.of("it is so old that records may be gone");
+    } else if (directory.overrides().versions().cuts().stream()
+        .anyMatch(cut -> cut.region().name().equals(region) && keepsParts(cut, group.time()))) {
+      return Optional.of(region + " was failed over with --keep-all, or had older disks");
+    } else if (has(group.rows(), State.DROPPED)) {
+      return Optional.of("some of its records were dropped");
+    }
+    return directory
+        .sqlTables()
+        .inUse()
+        .filter(table -> hasLostPredecessor(table, group.time()))
+        .findAny()
+        .map(table -> "the records of " + table.label() + " may have gone with its predecessor");
+  }
+
+  /** Whether a table was replaced after a time, and its form of that time has expired. */
+  private boolean hasLostPredecessor(TableSpec table, HlcTimestamp time) {
+    HlcTimestamp loaded = table.load().loadedAt();
+    return table.attributes().isTransactional()
+        && !table.attributes().links().isInternal()
+        && table.firstId() != table.id()
+        && loaded.isAfter(time)
+        && isOlder(time, table.attributes().history())
+        && directory.sqlTables().kept().stream()
+            .noneMatch(
+                kept -> kept.firstId() == table.firstId() && time.isAfter(kept.load().loadedAt()));
+  }
+
+  private static boolean keepsParts(Cut cut, HlcTimestamp time) {
+    return cut.at().equals(Optional.of(HlcTimestamp.MAX))
+        && cut.endedAt().orElse(HlcTimestamp.MAX).isAfter(time);
+  }
+
+  private boolean isOlder(HlcTimestamp time, Duration age) {
+    return context.node().clock().now().millis() - time.millis() > age.toMillis();
+  }
+
+  private void admit(String call, List<Entry> rows, AuditLevel level, Action... actions) {
+    checkRegion(rows);
+    for (TableName table : new TreeSet<>(Lists.transform(rows, row -> row.table().name()))) {
+      Demand demand =
+          grants
+              .demands()
+              .allRows(table.toString(), level, actions)
+              .withDetail(rows.get(0).transaction());
+      SqlErrors.throwIfRefused(grants.caller().admit("LostTransactions/" + call, demand));
+    }
+  }
+
+  /** Refuses rows that must not enter this region, and names a region that may have them all. */
+  private void checkRegion(List<Entry> entries) {
+    if (entries.stream().anyMatch(entry -> entry.id().isEmpty())) {
+      for (Region other :
+          Sets.difference(
+              directory.regions().keySet(),
+              directory.overrides().versions().failovers().keySet())) {
+        if (entries.stream().allMatch(it -> directory.mayHold(it.table(), it.home(), other))) {
+          throw SqlErrors.of(Refusal.notHome(other, 0));
+        }
+      }
+      throw refused(
+          RefusalCode.NOT_RESIDENT,
+          "no region may have all rows of the transaction; settle them with 'isochrone conflicts'");
+    }
+  }
+
+  private static void checkNotSettled(List<Entry> rows, Settlement how) {
+    if (!has(rows, State.RECORDED) && !has(rows, how.state())) {
+      throw refused(
+          RefusalCode.CONDITION_FAILED,
+          how == Settlement.DROP ? "it was replayed before" : "it was dropped before");
+    }
+  }
+
+  private boolean isRow(Entry entry) {
+    return !entry.isChunk()
+        && !entry.table().attributes().links().isInternal()
+        && successor(entry).flatMap(Table::materialization).isEmpty();
+  }
+
+  private Optional<Table> successor(Entry entry) {
+    return successors.computeIfAbsent(
+        entry.table().id(), any -> RowReplay.successor(schema, entry.table()));
+  }
+
+  private String nameOf(Entry entry) {
+    return successor(entry).map(Table::spec).orElseGet(entry.table()::undropped).label();
+  }
+
+  private static Key keyOf(Entry entry) {
+    return SqlErrors.valueOf(FieldPath.toOutcome(() -> Routes.keyOf(entry.key())));
+  }
+
+  private static Settlement settlementOf(Group group) {
+    return has(group.rows(), State.REPLAYED) ? Settlement.REPLAY : Settlement.DROP;
+  }
+
+  private static List<Entry> open(List<Entry> entries) {
+    return entries.stream().filter(Entry::isOpen).toList();
+  }
+
+  private static boolean has(List<Entry> entries, State state) {
+    return entries.stream().anyMatch(entry -> entry.state() == state);
+  }
+
+  private static SqlException refused(RefusalCode code, String message) {
+    return SqlErrors.of(Refusal.of(code, message));
+  }
+}
