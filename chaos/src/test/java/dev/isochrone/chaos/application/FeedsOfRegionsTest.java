@@ -6,6 +6,7 @@ import static dev.isochrone.chaos.application.Cluster.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.Feed;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.RowScan;
@@ -70,6 +71,8 @@ class FeedsOfRegionsTest {
     run(EU, "table create vector --key id --policy vector");
     run(EU, "table create merge --key id --policy merge --columns n:counter,tags:set");
     run(EU, "table create homed --key region,id");
+run(EU, "table create alone --key id --pinned sa-east --copies none");
+run(EU, "table create scanned --key id --policy lww --history none");
     for (Region region : List.of(EU, US, AP, SA)) {
       clients.put(region, cluster.connect(region));
     }
@@ -86,8 +89,12 @@ class FeedsOfRegionsTest {
   void multiMaster_cutLinkKillAndSplit_mirrorsAndRestoresEqualTheCopy() throws Exception {
     write(EU, "old");
     write(EU, "secret");
+run(EU, "put scanned 1 {}");
+run(EU, "put scanned 2 {}");
+write(EU, "again");
     run(EU, "backup run --once --to " + archive);
-    run(US, "feed create group merge");
+    run(EU, "table alter scanned --history 1d");
+run(US, "feed create group merge");
     run(EU, "replication pause --from us-east --to eu-west");
     write(US, "both");
     write(US, "late");
@@ -95,8 +102,7 @@ class FeedsOfRegionsTest {
     List<Mirror> mirrors = mirrors(EU);
     write(EU, "both");
     for (String table : MULTI_MASTER) {
-      table(EU, table).delete("old");
-    }
+      table(EU, table).delete("old"); table(EU, table).delete("again"); }
     cluster.kill(EU);
     cluster.restart(EU);
     mirrors.get(0).requireEqual();
@@ -119,7 +125,9 @@ class FeedsOfRegionsTest {
         .contains("\"siblings\":[{");
     assertThat(run(EU, "feed consume group --limit 1")).contains("us-east  insert");
     assertThat(table(EU, "vector").get("both", ReadLevel.SNAPSHOT).siblings()).hasSize(2);
-    HlcTimestamp healed = Cluster.now();
+    run(EU, "patch merge again --add tags=new");
+assertThat(run(US, "feed create prefixed merge both")).contains("prefixed");
+HlcTimestamp healed = Cluster.now();
     run(EU, "backup run --once --to " + archive);
     for (String table : MULTI_MASTER) {
       requireRestored(EU, table, cutOff);
@@ -131,10 +139,43 @@ class FeedsOfRegionsTest {
   }
 
   @Test
-  @Order(2)
+@Order(2)
+void restore_tableOfSqlAndFormerlyScannedTable_showTheMoment() throws Exception {
+try (Sql sql = cluster.connectSql(EU)) {
+sql.run("CREATE TABLE pages (id serial PRIMARY KEY, title text NOT NULL, views bigint, tags text[]) WITH (policy = 'merge', counters = 'views', sets = 'tags')");
+sql.run("CREATE INDEX ON pages (title)");
+sql.run("INSERT INTO pages (title, views, tags) VALUES ('a', 1, '{x}'), ('b', 2, '{}')");
+run(EU, "backup run --once --to " + archive);
+sql.run("ALTER TABLE pages RENAME title TO name");
+Mirror mirror = new Mirror(US, "pages");
+sql.run("UPDATE pages SET views = views + 4, tags = '{y}' WHERE name = 'a'");
+sql.run("DELETE FROM pages WHERE name = 'b'");
+run(EU, "delete scanned 1");
+List<String> then = sql.rows("SELECT * FROM pages");
+HlcTimestamp moment = Cluster.now();
+sql.run("UPDATE pages SET views = views + 1");
+run(EU, "delete scanned 2");
+mirror.requireEqual();
+sql.run("DROP TABLE pages");
+run(EU, "backup run --once --to " + archive);
+
+requireRestored(EU, "scanned", moment);
+run(EU, "restore --from %s --at %s --table pages --as earlier".formatted(archive, Instant.ofEpochMilli(moment.millis())));
+run(EU, "table undrop pages");
+
+assertThat(sql.rows("SELECT * FROM earlier")).isEqualTo(then);
+assertThat(sql.rows("SELECT views FROM earlier WHERE name = 'a'")).containsExactly("5");
+assertThat(sql.rows("SELECT views FROM pages WHERE name = 'a'")).containsExactly("6");
+// Their sequences are transactional, so a region would need a failover before it is forgotten.
+sql.run("DROP TABLE pages, earlier");
+}
+}
+
+@Test @Order(3)
   void remove_regionOfConsumersAndBackup_feedsAndHistoryGoOn() throws Exception {
     write(SA, "first");
-    HlcTimestamp before = Cluster.now();
+    run(SA, "put alone 1 {}");
+HlcTimestamp before = Cluster.now();
     List<Mirror> mirrors = mirrors(SA);
     Mirror homed = new Mirror(EU, "homed");
     run(SA, "backup run --once --to " + archive);
@@ -151,6 +192,7 @@ class FeedsOfRegionsTest {
     }
     homed.requireEqual();
     assertThat(homed.gaps).isZero();
+assertThatThrownBy(() -> scan(EU, "alone", before)).hasMessageContaining("history begins");
     assertThat(table(US, "homed").get("sa-east/first", ReadLevel.asOf(before)).document())
         .isPresent();
     assertThat(run(US, "watch homed sa-east/first --from -1h --until now --order transaction"))
@@ -161,15 +203,17 @@ class FeedsOfRegionsTest {
   }
 
   @Test
-  @Order(3)
-  void forget_regionWithUnsentWrites_endsOnlyTheFeedsThatReadThem() throws Exception {
+  @Order(4) void forget_regionWithUnsentWrites_endsOnlyTheFeedsThatReadThem() throws Exception {
     List<Mirror> survivors = mirrors(EU);
     survivors.add(new Mirror(EU, "homed"));
     survivors.add(new Mirror(US, "homed"));
     List<Mirror> misled = List.of(new Mirror(AP, "homed"), new Mirror(AP, "merge"));
     run(EU, "replication pause --from ap-south --to eu-west");
     write(AP, "relayed");
-    survivors.get(4).await(Key.of("ap-south", "relayed"));
+HlcTimestamp between = Cluster.now();
+write(AP, "relayed");
+write(AP, "last");
+    survivors.get(4).await(Key.of("ap-south", "last"));
     run(EU, "replication pause --from ap-south --to us-east");
     write(AP, "lost");
     misled.get(0).await(Key.of("ap-south", "lost"));
@@ -184,9 +228,29 @@ class FeedsOfRegionsTest {
     }
     assertThat(survivors.get(3).rows).containsKey(Key.of("ap-south", "relayed"));
     for (Mirror mirror : misled) {
-      assertThatThrownBy(() -> mirror.moveTo(EU).read()).hasMessageContaining("ap-south was lost");
-    }
-  }
+      assertThatThrownBy(() -> mirror.moveTo(EU).read()).hasMessageContaining("ap-south was lost"); }
+assertThatThrownBy(() -> table(EU, "homed").get("ap-south/relayed", ReadLevel.asOf(between))).hasMessageContaining("a lost region");
+run(EU, "backup run --once --to " + archive);
+assertThatThrownBy(() -> requireRestored(EU, "homed", between)).hasMessageContaining("hole");
+}
+
+@Test
+@Order(5)
+void forget_afterAFailover_endsNoFeed() throws Exception {
+Mirror mirror = new Mirror(EU, "homed");
+write(US, "inherited");
+mirror.await(Key.of("us-east", "inherited"));
+cluster.kill(US);
+run(EU, "region failover us-east --to eu-west --isolated --yes");
+run(EU, "put homed us-east/inherited {}");
+mirror.requireEqual();
+
+run(EU, "region forget us-east --lost --yes");
+run(EU, "delete homed us-east/inherited");
+
+mirror.requireEqual();
+assertThat(mirror.gaps).isZero();
+}
 
   /** Begins with a snapshot, and follows the feed. */
   private final class Mirror {

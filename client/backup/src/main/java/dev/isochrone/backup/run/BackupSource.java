@@ -1,5 +1,8 @@
 package dev.isochrone.backup.run;
 
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import java.util.Map;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.backup.archive.Chain;
 import dev.isochrone.backup.archive.SavedRows;
@@ -32,6 +35,12 @@ public interface BackupSource {
     Page follow(Chain chain) throws RefusedException, InterruptedException, FormatException;
   }
 
-  /** Rows, and the chain that continues after them. */
-  record Page(List<SavedRows.Row> rows, Chain chain) {}
+  /**
+ * Rows, and the chain that continues after them.
+ *
+ * @param lastChanges the time of the last change by each home
+ */
+record Page(List<SavedRows.Row> rows, Chain chain, Map<Region, HlcTimestamp> lastChanges) {
+public Page(List<SavedRows.Row> rows, Chain chain) { this(rows, chain, Map.of()); }
+}
 }

@@ -1,5 +1,8 @@
 package dev.isochrone.backup.run;
 
+import dev.isochrone.model.feed.FeedToken;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.placement.Departure;
 import com.google.common.collect.Streams;
 import dev.isochrone.backup.archive.Archive;
 import dev.isochrone.backup.archive.Backup;
@@ -225,6 +228,7 @@ public final class BackupWriter {
       chain = archive.add(chain, manifest.writer(), new SavedRows(chain.upTo(), rows));
     }
     manifest = manifest.with(reader.table().id(), chain);
+for (Departure departure : catalog.directory().departures()) { manifest = reader.findDoubt(departure).map(manifest::plus).orElse(manifest); }
     return rows.size();
   }
 
@@ -257,17 +261,15 @@ public final class BackupWriter {
     Optional<HlcTimestamp> restorable =
         Streams.findLast(Backup.spans(new Backup(archive, manifest, catalog).moments()).stream())
             .map(span -> HlcTimestamp.endOf(span.upperEndpoint().toEpochMilli()));
-    var coverage =
+    HlcTimestamp upTo = manifest.tables().values().stream().map(this::overdueSince).reduce(restorable.orElse(manifest.floor()), HlcTimestamp::min);
+var coverage =
         new Coverage(
             context.name,
             context.domain,
             tables.stream()
                 .filter(table -> !table.isGone())
                 .map(table -> (long) table.spec().id())
-                .toList(),
-            manifest.tables().values().stream()
-                .map(this::overdueSince)
-                .reduce(restorable.orElse(manifest.floor()), HlcTimestamp::min),
+                .toList(), tables.stream().map(this::completeUpTo).reduce(upTo, HlcTimestamp::min),
             problems.stream().findFirst().orElse(""));
     try {
       context.source.report(coverage);
@@ -277,10 +279,19 @@ public final class BackupWriter {
     }
     List<TableName> copying =
         tables.stream().filter(SavedTable::isCopying).map(table -> table.spec().name()).toList();
-    return new Progress(restorable, coverage.upTo(), copying, rows, problems);
+    return new Progress(restorable, upTo, copying, rows, problems);
   }
 
-  /**
+  /** The copy of a multi-master table is as old as its slowest link. During a failover that is expected. */
+private HlcTimestamp completeUpTo(SavedTable table) {
+Bytes token = table.lastWithBase().map(Chain::token).orElse(Bytes.EMPTY);
+if (token.isEmpty() || table.spec().placement().locality().isHomed() || !catalog.directory().overrides().versions().failovers().isEmpty()) { return HlcTimestamp.MAX; }
+try {
+return FeedToken.decode(token).copy().map(copy -> copy.complete().max(manifest.floor())).orElse(HlcTimestamp.MAX);
+} catch (FormatException e) { throw new IllegalStateException("the backup has encoded this token", e); }
+}
+
+/**
    * An old scan and old erasures leave all moments restorable, so their age must show otherwise.
    */
   private HlcTimestamp overdueSince(SavedTable table) {

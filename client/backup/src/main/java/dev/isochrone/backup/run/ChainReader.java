@@ -1,5 +1,10 @@
 package dev.isochrone.backup.run;
 
+import dev.isochrone.placement.Departure;
+import dev.isochrone.backup.archive.SavedHistory;
+import dev.isochrone.model.Region;
+import java.util.HashMap;
+import java.util.Map;
 import dev.isochrone.backup.archive.Chain;
 import dev.isochrone.backup.archive.SavedRows;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -25,7 +30,8 @@ final class ChainReader {
 
   private final List<SavedRows.Row> rows = new ArrayList<>();
   private final HlcTimestamp savedUpTo;
-  private Chain chain;
+  private final Map<Region, HlcTimestamp> lastChanges = new HashMap<>();
+private Chain chain;
   private long bytes;
 
   /**
@@ -58,7 +64,13 @@ final class ChainReader {
     return rows;
   }
 
-  long bytes() {
+  /** The moments of this round at which the feed may lack versions of a lost region: docs/adr/0166. */
+Optional<SavedHistory.Doubt> findDoubt(Departure departure) {
+HlcTimestamp certain = departure.sharedUpTo().max(savedUpTo);
+return Optional.ofNullable(lastChanges.get(departure.region())).filter(last -> last.isAfter(certain)).map(last -> new SavedHistory.Doubt(table.id(), certain.next(), last));
+}
+
+long bytes() {
     return bytes;
   }
 
@@ -90,5 +102,6 @@ final class ChainReader {
     rows.addAll(page.rows());
     bytes += page.rows().stream().mapToLong(SavedRows.Row::bytes).sum();
     chain = page.chain();
+lastChanges.putAll(page.lastChanges());
   }
 }

@@ -1,5 +1,7 @@
 package dev.isochrone.backup.run;
 
+import java.util.HashMap;
+import java.util.Map;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.backup.archive.Chain;
 import dev.isochrone.backup.archive.SavedRows;
@@ -154,12 +156,12 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
       FeedPage page = feed.poll();
       requireSameCopy(chain.token(), page.served().region());
       List<SavedRows.Row> rows = new ArrayList<>();
-      HlcTimestamp last = HlcTimestamp.MIN;
+      Map<Region, HlcTimestamp> byRegion = new HashMap<>();
       for (RowChange change : page.changes()) {
         rows.add(toRow(change.key(), change.time(), change.documents()));
-        last = last.max(change.time());
-      }
-      return new Page(rows, chain.following(ownToken(page).encode(), page.upTo(), last));
+        byRegion.merge(change.region(), change.time(), HlcTimestamp::max); }
+HlcTimestamp last = byRegion.values().stream().reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+      return new Page(rows, chain.following(ownToken(page).encode(), page.upTo(), last), isHomed ? byRegion : Map.of());
     }
 
     /** A chain of a multi-master table has the past of one region's copy. */
