@@ -71,8 +71,7 @@ final class Erasure {
     boolean needsName = isRestoredWithoutAncestry();
     eraseEverywhere();
     if (!table.placement().locality().isHomed() && table.attributes().hasHistory()) {
-      // History and backups date a version by its arrival, which can follow the first pass's
-      // stamps.
+      // Backups date a version by its arrival, which can be after the first pass.
       eraseEverywhere();
     }
 

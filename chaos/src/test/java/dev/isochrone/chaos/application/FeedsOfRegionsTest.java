@@ -71,8 +71,8 @@ class FeedsOfRegionsTest {
     run(EU, "table create vector --key id --policy vector");
     run(EU, "table create merge --key id --policy merge --columns n:counter,tags:set");
     run(EU, "table create homed --key region,id");
-run(EU, "table create alone --key id --pinned sa-east --copies none");
-run(EU, "table create scanned --key id --policy lww --history none");
+    run(EU, "table create alone --key id --pinned sa-east --copies none");
+    run(EU, "table create scanned --key id --policy lww --history none");
     for (Region region : List.of(EU, US, AP, SA)) {
       clients.put(region, cluster.connect(region));
     }
@@ -89,12 +89,12 @@ run(EU, "table create scanned --key id --policy lww --history none");
   void multiMaster_cutLinkKillAndSplit_mirrorsAndRestoresEqualTheCopy() throws Exception {
     write(EU, "old");
     write(EU, "secret");
-run(EU, "put scanned 1 {}");
-run(EU, "put scanned 2 {}");
-write(EU, "again");
+    run(EU, "put scanned 1 {}");
+    run(EU, "put scanned 2 {}");
+    write(EU, "again");
     run(EU, "backup run --once --to " + archive);
     run(EU, "table alter scanned --history 1d");
-run(US, "feed create group merge");
+    run(US, "feed create group merge");
     run(EU, "replication pause --from us-east --to eu-west");
     write(US, "both");
     write(US, "late");
@@ -102,7 +102,9 @@ run(US, "feed create group merge");
     List<Mirror> mirrors = mirrors(EU);
     write(EU, "both");
     for (String table : MULTI_MASTER) {
-      table(EU, table).delete("old"); table(EU, table).delete("again"); }
+      table(EU, table).delete("old");
+      table(EU, table).delete("again");
+    }
     cluster.kill(EU);
     cluster.restart(EU);
     mirrors.get(0).requireEqual();
@@ -126,8 +128,8 @@ run(US, "feed create group merge");
     assertThat(run(EU, "feed consume group --limit 1")).contains("us-east  insert");
     assertThat(table(EU, "vector").get("both", ReadLevel.SNAPSHOT).siblings()).hasSize(2);
     run(EU, "patch merge again --add tags=new");
-assertThat(run(US, "feed create prefixed merge both")).contains("prefixed");
-HlcTimestamp healed = Cluster.now();
+    assertThat(run(US, "feed create prefixed merge both")).contains("prefixed");
+    HlcTimestamp healed = Cluster.now();
     run(EU, "backup run --once --to " + archive);
     for (String table : MULTI_MASTER) {
       requireRestored(EU, table, cutOff);
@@ -139,43 +141,11 @@ HlcTimestamp healed = Cluster.now();
   }
 
   @Test
-@Order(2)
-void restore_tableOfSqlAndFormerlyScannedTable_showTheMoment() throws Exception {
-try (Sql sql = cluster.connectSql(EU)) {
-sql.run("CREATE TABLE pages (id serial PRIMARY KEY, title text NOT NULL, views bigint, tags text[]) WITH (policy = 'merge', counters = 'views', sets = 'tags')");
-sql.run("CREATE INDEX ON pages (title)");
-sql.run("INSERT INTO pages (title, views, tags) VALUES ('a', 1, '{x}'), ('b', 2, '{}')");
-run(EU, "backup run --once --to " + archive);
-sql.run("ALTER TABLE pages RENAME title TO name");
-Mirror mirror = new Mirror(US, "pages");
-sql.run("UPDATE pages SET views = views + 4, tags = '{y}' WHERE name = 'a'");
-sql.run("DELETE FROM pages WHERE name = 'b'");
-run(EU, "delete scanned 1");
-List<String> then = sql.rows("SELECT * FROM pages");
-HlcTimestamp moment = Cluster.now();
-sql.run("UPDATE pages SET views = views + 1");
-run(EU, "delete scanned 2");
-mirror.requireEqual();
-sql.run("DROP TABLE pages");
-run(EU, "backup run --once --to " + archive);
-
-requireRestored(EU, "scanned", moment);
-run(EU, "restore --from %s --at %s --table pages --as earlier".formatted(archive, Instant.ofEpochMilli(moment.millis())));
-run(EU, "table undrop pages");
-
-assertThat(sql.rows("SELECT * FROM earlier")).isEqualTo(then);
-assertThat(sql.rows("SELECT views FROM earlier WHERE name = 'a'")).containsExactly("5");
-assertThat(sql.rows("SELECT views FROM pages WHERE name = 'a'")).containsExactly("6");
-// Their sequences are transactional, so a region would need a failover before it is forgotten.
-sql.run("DROP TABLE pages, earlier");
-}
-}
-
-@Test @Order(3)
+  @Order(2)
   void remove_regionOfConsumersAndBackup_feedsAndHistoryGoOn() throws Exception {
     write(SA, "first");
     run(SA, "put alone 1 {}");
-HlcTimestamp before = Cluster.now();
+    HlcTimestamp before = Cluster.now();
     List<Mirror> mirrors = mirrors(SA);
     Mirror homed = new Mirror(EU, "homed");
     run(SA, "backup run --once --to " + archive);
@@ -192,7 +162,7 @@ HlcTimestamp before = Cluster.now();
     }
     homed.requireEqual();
     assertThat(homed.gaps).isZero();
-assertThatThrownBy(() -> scan(EU, "alone", before)).hasMessageContaining("history begins");
+    assertThatThrownBy(() -> scan(EU, "alone", before)).hasMessageContaining("history begins");
     assertThat(table(US, "homed").get("sa-east/first", ReadLevel.asOf(before)).document())
         .isPresent();
     assertThat(run(US, "watch homed sa-east/first --from -1h --until now --order transaction"))
@@ -203,16 +173,17 @@ assertThatThrownBy(() -> scan(EU, "alone", before)).hasMessageContaining("histor
   }
 
   @Test
-  @Order(4) void forget_regionWithUnsentWrites_endsOnlyTheFeedsThatReadThem() throws Exception {
+  @Order(3)
+  void forget_regionWithUnsentWrites_endsOnlyTheFeedsThatReadThem() throws Exception {
     List<Mirror> survivors = mirrors(EU);
     survivors.add(new Mirror(EU, "homed"));
     survivors.add(new Mirror(US, "homed"));
     List<Mirror> misled = List.of(new Mirror(AP, "homed"), new Mirror(AP, "merge"));
     run(EU, "replication pause --from ap-south --to eu-west");
     write(AP, "relayed");
-HlcTimestamp between = Cluster.now();
-write(AP, "relayed");
-write(AP, "last");
+    HlcTimestamp between = Cluster.now();
+    write(AP, "relayed");
+    write(AP, "last");
     survivors.get(4).await(Key.of("ap-south", "last"));
     run(EU, "replication pause --from ap-south --to us-east");
     write(AP, "lost");
@@ -228,29 +199,71 @@ write(AP, "last");
     }
     assertThat(survivors.get(3).rows).containsKey(Key.of("ap-south", "relayed"));
     for (Mirror mirror : misled) {
-      assertThatThrownBy(() -> mirror.moveTo(EU).read()).hasMessageContaining("ap-south was lost"); }
-assertThatThrownBy(() -> table(EU, "homed").get("ap-south/relayed", ReadLevel.asOf(between))).hasMessageContaining("a lost region");
-run(EU, "backup run --once --to " + archive);
-assertThatThrownBy(() -> requireRestored(EU, "homed", between)).hasMessageContaining("hole");
-}
+      assertThatThrownBy(() -> mirror.moveTo(EU).read()).hasMessageContaining("ap-south was lost");
+    }
+    assertThatThrownBy(() -> table(EU, "homed").get("ap-south/relayed", ReadLevel.asOf(between)))
+        .hasMessageContaining("a lost region");
+    run(EU, "backup run --once --to " + archive);
+    assertThatThrownBy(() -> requireRestored(EU, "homed", between)).hasMessageContaining("hole");
+  }
 
-@Test
-@Order(5)
-void forget_afterAFailover_endsNoFeed() throws Exception {
-Mirror mirror = new Mirror(EU, "homed");
-write(US, "inherited");
-mirror.await(Key.of("us-east", "inherited"));
-cluster.kill(US);
-run(EU, "region failover us-east --to eu-west --isolated --yes");
-run(EU, "put homed us-east/inherited {}");
-mirror.requireEqual();
+  @Test
+  @Order(4)
+  void restore_tableOfSqlAndFormerlyScannedTable_showTheMoment() throws Exception {
+    try (Sql sql = cluster.connectSql(EU)) {
+      sql.run(
+          "CREATE TABLE pages (id serial PRIMARY KEY, title text NOT NULL, views bigint, tags text[]) WITH (policy = 'merge', counters = 'views', sets = 'tags')");
+      sql.run("CREATE INDEX ON pages (title)");
+      assertThatThrownBy(
+              () ->
+                  sql.run(
+                      "CREATE MATERIALIZED VIEW total WITH (continuous = true) AS SELECT count(*) FROM pages"))
+          .hasMessageContaining("can't follow a multi-master table");
+      sql.run("INSERT INTO pages (title, views, tags) VALUES ('a', 1, '{x}'), ('b', 2, '{}')");
+      run(EU, "backup run --once --to " + archive);
+      sql.run("ALTER TABLE pages RENAME title TO name");
+      Mirror mirror = new Mirror(EU, "pages");
+      sql.run("UPDATE pages SET views = views + 4, tags = '{y}' WHERE name = 'a'");
+      sql.run("DELETE FROM pages WHERE name = 'b'");
+      run(EU, "delete scanned 1");
+      List<String> then = sql.rows("SELECT * FROM pages");
+      HlcTimestamp moment = Cluster.now();
+      sql.run("UPDATE pages SET views = views + 1");
+      run(EU, "delete scanned 2");
+      mirror.requireEqual();
+      sql.run("DROP TABLE pages");
+      run(EU, "backup run --once --to " + archive);
 
-run(EU, "region forget us-east --lost --yes");
-run(EU, "delete homed us-east/inherited");
+      requireRestored(EU, "scanned", moment);
+      run(
+          EU,
+          "restore --from %s --at %s --table pages --as earlier"
+              .formatted(archive, Instant.ofEpochMilli(moment.millis())));
+      run(EU, "table undrop pages");
 
-mirror.requireEqual();
-assertThat(mirror.gaps).isZero();
-}
+      assertThat(sql.rows("SELECT * FROM earlier")).isEqualTo(then);
+      assertThat(sql.rows("SELECT views FROM earlier WHERE name = 'a'")).containsExactly("5");
+      assertThat(sql.rows("SELECT views FROM pages WHERE name = 'a'")).containsExactly("6");
+    }
+  }
+
+  @Test
+  @Order(5)
+  void forget_afterAFailover_endsNoFeed() throws Exception {
+    Mirror mirror = new Mirror(EU, "homed");
+    write(US, "inherited");
+    mirror.await(Key.of("us-east", "inherited"));
+    cluster.kill(US);
+    run(EU, "region failover us-east --to eu-west --isolated --yes");
+    run(EU, "put homed us-east/inherited {}");
+    mirror.requireEqual();
+
+    run(EU, "region forget us-east --lost --yes");
+    run(EU, "delete homed us-east/inherited");
+
+    mirror.requireEqual();
+    assertThat(mirror.gaps).isZero();
+  }
 
   /** Begins with a snapshot, and follows the feed. */
   private final class Mirror {

@@ -97,10 +97,13 @@ public record Manifest(
   }
 
   public Manifest plus(SavedHistory.Doubt doubt) {
-return with(new SavedHistory(history.changes(), Stream.concat(history.doubts().stream(), Stream.of(doubt)).toList()));
-}
+    return with(
+        new SavedHistory(
+            history.changes(),
+            Stream.concat(history.doubts().stream(), Stream.of(doubt)).toList()));
+  }
 
-Manifest plus(SavedCatalog catalog) {
+  Manifest plus(SavedCatalog catalog) {
     List<SavedCatalog> all = Stream.concat(catalogs.stream(), Stream.of(catalog)).toList();
     return new Manifest(number, writer, source, readAt, floor, lastId + 1, all, tables, history);
   }

@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 public record SavedHistory(List<TableHistory.Change> changes, List<Doubt> doubts) {
   static final SavedHistory NONE = new SavedHistory(List.of(), List.of());
 
-  /** The name, definition or rows of a table are unknown in a span, which excludes {@code until}. */
+  /**
+   * The name, definition or rows of a table are unknown in a span, which excludes {@code until}.
+   */
   public record Doubt(int tableId, HlcTimestamp from, HlcTimestamp until) {}
 
   public SavedHistory {

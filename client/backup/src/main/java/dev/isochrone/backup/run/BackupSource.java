@@ -1,17 +1,17 @@
 package dev.isochrone.backup.run;
 
-import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.model.Region;
-import java.util.Map;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.backup.archive.Chain;
 import dev.isochrone.backup.archive.SavedRows;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.backup.Coverage;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.backup.Catalog;
 import java.util.List;
+import java.util.Map;
 
 /** The cluster as a backup uses it. */
 public interface BackupSource {
@@ -36,11 +36,13 @@ public interface BackupSource {
   }
 
   /**
- * Rows, and the chain that continues after them.
- *
- * @param lastChanges the time of the last change by each home
- */
-record Page(List<SavedRows.Row> rows, Chain chain, Map<Region, HlcTimestamp> lastChanges) {
-public Page(List<SavedRows.Row> rows, Chain chain) { this(rows, chain, Map.of()); }
-}
+   * Rows, and the chain that continues after them.
+   *
+   * @param lastChanges the time of the last change by each home
+   */
+  record Page(List<SavedRows.Row> rows, Chain chain, Map<Region, HlcTimestamp> lastChanges) {
+    public Page(List<SavedRows.Row> rows, Chain chain) {
+      this(rows, chain, Map.of());
+    }
+  }
 }

@@ -1,8 +1,5 @@
 package dev.isochrone.backup.run;
 
-import dev.isochrone.model.feed.FeedToken;
-import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.placement.Departure;
 import com.google.common.collect.Streams;
 import dev.isochrone.backup.archive.Archive;
 import dev.isochrone.backup.archive.Backup;
@@ -17,12 +14,15 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.backup.BackupTables;
 import dev.isochrone.model.backup.Coverage;
 import dev.isochrone.model.backup.TableHistory;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.feed.FeedToken;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.subject.Subject;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.server.encryption.WrappingKey;
 import dev.isochrone.server.encryption.WrappingKeyException;
 import dev.isochrone.server.encryption.WrappingKeyUri;
@@ -228,7 +228,9 @@ public final class BackupWriter {
       chain = archive.add(chain, manifest.writer(), new SavedRows(chain.upTo(), rows));
     }
     manifest = manifest.with(reader.table().id(), chain);
-for (Departure departure : catalog.directory().departures()) { manifest = reader.findDoubt(departure).map(manifest::plus).orElse(manifest); }
+    for (Departure departure : catalog.directory().departures()) {
+      manifest = reader.findDoubt(departure).map(manifest::plus).orElse(manifest);
+    }
     return rows.size();
   }
 
@@ -261,15 +263,19 @@ for (Departure departure : catalog.directory().departures()) { manifest = reader
     Optional<HlcTimestamp> restorable =
         Streams.findLast(Backup.spans(new Backup(archive, manifest, catalog).moments()).stream())
             .map(span -> HlcTimestamp.endOf(span.upperEndpoint().toEpochMilli()));
-    HlcTimestamp upTo = manifest.tables().values().stream().map(this::overdueSince).reduce(restorable.orElse(manifest.floor()), HlcTimestamp::min);
-var coverage =
+    HlcTimestamp upTo =
+        manifest.tables().values().stream()
+            .map(this::overdueSince)
+            .reduce(restorable.orElse(manifest.floor()), HlcTimestamp::min);
+    var coverage =
         new Coverage(
             context.name,
             context.domain,
             tables.stream()
                 .filter(table -> !table.isGone())
                 .map(table -> (long) table.spec().id())
-                .toList(), tables.stream().map(this::completeUpTo).reduce(upTo, HlcTimestamp::min),
+                .toList(),
+            tables.stream().map(this::completeUpTo).reduce(upTo, HlcTimestamp::min),
             problems.stream().findFirst().orElse(""));
     try {
       context.source.report(coverage);
@@ -282,16 +288,28 @@ var coverage =
     return new Progress(restorable, upTo, copying, rows, problems);
   }
 
-  /** The copy of a multi-master table is as old as its slowest link. During a failover that is expected. */
-private HlcTimestamp completeUpTo(SavedTable table) {
-Bytes token = table.lastWithBase().map(Chain::token).orElse(Bytes.EMPTY);
-if (token.isEmpty() || table.spec().placement().locality().isHomed() || !catalog.directory().overrides().versions().failovers().isEmpty()) { return HlcTimestamp.MAX; }
-try {
-return FeedToken.decode(token).copy().map(copy -> copy.complete().max(manifest.floor())).orElse(HlcTimestamp.MAX);
-} catch (FormatException e) { throw new IllegalStateException("the backup has encoded this token", e); }
-}
+  /**
+   * The copy of a multi-master table is as old as its slowest link. During a failover that is
+   * expected.
+   */
+  private HlcTimestamp completeUpTo(SavedTable table) {
+    Bytes token = table.lastWithBase().map(Chain::token).orElse(Bytes.EMPTY);
+    if (token.isEmpty()
+        || table.spec().placement().locality().isHomed()
+        || !catalog.directory().overrides().versions().failovers().isEmpty()) {
+      return HlcTimestamp.MAX;
+    }
+    try {
+      return FeedToken.decode(token)
+          .copy()
+          .map(copy -> copy.complete().max(manifest.floor()))
+          .orElse(HlcTimestamp.MAX);
+    } catch (FormatException e) {
+      throw new IllegalStateException("the backup has encoded this token", e);
+    }
+  }
 
-/**
+  /**
    * An old scan and old erasures leave all moments restorable, so their age must show otherwise.
    */
   private HlcTimestamp overdueSince(SavedTable table) {

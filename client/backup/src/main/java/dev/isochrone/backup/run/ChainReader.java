@@ -1,19 +1,19 @@
 package dev.isochrone.backup.run;
 
-import dev.isochrone.placement.Departure;
-import dev.isochrone.backup.archive.SavedHistory;
-import dev.isochrone.model.Region;
-import java.util.HashMap;
-import java.util.Map;
 import dev.isochrone.backup.archive.Chain;
+import dev.isochrone.backup.archive.SavedHistory;
 import dev.isochrone.backup.archive.SavedRows;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -31,7 +31,7 @@ final class ChainReader {
   private final List<SavedRows.Row> rows = new ArrayList<>();
   private final HlcTimestamp savedUpTo;
   private final Map<Region, HlcTimestamp> lastChanges = new HashMap<>();
-private Chain chain;
+  private Chain chain;
   private long bytes;
 
   /**
@@ -64,13 +64,17 @@ private Chain chain;
     return rows;
   }
 
-  /** The moments of this round at which the feed may lack versions of a lost region: docs/adr/0166. */
-Optional<SavedHistory.Doubt> findDoubt(Departure departure) {
-HlcTimestamp certain = departure.sharedUpTo().max(savedUpTo);
-return Optional.ofNullable(lastChanges.get(departure.region())).filter(last -> last.isAfter(certain)).map(last -> new SavedHistory.Doubt(table.id(), certain.next(), last));
-}
+  /**
+   * The moments of this round at which the feed may lack versions of a lost region: docs/adr/0166.
+   */
+  Optional<SavedHistory.Doubt> findDoubt(Departure departure) {
+    HlcTimestamp certain = departure.sharedUpTo().max(savedUpTo);
+    return Optional.ofNullable(lastChanges.get(departure.region()))
+        .filter(last -> last.isAfter(certain))
+        .map(last -> new SavedHistory.Doubt(table.id(), certain.next(), last));
+  }
 
-long bytes() {
+  long bytes() {
     return bytes;
   }
 
@@ -102,6 +106,6 @@ long bytes() {
     rows.addAll(page.rows());
     bytes += page.rows().stream().mapToLong(SavedRows.Row::bytes).sum();
     chain = page.chain();
-lastChanges.putAll(page.lastChanges());
+    lastChanges.putAll(page.lastChanges());
   }
 }

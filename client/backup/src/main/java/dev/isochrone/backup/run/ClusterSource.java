@@ -1,7 +1,5 @@
 package dev.isochrone.backup.run;
 
-import java.util.HashMap;
-import java.util.Map;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.backup.archive.Chain;
 import dev.isochrone.backup.archive.SavedRows;
@@ -38,7 +36,9 @@ import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.backup.Catalog;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -159,9 +159,13 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
       Map<Region, HlcTimestamp> byRegion = new HashMap<>();
       for (RowChange change : page.changes()) {
         rows.add(toRow(change.key(), change.time(), change.documents()));
-        byRegion.merge(change.region(), change.time(), HlcTimestamp::max); }
-HlcTimestamp last = byRegion.values().stream().reduce(HlcTimestamp.MIN, HlcTimestamp::max);
-      return new Page(rows, chain.following(ownToken(page).encode(), page.upTo(), last), isHomed ? byRegion : Map.of());
+        byRegion.merge(change.region(), change.time(), HlcTimestamp::max);
+      }
+      HlcTimestamp last = byRegion.values().stream().reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+      return new Page(
+          rows,
+          chain.following(ownToken(page).encode(), page.upTo(), last),
+          isHomed ? byRegion : Map.of());
     }
 
     /** A chain of a multi-master table has the past of one region's copy. */

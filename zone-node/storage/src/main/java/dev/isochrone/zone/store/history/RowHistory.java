@@ -1,17 +1,17 @@
 package dev.isochrone.zone.store.history;
 
-import dev.isochrone.model.Origin;
-import dev.isochrone.zone.store.record.PartitionMetadata;
 import com.google.common.collect.FluentIterable;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.zone.store.record.PartitionIdentity;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -135,7 +135,8 @@ public final class RowHistory {
       return (near != null
               && near.covers(at)
               && near.greater().equals(newest.version())
-              && !near.isErased() && !maySkipVersions(near, at))
+              && !near.isErased()
+              && !maySkipVersions(near, at))
           ? Outcome.done(near.row())
           : search(() -> RowHistory.this.findOld(key, newest, at, read -> block = read));
     }
@@ -170,23 +171,35 @@ public final class RowHistory {
                 .or(() -> written.apply(span -> span.contains(newest.stampedAt())).findFirst())
                 .or(() -> written.apply(later).findFirst());
     if (found.isPresent() && maySkipVersions(found.get(), at)) {
-return Outcome.refused(Refusal.of(RefusalCode.HISTORY_GONE, "a lost region may have written versions then that never arrived here; read as of an earlier time, or after " + Instant.ofEpochMilli(found.get().until().millis())));
-}
-Erasures erasures = new Erasures(segments, view);
+      return Outcome.refused(
+          Refusal.of(
+              RefusalCode.HISTORY_GONE,
+              "a lost region may have written versions then that never arrived here; read as of an earlier time, or after "
+                  + Instant.ofEpochMilli(found.get().until().millis())));
+    }
+    Erasures erasures = new Erasures(segments, view);
     return found.isPresent()
         ? Outcome.done(found.get().row().filter(row -> !erasures.hides(key, row)))
         : gone(key.tableId(), newest.time());
   }
 
-  /** Beyond the frontier of a lost region, relays have brought only its last version of each row. */
-private boolean maySkipVersions(OldVersion entry, HlcTimestamp at) {
-PartitionMetadata.Parts parts = log.applied().parts();
-Origin writer = entry.greater().stamp().origin();
-return parts.departures().wasLost(writer) && parts.departures().isRemoved(writer)
-&& parts.cursors().entrySet().stream().anyMatch(it -> it.getKey().origin().equals(writer) && !it.getValue().isMerged() && at.isAfter(it.getValue().resolved()));
-}
+  /**
+   * Beyond the frontier of a lost region, relays have brought only its last version of each row.
+   */
+  private boolean maySkipVersions(OldVersion entry, HlcTimestamp at) {
+    PartitionMetadata.Parts parts = log.applied().parts();
+    Origin writer = entry.greater().stamp().origin();
+    return parts.departures().wasLost(writer)
+        && parts.departures().isRemoved(writer)
+        && parts.cursors().entrySet().stream()
+            .anyMatch(
+                it ->
+                    it.getKey().origin().equals(writer)
+                        && !it.getValue().isMerged()
+                        && at.isAfter(it.getValue().resolved()));
+  }
 
-/**
+  /**
    * Lists up to {@code max} versions of a row, greatest first: the newest one, and those that it
    * had from the floor on.
    *
