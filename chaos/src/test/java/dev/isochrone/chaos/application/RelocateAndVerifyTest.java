@@ -153,7 +153,42 @@ class RelocateAndVerifyTest {
         .isEqualTo("23505");
     assertThat(america.state("DELETE FROM patients WHERE r = 'eu-west' AND id = 1"))
         .isEqualTo("23503");
-    europe.run("DROP TABLE patients, visits");
+    europe.run(
+        "CREATE UNIQUE INDEX ON patients (r, lower(name))",
+        "ALTER TABLE visits ALTER id TYPE bigint",
+        "CREATE TABLE bills (r text, patient int, UNIQUE (r, patient), FOREIGN KEY (r, patient) REFERENCES patients)"
+            + byHome);
+    america.run("INSERT INTO bills VALUES ('eu-west', 1)");
+    assertThat(countRecords(US, "patients")).containsExactly(1L, 1L, 1L);
+    assertThat(countRecords(US, "visits")).containsExactly(1L, 1L);
+    run("verify --indexes --foreign-keys").requireDone();
+    europe.run("DROP TABLE patients, visits, bills");
+  }
+
+  @Test
+  void leaveDomain_somethingWouldStayBehind_isRefusedUntilThatIsDropped() throws Exception {
+    europe.run(
+        "CREATE TABLE firms (id serial PRIMARY KEY, name text UNIQUE) WITH (locality = 'by-row', residency = 'by-home:east,west')",
+        "INSERT INTO firms (name) VALUES ('a')",
+        "CREATE TABLE staff (land text, id serial, name text UNIQUE, PRIMARY KEY (land, id)) WITH (home_column = 'land', homes = 'FR=eu-west,NL=eu-west,US=us-east', residency = 'by-home:east,west')",
+        "INSERT INTO staff VALUES ('FR', DEFAULT, 'Ann')");
+    america.run("INSERT INTO firms (name) VALUES ('a')");
+    String remap = "table relocate staff --homes FR=us-east --leave-domain";
+
+    run("verify --indexes").requireDone();
+    run("home move firms eu-west --to us-east --leave-domain").requireRefused("keep values unique");
+    run(remap).requireRefused("lacks the home column");
+    assertThat(
+            europe.state(
+                "ALTER TABLE staff SET (home_column = 'land', homes = 'FR=us-east,NL=eu-west')"))
+        .isEqualTo("42501");
+
+    europe.run("ALTER TABLE staff DROP CONSTRAINT staff_name_key");
+    run(remap).requireDone();
+    europe.run("ALTER TABLE staff ADD UNIQUE (name)");
+    assertThat(countRecords(EU, "staff")).containsOnly(0L);
+    assertThat(america.state("INSERT INTO staff VALUES ('US', DEFAULT, 'Ann')")).isEqualTo("23505");
+    europe.run("DROP TABLE firms, staff");
   }
 
   @Test
@@ -197,7 +232,14 @@ class RelocateAndVerifyTest {
   }
 
   /** The rows that a region stores of a table, and of each index and sequence. */
-  private List<Long> countRecords(Region region, String table) throws RefusedException {
+  private List<Long> countRecords(Region region, String table) {
+    // A node refuses to count while it removes purged tables.
+    return patiently()
+        .ignoreException(RefusedException.class)
+        .until(() -> tryCount(region, table), any -> true);
+  }
+
+  private List<Long> tryCount(Region region, String table) throws RefusedException {
     try (IsochroneClient client = cluster.connect(region)) {
       List<Long> counts = new ArrayList<>();
       for (TableSpec spec : client.directory().sqlTables().inUse().toList()) {

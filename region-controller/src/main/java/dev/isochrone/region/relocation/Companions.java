@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 record Companions(GlobalDirectoryState state, TableSpec table) {
   private static final String BY_HAND =
-      "delete the rows in their domain and insert them in the other one";
+      "insert the rows in the other domain, and erase them in this one";
 
   /**
    * The table, and then what it owns. No transaction spans two domains, so rows that may leave

@@ -182,7 +182,7 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
             .ruleHomes(table)
             .forEach(home -> all.add(Optional.of(homes.ofRuleHome(table, home).scope())));
       }
-      if (order instanceof RelocationOrder.OfTable change) {
+      if (order instanceof RelocationOrder.OfTable change && rule instanceof HomeRule.ByValue) {
         change.homes().keySet().forEach(value -> all.add(Optional.of(homes.value(table, value))));
       }
       moved.values().stream()

@@ -6,8 +6,10 @@ import static dev.isochrone.region.directory.Places.US;
 import static dev.isochrone.region.homes.HomeFixture.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.HomeScope;
 import dev.isochrone.model.home.Relocation.Stage;
 import dev.isochrone.model.key.Key;
@@ -18,7 +20,9 @@ import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.Copies;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -34,6 +38,7 @@ import dev.isochrone.region.directory.RelocationRecord;
 import dev.isochrone.region.homes.HomeFixture;
 import dev.isochrone.region.relocation.RelocationCommand.Begin;
 import dev.isochrone.region.relocation.RelocationCommand.Cancel;
+import dev.isochrone.region.tables.DefinitionCommand;
 import dev.isochrone.region.tables.LoadCommand;
 import dev.isochrone.region.tables.TableCommand;
 import dev.isochrone.server.Stalls;
@@ -222,6 +227,58 @@ class RelocationChangesTest {
     complete(new Begin(new RelocationOrder.OfScope(USERS, move.id(), move.path(), US, true)));
 
     directory.assertRefused(load, RefusalCode.NOT_SUPPORTED, "not in their domain");
+  }
+
+  @Test
+  void relocation_tableWithAnIndexAndASequence_movesTheEntriesOfItsValue() {
+    directory.apply(new GlobalDirectoryCommand.RaiseFormatLevel(4));
+    define("emails", Links.index(USERS), directory.table("users").placement());
+    define("ids", Links.sequence(Optional.of(USERS)), HomeFixture.placed(new HomeRule.Pinned(EU)));
+
+    complete(remap("FR", US));
+    directory.apply(directory.move("users", HomeScope.value("IN"), EU));
+    define("later", Links.index(USERS), directory.table("users").placement());
+
+    for (String index : List.of("emails", "later")) {
+      assertThat(directory.home(index, key("FR", 1)).region()).isEqualTo(US);
+      assertThat(directory.home(index, key("IN", 1)).region()).isEqualTo(EU);
+    }
+    assertThat(directory.home("ids", key("FR", 1)).region()).isEqualTo(EU);
+  }
+
+  @Test
+  void begin_movedKeyOrViewWouldStayInTheDomain_isRefused() {
+    directory.apply(new GlobalDirectoryCommand.RaiseFormatLevel(4));
+    define("emails", Links.index(USERS), directory.table("users").placement());
+
+    directory.apply(directory.move("users", HomeScope.key(key("FR", 1)), ASIA));
+    directory.assertRefused(remap("FR", US), RefusalCode.NOT_SUPPORTED, "single keys");
+    define(
+        "report",
+        Links.table(List.of(USERS)),
+        HomeFixture.placed(new HomeRule.Pinned(EU)).withResidency(EAST));
+    directory.assertRefused(remap("FR", US), RefusalCode.NOT_SUPPORTED, "report can't follow");
+  }
+
+  private void define(String name, Links links, TableSpec.Placement placement) {
+    TableSpec table =
+        directory
+            .table("users")
+            .as(1, TableName.parse(name), LoadState.NONE)
+            .with(placement)
+            .with(
+                TableAttributes.DEFAULT
+                    .transactional()
+                    .withDefinition(Bytes.wrap(new byte[] {1}))
+                    .with(links));
+    directory.apply(
+        new DefinitionCommand(
+            name,
+            directory.state.sqlTables().digest(),
+            List.of(table),
+            List.of(),
+            List.of(),
+            HlcTimestamp.MIN));
   }
 
   private void complete(Begin begin) {

@@ -41,7 +41,7 @@ public final class DomainExits {
   private static Optional<String> findObstacle(Schema schema, Table table) {
     if (table.locality().isPresent()) {
       return Optional.of(
-          "the homes of %s keep values unique for each other, so none can leave its domain; delete the rows there, and insert them in the other domain"
+          "the homes of %s keep values unique for each other, so none can leave its domain; insert the rows in the other domain, and erase them in this one"
               .formatted(table.spec().label()));
     }
     return keysOf(schema, table)
