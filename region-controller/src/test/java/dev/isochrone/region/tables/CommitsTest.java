@@ -185,7 +185,8 @@ class CommitsTest {
             List.of(named(directory.table("a"), "b"), named(directory.table("b"), "a"))));
 
     assertThat(directory.table("of_a").visibleName().table()).isEqualTo("b");
-    assertThat(directory.state.homes().byTable()).containsOnlyKeys(TableName.parse("b"));
+    assertThat(directory.state.homes().byTable())
+        .containsOnlyKeys(TableName.parse("b"), TableName.parse("of_a"));
     assertThat(directory.table("c").firstId()).isEqualTo(9);
     assertThat(directory.state.tables().values())
         .allMatch(table -> table.id() > ReserveTableIds.COUNT);

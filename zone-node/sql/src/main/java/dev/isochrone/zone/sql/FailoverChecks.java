@@ -91,10 +91,11 @@ public final class FailoverChecks implements AutoCloseable {
 
   /** The regions that together can check all rows of a table: one home in each domain. */
   public static List<Region> checkersOf(Directory directory, TableSpec table) {
+    Set<Region> failed = directory.overrides().versions().failovers().keySet();
     List<Region> checkers = new ArrayList<>();
     TableHomes.of(directory, table).stream()
         .map(Home::region)
-        .sorted(Comparator.comparing(directory.overrides().versions().failovers()::containsKey))
+        .sorted(Comparator.comparing(failed::contains))
         .forEachOrdered(
             home -> {
               if (checkers.stream().noneMatch(other -> directory.mayHold(table, home, other))) {
