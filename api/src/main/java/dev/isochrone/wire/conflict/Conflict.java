@@ -74,13 +74,19 @@ public record Conflict(
         id,
         key,
         loser,
-        document.map(view::show),
+        document.map(lost -> show(view, lost)),
         winner,
         policy,
         withdrawn,
         late,
         settled,
         committedAt);
+  }
+
+  /** A row that merges loses single fields, so the others get no defaults. */
+  private static Document show(ColumnView view, Document lost) {
+    Document implied = view.table().placement().isMerging() ? view.impliedBy(lost) : Document.EMPTY;
+    return view.show(lost).filter(name -> !implied.fields().containsKey(name));
   }
 
   /** The conflict after this settlement. */

@@ -353,6 +353,28 @@ class SqlClusterTest {
   }
 
   @Test
+  @Tag("full")
+  void conflictFunctions_needGrants_andKeepResidency() throws Exception {
+    us.run(
+        "CREATE TABLE wishes (id serial PRIMARY KEY) WITH (policy = 'vector', residency = 'us')",
+        "INSERT INTO wishes DEFAULT VALUES");
+    cluster.administer(
+        "user create wisher --password-file " + passwordFile, "grant reader on wishes to wisher");
+    try (Sql reader = connect(US, "wisher")) {
+      for (String function : List.of("isochrone_conflicts", "isochrone_siblings")) {
+        String list = "SELECT * FROM " + function + "('wishes')";
+        await().atMost(DEADLINE).until(() -> reader.state(list), DONE::equals);
+        assertThat(List.of(eu.state(list), us.state("CREATE TABLE leak AS " + list)))
+            .as(function)
+            .containsOnly("42501");
+      }
+      assertThat(reader.state("SELECT isochrone_settle('wishes', 'AAAA', 'drop')"))
+          .isEqualTo("42501");
+      assertThat(reader.state("DELETE FROM wishes")).isEqualTo("42501");
+    }
+  }
+
+  @Test
   void grpc_globalRowWithAGrantForOneHome_isNotWritten() throws Exception {
     eu.run("CREATE TABLE rates (id int PRIMARY KEY, n int) WITH (locality = 'global')");
     var unusedCertificate = cluster.issue("clerk", Optional.empty());

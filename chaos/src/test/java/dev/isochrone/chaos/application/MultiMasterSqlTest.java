@@ -5,23 +5,40 @@ import static dev.isochrone.chaos.application.Cluster.US;
 import static dev.isochrone.chaos.application.Cluster.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import com.google.common.collect.Iterables;
+import com.google.common.io.Resources;
 import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.chaos.deploy.Tool;
+import dev.isochrone.client.Feed;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.feed.FeedScope;
+import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.ContextToken;
 import dev.isochrone.model.request.Patch;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,6 +64,9 @@ class MultiMasterSqlTest {
   private static final String PAGES =
       " (id serial PRIMARY KEY, title text NOT NULL CHECK (title <> ''), owner text DEFAULT 'none', views int, tags text[]) WITH (policy = 'merge', counters = 'views', sets = 'tags')";
 
+  private static final String SITES = "SELECT id, title, views FROM sites";
+
+  private Path dir;
   private Cluster cluster;
   private Sql eu;
   private Sql other;
@@ -54,6 +74,7 @@ class MultiMasterSqlTest {
 
   @BeforeAll
   void start(@TempDir Path dir) throws Exception {
+    this.dir = dir;
     List<Zone> three = List.of(new Zone("a"), new Zone("b"), new Zone("c"));
     cluster =
         new Cluster(
@@ -132,7 +153,9 @@ class MultiMasterSqlTest {
       assertThat(other.rows("TABLE notes")).isEmpty();
       eu.run(end);
     }
-    other.run("UPDATE notes SET a = a + 1");
+    other.run(
+        "WITH gone AS (DELETE FROM notes RETURNING *) INSERT INTO notes SELECT a + 5, b, body FROM gone",
+        "UPDATE notes SET a = a - 4");
     assertThat(eu.rows("TABLE notes ORDER BY a, b")).containsExactly("2 1 y", "2 2 x", "3 1 y");
 
     assertThat(overlap("INSERT INTO notes VALUES (7, 1)", "INSERT INTO notes VALUES (7, 1)"))
@@ -274,6 +297,172 @@ class MultiMasterSqlTest {
       patiently().until(cluster.servers()::hasLeaders);
     }
     awaitEverywhere("SELECT sum(views) FROM alone", "2");
+  }
+
+  @Test
+  void lostWritesAndSiblings_areListedAndSettled() throws Exception {
+    for (String policy : List.of("lww", "merge", "vector")) {
+      eu.run(
+          "CREATE TABLE by_%1$s (id int PRIMARY KEY, v text, w int DEFAULT 0) WITH (policy = '%1$s')"
+              .formatted(policy));
+    }
+    String insert =
+        "INSERT INTO by_lww VALUES (1, '?'); INSERT INTO by_merge VALUES (1, '?'), (2, '?'); INSERT INTO by_vector VALUES (1, '?')";
+    setLinks(US, "pause");
+    eu.run(insert.replace("?", "tea"));
+    HlcTimestamp unused = Cluster.now();
+    us.run(insert.replace("?", "milk"));
+    setLinks(US, "resume");
+
+    awaitEverywhere(
+        "SELECT key->>'id', value->>'v', region, lost_to, state FROM isochrone_conflicts('by_lww')",
+        "1 tea eu-west us-east recorded");
+    awaitEverywhere(
+        "SELECT value FROM isochrone_conflicts('by_merge')",
+        "{\"v\": \"tea\"}",
+        "{\"v\": \"tea\"}");
+    String settle =
+        "SELECT isochrone_settle('%1$s', id, '%2$s') FROM isochrone_conflicts('%1$s') WHERE key->>'id' = '%3$s'";
+    assertThat(eu.rows(settle.formatted("by_lww", "replay", 1))).containsExactly("replayed");
+    other.run(settle.formatted("by_merge", "replay", 1), "DELETE FROM by_merge WHERE id = 2");
+    assertThat(eu.state(settle.formatted("by_merge", "overwrite", 2))).isEqualTo("55000");
+    awaitEverywhere("TABLE by_lww UNION ALL TABLE by_merge", "1 tea 0", "1 tea 0");
+
+    awaitEverywhere(
+        "SELECT region, value->>'v' FROM isochrone_siblings('by_vector')",
+        "eu-west tea",
+        "us-east milk");
+    assertThat(eu.state("UPDATE by_vector SET w = 1")).isEqualTo("21000");
+    String keep =
+        "SELECT isochrone_keep_sibling('by_vector', '%s')"
+            .formatted(eu.rows("SELECT id FROM isochrone_siblings('by_vector')").get(0));
+    eu.run("BEGIN", keep, "UPDATE by_vector SET v = v || ' and milk'", "COMMIT");
+    awaitEverywhere("SELECT v FROM by_vector", "tea and milk");
+    assertThat(us.rows(keep)).containsExactly("f");
+  }
+
+  /**
+   * Each visit adds 1 to a counter and its name to a set of the same row, so the set tells which of
+   * the unanswered commits have taken effect. Repeat it with {@code -Dseed=N}.
+   */
+  @Test
+  void orm_inRegionsCutOffInTurn_convergesAndLosesNothing() throws Exception {
+    Tool python = Tool.find("sql-clients/bin/python", "chaos/tools/install-sql-clients.sh");
+    Random random = new Random(Long.getLong("seed", 1));
+    visit(python, EU, "create", 0).join();
+    awaitEverywhere("SELECT count(*) FROM sites", "4");
+    HlcTimestamp start = Cluster.now();
+    List<String> log = new ArrayList<>();
+    List<Region> turns = new ArrayList<>(REGIONS);
+    Collections.shuffle(turns, random);
+    for (Region away : turns) {
+      log.addAll(visitWhileCutOff(python, away, random));
+    }
+
+    patiently().untilAsserted(() -> checkVisits(log));
+    disconnect();
+    connect();
+    String[] rows = eu.rows(SITES + " ORDER BY id").toArray(String[]::new);
+    awaitEverywhere(SITES + " ORDER BY id", rows);
+    for (Region region : REGIONS) {
+      try (Sql sql = cluster.connectSql(region);
+          IsochroneClient client = cluster.connect(region)) {
+        for (String row : rows) {
+          String lookup = SITES + " WHERE title = '" + row.split(" ", -1)[1] + "'";
+          assertThat(sql.rows(lookup)).containsExactly(row);
+          assertThat(sql.rows("EXPLAIN " + lookup).toString()).contains("ix_sites_title");
+        }
+        Feed feed = client.table("sites").watch(FeedScope.ALL, FeedStart.after(start));
+        Map<Key, String> mirror = new HashMap<>();
+        patiently()
+            .untilAsserted(
+                () -> {
+                  feed.next()
+                      .changes()
+                      .forEach(
+                          change ->
+                              mirror.compute(
+                                  change.key(),
+                                  (key, old) ->
+                                      change
+                                          .after()
+                                          .map(
+                                              row ->
+                                                  KeyText.format(key)
+                                                      + " "
+                                                      + row.getString("title")
+                                                      + " "
+                                                      + row.getLong("views"))
+                                          .orElse(null)));
+                  assertThat(mirror.values()).containsExactlyInAnyOrder(rows);
+                });
+      }
+    }
+  }
+
+  private List<String> visitWhileCutOff(Tool python, Region away, Random random) throws Exception {
+    setLinks(away, "pause");
+    List<CompletableFuture<List<String>>> visitors =
+        REGIONS.stream()
+            .map(region -> visit(python, region, region + "/" + away, random.nextLong()))
+            .toList();
+    for (Region region : List.of(EU, REGIONS.get(random.nextInt(3)))) {
+      try (Sql sql = cluster.connectSql(region)) {
+        String visits =
+            "SELECT 1 FROM sites, unnest(visits) v WHERE v LIKE '" + region + "/" + away + "%'";
+        Cluster.eagerly().ignoreExceptions().until(() -> sql.rows(visits).size() > 5);
+      }
+      NodeId victim = nodes(region).get(random.nextInt(nodes(region).size()));
+      cluster.servers().kill(victim);
+      cluster.servers().start(victim);
+      patiently().until(cluster.servers()::hasLeaders);
+      setLinks(away, "pause");
+    }
+    List<String> log = visitors.stream().flatMap(each -> each.join().stream()).toList();
+    setLinks(away, "resume");
+    return log;
+  }
+
+  private CompletableFuture<List<String>> visit(
+      Tool python, Region region, String name, long seed) {
+    String address = cluster.servers().sqlAddress(nodes(region).get(0)).toString();
+    return CompletableFuture.supplyAsync(
+        () ->
+            assertDoesNotThrow(
+                    () ->
+                        python.run(
+                            dir,
+                            Duration.ofMinutes(3),
+                            Path.of(Resources.getResource("visitors.py").toURI()).toString(),
+                            address,
+                            name,
+                            Long.toString(seed)))
+                .lines()
+                .toList(),
+        task -> new Thread(task).start());
+  }
+
+  private void checkVisits(List<String> log) throws SQLException {
+    Function<String, List<String>> named =
+        verb ->
+            log.stream()
+                .filter(line -> line.startsWith(verb))
+                .map(line -> line.substring(verb.length() + 1))
+                .toList();
+    for (Region region : REGIONS) {
+      try (Sql sql = cluster.connectSql(region)) {
+        assertThat(sql.rows("SELECT id FROM sites WHERE views <> cardinality(visits)")).isEmpty();
+        assertThat(sql.rows("SELECT unnest(visits) FROM sites"))
+            .containsAll(named.apply("visited"))
+            .doesNotContainAnyElementsOf(named.apply("undone"));
+        List<String> lost = sql.rows("SELECT value->>'title' FROM isochrone_conflicts('sites')");
+        assertThat(lost).isNotEmpty();
+        assertThat(named.apply("titled"))
+            .isSubsetOf(
+                Iterables.concat(
+                    sql.rows("SELECT title FROM sites"), named.apply("replaced"), lost));
+      }
+    }
   }
 
   /** The state of the first statement's commit, after the second has run in between. */

@@ -24,6 +24,8 @@ import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingSet;
 import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.testing.ForSeeds;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -33,6 +35,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.LongStream;
@@ -75,6 +78,27 @@ class ElementsTest extends MergeProperties<SiblingSet> {
     assertThat(List.of(row.fields(0), row.fields(1), row.fields(2)))
         .containsOnly(row.modelFields(0));
     assertThat(row.recorded).containsAll(row.modelLosers(0));
+  }
+
+  @ForSeeds(100)
+  void fallbacks_keepThePlainFieldsOfEachVersion_andHideNoValue(long seed) throws Exception {
+    TableSpec defined =
+        PatchedRow.TABLE.with(TableAttributes.NONE.withDefinition(Bytes.wrap(new byte[1])));
+    PatchedRow row =
+        new PatchedRow(RandomGeneratorFactory.of("L64X128MixRandom").create(seed), defined);
+    for (int step = 0; step < 60; step++) {
+      row.step();
+      assertThat(row.fields(0).entrySet()).containsAll(row.modelFields(0).entrySet());
+    }
+
+    for (SiblingSet sent : row.sentRows()) {
+      SiblingSet both = merge(sent, row.sentRows().get(row.sentRows().size() / 2));
+      for (RowVersion version : both.versions().values()) {
+        Document plain = Elements.of(version).toDocument().filter(Set.of("a", "b")::contains);
+        assertThat(Elements.of(both).toDocument().fields().keySet())
+            .containsAll(plain.fields().keySet());
+      }
+    }
   }
 
   @Test

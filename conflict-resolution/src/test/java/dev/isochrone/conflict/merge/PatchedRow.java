@@ -97,6 +97,7 @@ final class PatchedRow {
   private record Sent(SiblingSet row, Set<Write> writes) {}
 
   private final RandomGenerator random;
+  private final Edits edits;
   private final List<Optional<SiblingSet>> rows = new ArrayList<>();
   private final List<Set<Write>> known = new ArrayList<>();
   private final List<List<Sent>> outboxes = new ArrayList<>();
@@ -107,6 +108,11 @@ final class PatchedRow {
   final Set<Stamp> recorded = new HashSet<>();
 
   PatchedRow(RandomGenerator random) {
+    this(random, TABLE);
+  }
+
+  PatchedRow(RandomGenerator random, TableSpec table) {
+    this.edits = new Edits(table);
     this.random = random;
     for (int i = 0; i < REGIONS; i++) {
       rows.add(Optional.empty());
@@ -154,8 +160,8 @@ final class PatchedRow {
     outboxes.get(region).add(new Sent(merged.row(), Set.copyOf(known.get(region))));
   }
 
-  private static Outcome<Edit> edit(Verb verb, String field, long value) {
-    Edits edits = new Edits(TABLE);
+  private Outcome<Edit> edit(Verb verb, String field, long value) {
+
     return switch (verb) {
       case ADD -> edits.ofPatch(Patch.EMPTY.add(field, value));
       case REMOVE -> edits.ofPatch(Patch.EMPTY.remove(field, value));

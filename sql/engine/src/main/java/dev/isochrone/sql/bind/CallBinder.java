@@ -124,7 +124,9 @@ record CallBinder(ExprBinder exprs) {
     } else if (cast != null && arguments.size() == 1) {
       return exprs.coercions().explicit(arguments.get(0), cast);
     }
-    return resolve(name, arguments);
+    Scalar.Call call = resolve(name, arguments);
+    Residency.addReads(exprs.binding(), call);
+    return call;
   }
 
   Scalar.Call resolve(String name, List<Scalar> arguments) {

@@ -2,6 +2,7 @@ package dev.isochrone.sql.bind;
 
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.schema.Table;
 import java.util.List;
 import java.util.Set;
@@ -9,6 +10,9 @@ import java.util.stream.Collectors;
 
 /** Keeps what a statement derives from rows in the residency domains of their tables. */
 public final class Residency {
+  private static final Set<String> ROW_FUNCTIONS =
+      Set.of("isochrone_conflicts", "isochrone_siblings");
+
   private Residency() {}
 
   /** Refuses to write to a table that is stored where a table that was read must not be. */
@@ -21,6 +25,19 @@ public final class Residency {
                 source.name(), target.name())
             .withHint("Give both tables the same residency.");
       }
+    }
+  }
+
+  /** Notes the tables whose rows a function may return. */
+  static void addReads(Binding binding, Scalar.Call call) {
+    if (ROW_FUNCTIONS.contains(call.routine().name())) {
+      Scalar named = call.operands().get(0);
+      binding.resolver().context().schema().tables().stream()
+          .filter(
+              table ->
+                  !(named instanceof Scalar.Constant oid)
+                      || Long.valueOf(table.oid()).equals(oid.value()))
+          .forEach(binding.reads()::add);
     }
   }
 

@@ -319,9 +319,7 @@ final class Alterations {
   private static void relocate(Edit edit, Table table, TableOptions options) {
     if (options.hasPlacement()) {
       Edit.checkTransactional(table.spec());
-      if (options.has("policy") && !edit.schema().referencesTo(table).isEmpty()) {
-        throw MultiMasterTables.foreignKey(edit.schema().referencesTo(table).get(0).key().name());
-      }
+
       int named = options.partitionKeyColumns(table, table.primary().definition().columns());
       int partitionKeyColumns =
           named > 0 || options.has("home_column") ? named : table.spec().partitionKeyColumns();

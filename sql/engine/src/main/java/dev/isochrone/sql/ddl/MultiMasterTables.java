@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.table.Column;
@@ -9,6 +10,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
@@ -44,6 +46,18 @@ final class MultiMasterTables {
       } else if (part instanceof Part.Check && spec.placement().isMerging()) {
         checkMergeable(spec, table, part);
       }
+    }
+  }
+
+  /** Takes the table as it was with homes. Its replicas keep its indexes from here on. */
+  static void onConverted(Edit edit, Table before) {
+    List<Reference> children = edit.schema().referencesTo(edit.current(before));
+    if (!children.isEmpty()) {
+      throw foreignKey(children.get(0).key().name());
+    }
+    for (Index index : Iterables.filter(before.allIndexes(), Index::hasEntries)) {
+      edit.draft().drop(index.entries().spec());
+      Indexes.putPerCopy(edit, edit.current(before), index.definition());
     }
   }
 

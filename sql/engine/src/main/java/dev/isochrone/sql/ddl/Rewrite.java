@@ -129,6 +129,9 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
         hasLocality ? Localities.fitKey(edit, table, definition, placement) : definition,
         placement,
         partitionKeyColumns);
+    if (!placement.locality().isHomed()) {
+      MultiMasterTables.onConverted(edit, table);
+    }
     Table after = edit.current(table);
     for (Index index : after.allIndexes()) {
       if (index.hasEntries() && (hasLocality || !placement.equals(table.spec().placement()))) {

@@ -2,7 +2,9 @@ package dev.isochrone.sql.dml;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.bind.Binding;
 import dev.isochrone.sql.bind.ExprBinder;
 import dev.isochrone.sql.bind.FromBinder;
@@ -69,7 +71,12 @@ final class WriteBinder {
   }
 
   PlannedWrite bind() {
-    if (role != Role.ALONE && !target.table().spec().attributes().isTransactional()) {
+    TableSpec spec = target.table().spec();
+    boolean isBuffered =
+        spec.attributes().isTransactional()
+            || (spec.isMultiMaster()
+                && binding.resolver().context().store().isOn(FormatFeature.MULTI_MASTER_SQL));
+    if (role != Role.ALONE && !isBuffered) {
       throw SqlException.notSupported("writes in WITH with a table that is not transactional")
           .at(write.table().name().at());
     }

@@ -24,6 +24,7 @@ import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.verify.VerifyFunctions;
 import dev.isochrone.sql.view.ViewFunctions;
 import dev.isochrone.sql.workspace.Workspace;
+import dev.isochrone.sql.write.ConflictFunctions;
 import dev.isochrone.sql.write.IndexFormulas;
 import dev.isochrone.sql.write.Sequences;
 import dev.isochrone.sql.write.SessionTransaction;
@@ -47,6 +48,7 @@ public final class Engine {
               .with(new Sequences()::define)
               .with(ViewFunctions::define)
               .with(VerifyFunctions::define)
+              .with(ConflictFunctions::define)
               .with(LockStatements::define));
   private final NodeActivity activity = new NodeActivity();
 

@@ -12,6 +12,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.activity.Backends;
 import dev.isochrone.sql.activity.LockState;
 import dev.isochrone.sql.activity.NodeActivity;
+import dev.isochrone.sql.error.SqlException;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -156,6 +157,10 @@ public interface Store {
   int lineage();
 
   Setbacks setbacks();
+
+  default ConflictLog conflicts(Runnable checkCancelled) {
+    throw SqlException.notSupported("conflict records in this store");
+  }
 
   /** Draws values of a sequence from the pool that all users of a counter share. */
   ValuePool.Drawn draw(

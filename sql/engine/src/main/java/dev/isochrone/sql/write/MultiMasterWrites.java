@@ -1,7 +1,9 @@
 package dev.isochrone.sql.write;
 
 import com.google.common.collect.Maps;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.MultiMasterStore;
@@ -57,11 +59,18 @@ final class MultiMasterWrites {
     if (!isOnlyBatch) {
       written.forEach((table, rows) -> rows.checkNewKeys(table));
     }
-    commitRest.run();
     // Deletions come last, so that a row whose key changes is never lost.
     List<Iterator<Batch>> phases = new ArrayList<>();
     for (boolean onlyDelete : List.of(false, true)) {
       written.forEach((table, rows) -> phases.add(rows.batches(table, onlyDelete, isOnlyBatch)));
+    }
+    try {
+      commitRest.run();
+    } catch (SqlException e) {
+      if (e.refusal().filter(cause -> cause.code() == RefusalCode.TOO_FEW_REGIONS).isPresent()) {
+        store.send(phases, hasRest, isOnlyBatch); // The error says that the commit has happened.
+      }
+      throw e;
     }
     store.send(phases, hasRest, isOnlyBatch);
   }

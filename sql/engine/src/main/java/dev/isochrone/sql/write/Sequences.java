@@ -275,7 +275,7 @@ public final class Sequences {
     }
   }
 
-  private static void checkWritable(Context context, String function) {
+  static void checkWritable(Context context, String function) {
     if (context.setting("transaction_read_only").equals(Optional.of("on"))) {
       throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
           "cannot execute %s in a read-only transaction", function);

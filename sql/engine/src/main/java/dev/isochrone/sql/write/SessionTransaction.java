@@ -410,6 +410,10 @@ public final class SessionTransaction implements StoreTransaction {
         enlarge(List.of(table));
       }
     }
+    return ownRows(table);
+  }
+
+  private Optional<Overlay> ownRows(TableSpec table) {
     return unsent.of(table).map(UnsentRows::overlay).or(() -> workspace.overlayOf(table));
   }
 
@@ -667,8 +671,7 @@ public final class SessionTransaction implements StoreTransaction {
   @Override
   public boolean isHidden(TableSpec table, Key key) {
     return hidden.isPresent()
-        && (workspace
-                .overlayOf(table)
+        && (ownRows(table)
                 .filter(overlay -> overlay.rows().isWrittenSince(key, hidden.getAsLong()))
                 .isPresent()
             || (!workspace.hasAllRows(table) && inner.isHidden(stored(table), key)));

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Functions that turn SQL values into JSON. They write the text of {@code json}, with PostgreSQL's
  * spacing, and parse that for {@code jsonb}.
  */
-final class JsonBuilders {
+public final class JsonBuilders {
   private static final ImmutableSet<Type> NUMBERS =
       ImmutableSet.of(
           Types.INT2, Types.INT4, Types.INT8, Types.FLOAT4, Types.FLOAT8, Types.NUMERIC);
@@ -58,7 +58,8 @@ final class JsonBuilders {
     return type.element().isPresent() || type.is(Types.RECORD);
   }
 
-  static String value(Type type, @Nullable Object value, Environment environment) {
+  /** The JSON text of any value. */
+  public static String value(Type type, @Nullable Object value, Environment environment) {
     if (value == null || value instanceof Boolean) {
       return String.valueOf(value);
     } else if (isContainer(type)) {

@@ -12,6 +12,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.row.ConflictId;
+import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -93,6 +94,7 @@ public record ConflictSettler(
             .run(id, committedAt, order.settlement())
             .thenApply(outcome -> outcome.map(toResult));
       }
+      checkWhole(row, leader, order.settlement());
       Mutation.RoutedBy routedBy =
           new Mutation.RoutedBy(row.home().ruleVersion(), row.home().epoch(), row.homeVersion());
       return leader
@@ -102,6 +104,24 @@ public record ConflictSettler(
                   outcome.map(done -> new ConflictResult(found.header(), Optional.of(settled))));
     } catch (RefusedException e) {
       return CompletableFuture.completedFuture(Outcome.refused(e.refusal()));
+    }
+  }
+
+  /** The lost fields alone would be a row without its other columns. */
+  private static void checkWhole(LocatedRow row, PartitionReplica leader, Settlement settlement)
+      throws RefusedException {
+    if (settlement == Settlement.OVERWRITE
+        && row.table().placement().isMerging()
+        && row.table().attributes().hasDefinition()
+        && leader
+            .store()
+            .newest(row.place().key())
+            .filter(stored -> !RecordCodec.isTombstone(stored.record()))
+            .isEmpty()) {
+      throw Refusal.of(
+              RefusalCode.CONDITION_FAILED,
+              "the row is deleted; insert it first, or drop the conflict")
+          .asException();
     }
   }
 

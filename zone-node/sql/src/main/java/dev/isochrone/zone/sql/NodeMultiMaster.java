@@ -8,6 +8,7 @@ import dev.isochrone.conflict.merge.Elements;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Stamp;
+import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.Consistency;
@@ -108,7 +109,7 @@ record NodeMultiMaster(
 
   private void checkSize(TableSpec table, Write put) {
     long bytes = put.estimateBytes();
-    if (table.placement().isMerging()) {
+    if (table.placement().isMerging() && bytes <= DocumentCodec.BYTES_MAX) {
       Stamp any = new Stamp(grants.context().node().clock().now(), new Origin(1));
       bytes =
           SqlErrors.valueOf(
@@ -119,11 +120,15 @@ record NodeMultiMaster(
               .length();
     }
     long bytesMax =
-        SiblingLimits.forRegions(grants.context().directory().regions().size()).bytesMax()
-            - VERSION_BYTES;
-    if (bytes > bytesMax && table.placement().policy().orElseThrow().keepsSiblings()) {
-      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
-          "the row has %s bytes; with this policy, the maximum is %s", bytes, bytesMax);
+        table.placement().policy().orElseThrow().keepsSiblings()
+            ? SiblingLimits.forRegions(grants.context().directory().regions().size()).bytesMax()
+                - VERSION_BYTES
+            : DocumentCodec.BYTES_MAX;
+    if (bytes > bytesMax) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED
+          .error("the row has %s bytes; with this policy, the maximum is %s", bytes, bytesMax)
+          .withDetail(
+              "Large values are stored as further rows, which would conflict apart from a multi-master row.");
     }
   }
 

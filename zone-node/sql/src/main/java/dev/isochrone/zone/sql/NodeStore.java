@@ -31,6 +31,7 @@ import dev.isochrone.sql.activity.LockState;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.ConflictLog;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.Setbacks;
 import dev.isochrone.sql.store.Store;
@@ -305,6 +306,11 @@ final class NodeStore implements Store {
                 versions.failovers().values().stream(), versions.cuts().stream().map(Cut::since))
             .reduce(0, Math::max);
     return context.node().cluster().hex().hashCode() + lastFailover;
+  }
+
+  @Override
+  public ConflictLog conflicts(Runnable checkCancelled) {
+    return context.conflicts().apply(grants.caller(), waiter(checkCancelled));
   }
 
   @Override

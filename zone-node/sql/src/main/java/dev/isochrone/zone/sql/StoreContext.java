@@ -23,7 +23,9 @@ import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.placement.TableHomes;
+import dev.isochrone.server.access.Caller;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.store.ConflictLog;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
@@ -41,6 +43,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -58,6 +61,7 @@ public record StoreContext(
     BackendCalls backends,
     StatementCalls statements,
     GatewayLocks locks,
+    BiFunction<Caller, Waiter, ConflictLog> conflicts,
     Function<ScanRequest, CompletableFuture<Outcome<ScanPage<ScannedRow>>>> scans,
     Function<FeedRequest, CompletableFuture<Outcome<FeedPage>>> feeds,
     Supplier<String> requestIds) {

@@ -31,8 +31,8 @@ import java.util.Set;
 
 /**
  * Lets a node call other nodes in the name of one of its callers (ADR 0096). The port for servers
- * has the services for clients, behind the same checks. It believes the caller's address and
- * certificate, because only servers reach it, and verifies the token itself.
+ * has the services for clients, behind the same checks. It believes the caller's address,
+ * certificate and login of SQL, because only servers reach it, and verifies the token itself.
  */
 public record Delegations(NodeParts node, AccessInterceptor access) implements ServerInterceptor {
   private static final Metadata.Key<Delegation> HEADER =
@@ -45,6 +45,10 @@ public record Delegations(NodeParts node, AccessInterceptor access) implements S
 
   /** Opens channels for a client with the caller's rights. The client closes them. */
   public Channels channelsFor(Caller caller) {
+    return channelsFor(node, caller);
+  }
+
+  public static Channels channelsFor(NodeParts node, Caller caller) {
     Optional<Identity> certificate = caller.connection().certificate();
     Metadata headers = new Metadata();
     headers.put(
@@ -53,6 +57,13 @@ public record Delegations(NodeParts node, AccessInterceptor access) implements S
             .setClusterId(node.cluster().hex())
             .setRegion(node.config().region().name())
             .setAddress(caller.address())
+            .setUser(
+                caller
+                    .identity()
+                    .map(Identity::principal)
+                    .filter(who -> who.kind() == Principal.Kind.LOCAL && caller.token().isEmpty())
+                    .map(Principal::name)
+                    .orElse(""))
             .setHasTls(caller.connection().hasTls())
             .setCertificateName(certificate.map(holder -> holder.principal().name()).orElse(""))
             .setCertificateRegion(
@@ -61,12 +72,13 @@ public record Delegations(NodeParts node, AccessInterceptor access) implements S
     return node.channels()
         .delegating(
             new Channels.Delegate(
-                this::internalAddress, MetadataUtils.newAttachHeadersInterceptor(headers)),
+                address -> internalAddress(node, address),
+                MetadataUtils.newAttachHeadersInterceptor(headers)),
             caller.token());
   }
 
   /** An address that has left the directory leads to this node, so that no token goes elsewhere. */
-  private Address internalAddress(Address forClients) {
+  private static Address internalAddress(NodeParts node, Address forClients) {
     return Address.of(
         node.directory().get().regions().values().stream()
             .flatMap(region -> region.nodes().values().stream())
@@ -111,7 +123,10 @@ public record Delegations(NodeParts node, AccessInterceptor access) implements S
     return new Caller.Connection(
         delegation.getAddress(),
         delegation.getHasTls(),
-        Principal.ifValid(Principal.Kind.CERTIFICATE, delegation.getCertificateName())
+        Principal.ifValid(Principal.Kind.LOCAL, delegation.getUser())
+            .or(
+                () ->
+                    Principal.ifValid(Principal.Kind.CERTIFICATE, delegation.getCertificateName()))
             .map(principal -> new Identity(principal, Set.of(), region)));
   }
 

@@ -93,6 +93,7 @@ final class StoreFeature implements NodeFeature {
             backends,
             statements,
             locks,
+            (caller, waiter) -> new GrpcConflictLog(node, caller, waiter),
             request -> ScanChunk.read(scans, scanForwarder, node.stats().clients(), request),
             parts.feeds()::read,
             () -> "sql-" + requests.incrementAndGet());

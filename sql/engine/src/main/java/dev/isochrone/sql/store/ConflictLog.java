@@ -1,0 +1,33 @@
+package dev.isochrone.sql.store;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.row.Settlement;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableSpec;
+import java.util.Iterator;
+import java.util.Optional;
+
+/** The conflict records of all tables, with the caller's rights. It belongs to no transaction. */
+public interface ConflictLog {
+  /**
+   * A lost write.
+   *
+   * @param lost its stored fields; empty for a deletion
+   * @param state recorded, withdrawn, replayed or dropped
+   */
+  record Entry(
+      Bytes id, Key key, Optional<Document> lost, Stamp loser, Stamp winner, String state) {}
+
+  /** Reads lazily. A table with residency by home needs the domain. */
+  Iterator<Entry> list(TableSpec table, Optional<DomainName> domain);
+
+  /** Returns the record afterwards; empty if it is unknown. */
+  Optional<Entry> settle(TableSpec table, Bytes id, Settlement settlement);
+
+  /** The region that has written a version, if its name is still known. */
+  Optional<Region> regionOf(Stamp version);
+}

@@ -1,0 +1,198 @@
+package dev.isochrone.sql.write;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Enums;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import com.google.common.io.BaseEncoding;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Chunks;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.request.Sibling;
+import dev.isochrone.model.row.Settlement;
+import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.FunctionCall;
+import dev.isochrone.sql.function.JsonBuilders;
+import dev.isochrone.sql.function.Overloads;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Border;
+import dev.isochrone.sql.store.ConflictLog;
+import dev.isochrone.sql.store.MultiMasterStore;
+import dev.isochrone.sql.type.Json;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Lists and settles the conflict records and siblings of a table: docs/multi-master.md. */
+public record ConflictFunctions(Context context, Table table) {
+  private static final String VERSION =
+      "id text, key jsonb, value jsonb, region text, written_at timestamptz";
+  private static final BaseEncoding IDS = BaseEncoding.base64Url().omitPadding();
+
+  public static void define(Overloads o) {
+    String conflict = " (" + VERSION + ", lost_to text, state text) volatile";
+    o.generator("isochrone_conflicts(regclass)" + conflict, call -> of(call).conflicts());
+
+    o.scalar(
+        "isochrone_settle(regclass, text, text) text volatile",
+        call -> of(call).settle(parseId(call.text(1)), call.text(2)));
+    o.generator(
+        "isochrone_siblings(regclass) (" + VERSION + ") volatile", call -> of(call).siblings());
+    o.scalar(
+        "isochrone_keep_sibling(regclass, text) bool volatile",
+        call -> of(call).keepSibling(parseId(call.text(1))));
+  }
+
+  private static ConflictFunctions of(FunctionCall call) {
+    if (call.environment() instanceof Context context
+        && context.schema().relation((int) call.integer(0)).orElse(null) instanceof Table table
+        && !context.workspace().isPrivate(table.spec())) {
+      return new ConflictFunctions(context, table);
+    }
+    throw SqlState.WRONG_OBJECT_TYPE.error("the first argument must name a committed table");
+  }
+
+  private ConflictLog log() {
+    return context.store().conflicts(context::checkCancelled);
+  }
+
+  private TableSpec stored() {
+    return context.workspace().definitions().stored(table.spec());
+  }
+
+  private Iterator<List<@Nullable Object>> conflicts() {
+    String chosen = context.setting(Border.SETTING).orElse("");
+    Optional<DomainName> domain =
+        table
+            .border()
+            .domainOf(table.spec())
+            .filter(
+                here ->
+                    !Border.divides(table.spec())
+                        || List.of(Border.LOCAL, here.name()).contains(chosen));
+    return Iterators.transform(
+        Iterators.filter(
+            log().list(stored(), domain), entry -> !Chunks.isChunk(table.spec(), entry.key())),
+        entry -> {
+          List<@Nullable Object> row =
+              describe(entry.id(), entry.key(), entry.lost(), entry.loser());
+          row.add(regionOf(entry.winner()));
+          row.add(entry.state());
+          return row;
+        });
+  }
+
+  private @Nullable String settle(Bytes id, String how) {
+    Sequences.checkWritable(context, "isochrone_settle()");
+    Settlement settlement =
+        Enums.getIfPresent(Settlement.class, Ascii.toUpperCase(how))
+            .toJavaUtil()
+            .orElseThrow(
+                () ->
+                    SqlState.INVALID_PARAMETER_VALUE.error(
+                        "settle a conflict with 'replay', 'overwrite' or 'drop'"));
+    return log().settle(stored(), id, settlement).map(ConflictLog.Entry::state).orElse(null);
+  }
+
+  private Iterator<List<@Nullable Object>> siblings() {
+    MultiMasterStore store =
+        context
+            .transaction()
+            .multiMaster()
+            .filter(any -> table.spec().isMultiMaster())
+            .orElseThrow(
+                () ->
+                    SqlException.notSupported(
+                        "siblings of a table with homes, or before an upgrade is final"));
+    return Streams.stream(store.scanSiblings(table.spec()))
+        .flatMap(
+            row -> IntStream.range(0, row.siblings().size()).mapToObj(i -> describeSibling(row, i)))
+        .iterator();
+  }
+
+  /** The id has the context, so that a choice replaces only the versions that were listed. */
+  private List<@Nullable Object> describeSibling(ScannedRow row, int position) {
+    Bytes id =
+        new ByteWriter()
+            .bytes(KeyTuple.encode(row.key()))
+            .bytes(row.context().orElseThrow().bytes())
+            .u16(position)
+            .toBytes();
+    Sibling sibling = row.siblings().get(position);
+    return describe(id, row.key(), sibling.document(), sibling.version().stamp());
+  }
+
+  private boolean keepSibling(Bytes id) {
+    Sequences.checkWritable(context, "isochrone_keep_sibling()");
+    try {
+      ByteReader in = new ByteReader(id);
+      return context.transaction() instanceof SessionTransaction session
+          && session.keepSibling(table.spec(), KeyTuple.decode(in.bytes()), in.bytes(), in.u16());
+    } catch (FormatException e) {
+      throw invalidId();
+    }
+  }
+
+  private List<@Nullable Object> describe(
+      Bytes id, Key key, Optional<Document> version, Stamp stamp) {
+    Document document = Chunks.withNulls(version.orElse(Document.EMPTY));
+    @Nullable Object[] row = table.codec().decode(key, document);
+    Map<String, Json> keys = new HashMap<>();
+    Map<String, Json> values = new HashMap<>();
+    for (SqlColumn column : table.visibleColumns()) {
+      int at = table.position(column.number());
+      Json value = Json.parse(JsonBuilders.value(column.type(), row[at], context));
+      // A row that merges loses single columns.
+      boolean isWritten =
+          !table.spec().placement().isMerging()
+              || column.field().isEmpty()
+              || document.fields().containsKey(column.field());
+      if (table.codec().keyColumns().contains(at)) {
+        keys.put(column.name(), value);
+      } else if (isWritten) {
+        values.put(column.name(), value);
+      }
+    }
+    return Lists.<@Nullable Object>newArrayList(
+        IDS.encode(id.shared()),
+        new Json.Struct(keys),
+        version.isEmpty() ? null : new Json.Struct(values),
+        regionOf(stamp),
+        Instant.ofEpochMilli(stamp.at().millis()));
+  }
+
+  private @Nullable String regionOf(Stamp stamp) {
+    return log().regionOf(stamp).map(Region::name).orElse(null);
+  }
+
+  private static Bytes parseId(String text) {
+    if (!IDS.canDecode(text)) {
+      throw invalidId();
+    }
+    return Bytes.wrap(IDS.decode(text));
+  }
+
+  private static SqlException invalidId() {
+    return SqlState.INVALID_PARAMETER_VALUE.error(
+        "the id is not from a list of conflicts or siblings");
+  }
+}
