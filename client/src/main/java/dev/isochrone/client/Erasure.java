@@ -1,5 +1,7 @@
 package dev.isochrone.client;
 
+import dev.isochrone.api.v1.CascadeAnswer;
+import dev.isochrone.api.v1.CascadeRequest;
 import dev.isochrone.api.v1.EraseAnswer;
 import dev.isochrone.api.v1.EraseRequest;
 import dev.isochrone.api.v1.ErasureGrpc;
@@ -8,6 +10,7 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.backup.BackupTables;
+import dev.isochrone.model.backup.ErasureEffect;
 import dev.isochrone.model.backup.ErasureRecord;
 import dev.isochrone.model.backup.ErasureScope;
 import dev.isochrone.model.backup.RestoreMark;
@@ -47,6 +50,8 @@ final class Erasure {
   /** Each pass that meets a move of homes is repeated. */
   private static final int PASSES_MAX = 5;
 
+  static final Duration CASCADE_WAIT = Duration.ofHours(1);
+
   private final IsochroneClient client;
   private final TableSpec table;
   private final Key prefix;
@@ -65,6 +70,9 @@ final class Erasure {
     var unusedCheck =
         RangePlacement.place(client.directory(), table, ScanRange.of(prefix), client.region())
             .orThrow();
+    if (client.directory().sqlTables().hasDependents(table)) {
+      return cascade(/* isPreview= */ false);
+    }
     Table records = client.backups().open(BackupTables.defineErasures(client.region()));
     KeyForm key = new KeyForm.Typed(ErasureRecord.keyOf(table.name(), prefix));
     Optional<Document> earlier = records.get(key).document(); // This also checks the rights.
@@ -90,6 +98,35 @@ final class Erasure {
               .put(key, byName.with(Document.of(Map.of(ErasureRecord.IS_DUPLICATE, true))));
     }
     return new Table.Erased(rows, last);
+  }
+
+  /** Leaves the work to a node: one of the client's region, if that may have the rows. */
+  Table.Erased cascade(boolean isPreview) throws RefusedException {
+    Directory directory = client.directory();
+    Region home = homes(directory).stream().findFirst().orElse(client.region());
+    Region region = directory.mayHold(table, home, client.region()) ? client.region() : home;
+    var request =
+        CascadeRequest.newBuilder()
+            .setTableId(table.id())
+            .setPrefix(ScanWire.components(prefix))
+            .setPreview(isPreview);
+    CascadeAnswer answer =
+        client.askOneNode(
+            client.findRegion(region),
+            ErasureGrpc.getCascadeMethod(),
+            request.build(),
+            CASCADE_WAIT);
+    List<ErasureEffect> effects =
+        answer.getEffectList().stream()
+            .map(each -> new ErasureEffect(each.getRelation(), each.getAction(), each.getRows()))
+            .toList();
+    return new Table.Erased(
+        effects.stream()
+            .filter(each -> each.action().equals(ErasureEffect.ERASE))
+            .mapToLong(ErasureEffect::rows)
+            .sum(),
+        new HlcTimestamp(answer.getHlc()),
+        effects);
   }
 
   private void recordByScope(Table records) throws RefusedException {

@@ -491,6 +491,16 @@ public final class IsochroneClient implements AutoCloseable {
             .sendOnce(dispatcher.directories().servers()));
   }
 
+  /** The same at a node of a region. */
+  <Q, A> A askOneNode(
+      RegionEntry region, MethodDescriptor<Q, A> method, Q request, Duration timeout)
+      throws RefusedException {
+    return join(
+        this.<Q, A, A>failoverCall(
+                method, request, Outcome::done, dispatcher.deadlineAfter(timeout))
+            .sendOnce(addresses(region.nodes().values())));
+  }
+
   /**
    * Fetches the directories of these nodes in parallel, and keeps the newest. The result lacks
    * nodes that did not answer.

@@ -13,6 +13,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.subject.SubjectScope;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
@@ -24,8 +25,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Creates and erases subjects: docs/operating/erasure.md. Each call blocks for at most about the
- * client's timeout. Thread-safe.
+ * Creates and erases subjects: docs/operating/subjects.md. Each call but an erasure blocks for at
+ * most about the client's timeout. Thread-safe.
  */
 public final class SubjectAdmin {
   private static final long POLL_MILLIS = 200;
@@ -96,15 +97,25 @@ public final class SubjectAdmin {
   }
 
   /**
-   * Makes nodes forget the data key. The erasure is complete once the wrapping key is destroyed.
-   * Idempotent.
+   * Erases what depends on the subject's rows, which may take up to an hour, and makes nodes forget
+   * the data key. The erasure is complete once the wrapping key is destroyed. Idempotent.
    */
   public void erase(String name) throws RefusedException {
+    var request = EraseSubjectRequest.newBuilder().setName(name).build();
+    SqlTables tables = client.directory().sqlTables();
     var unused =
-        client.askAnyNode(
-            SubjectsGrpc.getEraseSubjectMethod(),
-            EraseSubjectRequest.newBuilder().setName(name).build(),
-            Outcome::done);
+        tables.inUse().anyMatch(tables::hasDependents)
+            ? client.askOneNode(
+                SubjectsGrpc.getEraseSubjectMethod(), request, Outcome::done, Erasure.CASCADE_WAIT)
+            : client.askAnyNode(SubjectsGrpc.getEraseSubjectMethod(), request, Outcome::done);
+  }
+
+  /**
+   * The same for rows that can't be read any more. Their index entries, children and views stay.
+   */
+  public void eraseKeyOnly(String name) throws RefusedException {
+    var request = EraseSubjectRequest.newBuilder().setName(name).setKeyOnly(true).build();
+    var unused = client.askAnyNode(SubjectsGrpc.getEraseSubjectMethod(), request, Outcome::done);
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.backup.ErasureEffect;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
@@ -669,13 +670,27 @@ public final class Table {
    * The result of an erasure.
    *
    * @param rows how many rows it has deleted; too few if an attempt was repeated
+   * @param effects on each table and view; empty if nothing depends on the table
    */
-  public record Erased(long rows, HlcTimestamp at) {}
+  public record Erased(long rows, HlcTimestamp at, List<ErasureEffect> effects) {
+    public Erased(long rows, HlcTimestamp at) {
+      this(rows, at, List.of());
+    }
+  }
 
   /**
-   * Deletes the rows whose keys begin with a prefix, with their conflict records. It hides their
-   * history, and keeps restores from bringing them back: docs/operating/erasure.md. Stop writing
-   * these rows first.
+   * Tells what {@link #erase} would do now. It locks the rows for a moment, and changes nothing.
+   */
+  public List<ErasureEffect> previewErasure(Key prefix) throws RefusedException {
+    return new Erasure(client, client.findCurrentTable(name), prefix)
+        .cascade(/* isPreview= */ true)
+        .effects();
+  }
+
+  /**
+   * Deletes the rows whose keys begin with a prefix, and the rows that refer to them, with their
+   * conflict records. It hides their history, and keeps restores from bringing them back:
+   * docs/operating/erasure.md. Stop writing these rows first.
    *
    * @throws RefusedException some rows may be erased; call it again. It needs all regions that hold
    *     the rows

@@ -94,6 +94,8 @@ public enum FormatFeature {
   EXPIRY_WITH_CONSTRAINTS(4),
   /** Nodes keep table locks and advisory locks. */
   NAMED_LOCKS(4),
+  /** Erasures and subjects cover indexes, foreign keys and views. */
+  CASCADING_ERASURES(4),
   /** Row locks have modes, can be given back one by one, and outlast elections and splits. */
   LOCK_MODES(4),
 

@@ -287,8 +287,7 @@ class SqlClusterTest {
 
     assertThat(refusalOf(() -> index.delete(new KeyForm.Typed(entry))))
         .contains(RefusalCode.NOT_SUPPORTED);
-    assertThat(refusalOf(() -> client.table("tags").erase(Key.of(1))))
-        .contains(RefusalCode.NOT_SUPPORTED);
+    assertThat(refusalOf(() -> index.erase(entry))).contains(RefusalCode.NOT_SUPPORTED);
     for (String command : List.of("table truncate tags --yes", "table drop tags --yes")) {
       assertThat(cluster.runAs(LOCAL, command).output()).contains("NOT_SUPPORTED");
     }
@@ -317,9 +316,7 @@ class SqlClusterTest {
                         Transaction.Options.WAIVE_STANDBYS,
                         tx -> tx.put(books, KeyForm.of(1), Document.EMPTY))))
         .contains(RefusalCode.NOT_SUPPORTED);
-    Path key = Files.writeString(passwordFile.resolveSibling("key"), "A".repeat(43) + "=");
-    assertThat(cluster.runAs(LOCAL, "subject create s --rows books/1 --key file:" + key).output())
-        .contains("a subject does not go together with the indexes");
+
     try (Channels channels =
         cluster.channels(Optional.of(cluster.issue("operator", Optional.empty())), "")) {
       var conflicts = ConflictsGrpc.newBlockingStub(channels.to(cluster.node(US).client()));

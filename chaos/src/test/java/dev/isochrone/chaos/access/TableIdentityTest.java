@@ -228,6 +228,25 @@ class TableIdentityTest {
   }
 
   @Test
+  void erase_withoutGrantOnAChild_isRefused() throws Exception {
+    sql.run(
+        "CREATE TABLE patrons (id int PRIMARY KEY, name text UNIQUE)",
+        "CREATE TABLE loans (patron int NOT NULL REFERENCES patrons)",
+        "INSERT INTO patrons VALUES (7)",
+        "INSERT INTO loans VALUES (7)");
+    var unused = cluster.issue("eraser", Optional.empty());
+    String grant = "grant admin on %s where action in schema,delete to cert:eraser";
+    cluster.administer(grant.replace("%s", "patrons"));
+
+    assertThat(cluster.runAs("eraser", "erase patrons 7 --yes").output())
+        .contains("NOT_PERMITTED", "loans");
+    assertThat(sql.rows("TABLE loans")).hasSize(1);
+    cluster.administer(grant.replace("%s", "loans"));
+    assertThat(cluster.runAs("eraser", "erase patrons 7 --yes").output()).contains("erased rows");
+    assertThat(sql.rows("TABLE loans")).isEmpty();
+  }
+
+  @Test
   void undrop_afterErasureInSuccessor_needsWaiverOfAdministrator() throws Exception {
     createWithRows("migrated");
     int id = idOf("migrated");

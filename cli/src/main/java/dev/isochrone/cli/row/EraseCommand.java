@@ -8,8 +8,8 @@ import dev.isochrone.cli.output.TableColumns;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.backup.ErasureEffect;
 import dev.isochrone.model.key.Key;
-import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Ancestry;
 import dev.isochrone.model.table.TableSpec;
@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
     name = "erase",
     description = {
       "Erases the rows of a prefix in all regions, with their history and conflict records.",
+      "It follows foreign keys, and covers indexes and materialized views.",
       "Restores leave them out. It reports where their bytes remain, and until when."
     },
     footer = "  isochrone erase orders eu-west/42 --yes")
@@ -40,6 +41,12 @@ public final class EraseCommand extends ClientCommand {
           .add("BYTES REMAIN IN", "where", Remainder::where)
           .add("OF", "what", Remainder::what)
           .add("UNTIL", "until", Remainder::until);
+
+  private static final TableColumns<ErasureEffect> EFFECTS =
+      new TableColumns<ErasureEffect>()
+          .add("RELATION", "relation", ErasureEffect::relation)
+          .add("ACTION", "action", ErasureEffect::action)
+          .add("ROWS", "rows", ErasureEffect::rows);
 
   /** A segment of history spans an eighth of the window, and leaves the disk as a whole. */
   private static final int SEGMENTS_PER_WINDOW = 8;
@@ -56,6 +63,9 @@ public final class EraseCommand extends ClientCommand {
   @Option(names = "--yes", description = "Confirm: this can't be undone.")
   private boolean isConfirmed;
 
+  @Option(names = "--dry-run", description = "Only count the rows of each table.")
+  private boolean isDryRun;
+
   public EraseCommand() {
     super(/* timeoutSeconds= */ 30);
   }
@@ -69,16 +79,24 @@ public final class EraseCommand extends ClientCommand {
     IsochroneClient client = connect();
     Table rows = client.table(table);
     TableSpec spec = client.directory().table(rows.name()).orElseThrow();
-    Key first = KeyText.parsePrefix(spec, prefix).orThrow();
-    if (!isConfirmed) {
+    Key first = HomePrefixes.parse(client, spec, prefix).get(0);
+    if (isDryRun) {
+      output.print(new CommandOutput().table("effects", EFFECTS, rows.previewErasure(first)));
+      return ExitCode.DONE;
+    } else if (!isConfirmed) {
       throw new InputException(
-          "this erases the rows for good, also for restores; see them with 'isochrone scan', and confirm with --yes");
+          "this erases the rows for good, also for restores; see what it reaches with --dry-run, and confirm with --yes");
     }
     Table.Erased erased = rows.erase(first);
-    output.print(
+    CommandOutput result =
         new CommandOutput()
             .add("erased rows", "rows", erased.rows())
-            .add("at", "time", MomentText.time(erased.at()))
+            .add("at", "time", MomentText.time(erased.at()));
+    if (!erased.effects().isEmpty()) {
+      result.line("").table("effects", EFFECTS, erased.effects());
+    }
+    output.print(
+        result
             .line("")
             .table(
                 "remains",

@@ -4,13 +4,12 @@ import dev.isochrone.cli.command.ClientCommand;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.output.CommandOutput;
+import dev.isochrone.cli.row.HomePrefixes;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.RowScan;
 import dev.isochrone.client.ScanOptions;
 import dev.isochrone.client.SubjectAdmin;
 import dev.isochrone.client.Table;
-import dev.isochrone.model.key.Key;
-import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
@@ -22,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -84,7 +82,7 @@ final class SubjectCreateCommand extends ClientCommand {
         !ignoresExisting && new NodeAnswers(name, admin.list("")).statuses().isEmpty();
     List<Rows> all = new ArrayList<>();
     for (String text : rows) {
-      all.add(parse(client, text));
+      all.addAll(parse(client, text));
     }
     if (mustBeEmpty) {
       requireEmpty(all, /* isCreated= */ false);
@@ -113,7 +111,7 @@ final class SubjectCreateCommand extends ClientCommand {
     return unready.isEmpty() ? ExitCode.DONE : ExitCode.LATER;
   }
 
-  private static Rows parse(IsochroneClient client, String text)
+  private static List<Rows> parse(IsochroneClient client, String text)
       throws InputException, RefusedException {
     String[] parts = text.split("/", -1);
     if (parts.length > 2 || parts[parts.length - 1].isEmpty()) {
@@ -122,19 +120,19 @@ final class SubjectCreateCommand extends ClientCommand {
     }
     Table table = client.table(parts[0]);
     TableSpec spec = client.directory().table(table.name()).orElseThrow();
-    Optional<Key> value =
-        parts.length == 1
-            ? Optional.empty()
-            : Optional.of(KeyText.parsePrefix(spec, parts[1]).orThrow());
-    return new Rows(
-        table,
-        value.map(ScanRange::of).orElse(ScanRange.ALL),
-        value
-            .map(first -> SubjectScope.of(spec.firstId(), first))
-            .orElse(SubjectScope.all(spec.firstId())),
-        value.isPresent()
-            && spec.partitionKeyColumns() == 1
-            && spec.placement().locality().isHomed());
+    if (parts.length == 1) {
+      return List.of(new Rows(table, ScanRange.ALL, SubjectScope.all(spec.firstId()), false));
+    }
+    return HomePrefixes.parse(client, spec, parts[1]).stream()
+        .map(
+            prefix ->
+                new Rows(
+                    table,
+                    ScanRange.of(prefix),
+                    SubjectScope.ofPrefix(spec.firstId(), prefix),
+                    spec.partitionKeyColumns() == prefix.parts().size()
+                        && spec.placement().locality().isHomed()))
+        .toList();
   }
 
   private static void requireEmpty(List<Rows> all, boolean isCreated)

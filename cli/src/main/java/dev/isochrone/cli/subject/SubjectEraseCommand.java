@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
     name = "erase",
     description = {
       "Makes all nodes forget a subject's data key, so that its rows read as absent, and checks whether its wrapping key is gone. This cannot be undone.",
+      "It first erases the index entries, the rows that refer to its rows, and their share of views.",
       "Exit code 3: the erasure is not complete. Take the step that the command names, and repeat it."
     },
     footer = "  isochrone subject erase c42 --yes")
@@ -30,6 +31,12 @@ final class SubjectEraseCommand extends ClientCommand {
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
+
+  @Option(
+      names = "--key-only",
+      description =
+          "Leave index entries, views and rows that refer to its rows. For a wrapping key that is lost.")
+  private boolean isKeyOnly;
 
   SubjectEraseCommand() {
     super(/* timeoutSeconds= */ 20);
@@ -41,7 +48,11 @@ final class SubjectEraseCommand extends ClientCommand {
       confirm(System.console());
     }
     SubjectAdmin admin = new SubjectAdmin(connect());
-    admin.erase(name);
+    if (isKeyOnly) {
+      admin.eraseKeyOnly(name);
+    } else {
+      admin.erase(name);
+    }
     NodeAnswers answers = new NodeAnswers(name, admin.await(name, Status::isErased));
     print(answers);
     return answers.wrappingKey() == NodeAnswers.WrappingKeyState.GONE

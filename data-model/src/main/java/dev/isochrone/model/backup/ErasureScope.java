@@ -31,6 +31,13 @@ public record ErasureScope(
   public static final String TIME = "time";
 
   /**
+   * Only erasures that follow foreign keys have this field. If their prefixes are unique only
+   * within a residency domain, it has the homes of that domain, separated by commas; otherwise it
+   * is empty.
+   */
+  public static final String HOMES = "homes";
+
+  /**
    * A column of a key.
    *
    * @param version see {@link Ancestry#versionOf}
@@ -81,7 +88,12 @@ public record ErasureScope(
 
   /** The key of the row for the erasure of this prefix. */
   public Key keyOf(Key prefix) {
-    ByteWriter out = new ByteWriter().string(erasedIn).u32(tableId).varint(spared.size());
+    return keyOf(prefix, "");
+  }
+
+  /** The same for a row with these {@link #HOMES}. */
+  public Key keyOf(Key prefix, String homes) {
+    ByteWriter out = new ByteWriter().string(erasedIn + homes).u32(tableId).varint(spared.size());
     spared.forEach(out::u64);
     return Key.of(Bytes.wrap(Sha256.of(out.raw(KeyTuple.encode(prefix)))));
   }

@@ -260,7 +260,7 @@ public enum RefusalCode {
       420,
       NEVER,
       "The row belongs to a subject that was erased, so it takes no new documents.",
-      "Use another value in the first key column; docs/operating/erasure.md has the reason."),
+      "Use another value in the first key column; docs/operating/subjects.md has the reason."),
   HISTORY_GONE(
       421,
       NEVER,

@@ -4,8 +4,11 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.Sha256;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import java.util.Arrays;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The rows of one table that belong to a subject. It has a digest of their key value, because the
@@ -30,8 +33,20 @@ public record SubjectScope(int table, Bytes selector) {
 
   /** The rows whose keys begin with the same value as this key. */
   public static SubjectScope of(int table, Key key) {
-    byte[] digest = Sha256.of(new ByteWriter().u32(table).raw(KeyTuple.encode(key.prefix(1))));
+    return ofPrefix(table, key.prefix(1));
+  }
+
+  /** The rows with a first value or, in a table with a locality, with a home and a first value. */
+  public static SubjectScope ofPrefix(int table, Key prefix) {
+    byte[] digest = Sha256.of(new ByteWriter().u32(table).raw(KeyTuple.encode(prefix)));
     return new SubjectScope(table, Bytes.wrap(Arrays.copyOf(digest, SELECTOR_BYTES)));
+  }
+
+  /** The scopes that have a row, from the widest to the narrowest. Lazy. */
+  public static Stream<SubjectScope> around(int table, Key row) {
+    boolean mayHaveHome = row.parts().size() > 1 && row.parts().get(0) instanceof KeyPart.Text;
+    return IntStream.rangeClosed(0, mayHaveHome ? 2 : 1)
+        .mapToObj(length -> length == 0 ? all(table) : ofPrefix(table, row.prefix(length)));
   }
 
   boolean overlaps(SubjectScope other) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -109,11 +110,10 @@ public final class Subjects {
     if (!tables.contains(table)) {
       return Optional.empty();
     }
-    Subject ofTable = byScope.get(SubjectScope.all(table));
-    return Optional.ofNullable(
-        ofTable != null
-            ? ofTable
-            : byScope.get(SubjectScope.of(table, KeyTuple.decode(key.tuple()))));
+    return SubjectScope.around(table, KeyTuple.decode(key.tuple()))
+        .map(byScope::get)
+        .filter(Objects::nonNull)
+        .findFirst();
   }
 
   /** Adds a subject. A repetition changes nothing, although it has another data key. */

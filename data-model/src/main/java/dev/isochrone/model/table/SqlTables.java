@@ -85,6 +85,12 @@ public record SqlTables(Collection<TableSpec> all) {
     return IN_USE.of(all);
   }
 
+  /** Whether an index, a foreign key, a materialized view or another home depends on the rows. */
+  public boolean hasDependents(TableSpec table) {
+    return linkedTo(table.name()).stream()
+        .anyMatch(other -> other.attributes().links().follows(table.name()));
+  }
+
   /** Identifies the tables in use and their definitions, in any order. */
   public long digest() {
     return DIGEST.of(all);

@@ -1,5 +1,6 @@
 package dev.isochrone.region.access;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -49,12 +50,20 @@ public sealed interface SubjectCommand extends GlobalDirectoryCommand.Feature {
       } else if (table.get().load().open().isPresent()) { // The hidden table may have plain rows.
         return new CommandResult<>(state, table.get().checkChangeable());
       }
-      Optional<Refusal> linked = state.sqlTables().checkUnlinked(table.get(), "a subject");
-      if (linked.isPresent()) {
-        return new CommandResult<>(state, linked);
+      Optional<Refusal> unfit = checkTable(state, table.get());
+      if (unfit.isPresent()) {
+        return new CommandResult<>(state, unfit);
       }
     }
     return result(state, state.subjects().add(subject));
+  }
+
+  /** Refuses subjects in derived tables, and during an upgrade wherever 0.3.0 does. */
+  static Optional<Refusal> checkTable(GlobalDirectoryState state, TableSpec table) {
+    return FormatFeature.CASCADING_ERASURES.isOn(state.formatLevel())
+            && !state.sqlTables().isDerived(table)
+        ? Optional.empty()
+        : state.sqlTables().checkUnlinked(table, "a subject");
   }
 
   private static boolean isCopy(TableSpec other, TableSpec table) {

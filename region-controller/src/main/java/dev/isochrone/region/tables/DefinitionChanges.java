@@ -13,6 +13,7 @@ import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.region.access.SubjectCommand;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.GlobalDraft;
@@ -229,7 +230,7 @@ final class DefinitionChanges {
       return state.sqlTables().checkUnlinked(table, "a ttl");
     }
     return state.subjects().covers(table)
-        ? state.sqlTables().checkUnlinked(table, "a subject")
+        ? SubjectCommand.checkTable(state, table)
         : Optional.empty();
   }
 

@@ -6,12 +6,14 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.store.StoreTransaction;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /**
  * The versions that a restore leaves out of one table.
@@ -21,7 +23,7 @@ import java.util.Set;
  */
 final class ErasedRows {
   private final HlcTimestamp moment;
-  private final List<ErasedPrefixes> byKey;
+  private final List<BiPredicate<Key, HlcTimestamp>> byKey;
 
   /**
    * The rows that a search has found, each with the time up to which all its versions are left out.
@@ -31,7 +33,7 @@ final class ErasedRows {
 
   private boolean hasAll;
 
-  ErasedRows(HlcTimestamp moment, List<ErasedPrefixes> byKey) {
+  ErasedRows(HlcTimestamp moment, List<BiPredicate<Key, HlcTimestamp>> byKey) {
     this.moment = moment;
     this.byKey = byKey;
   }
@@ -43,7 +45,7 @@ final class ErasedRows {
     HlcTimestamp upTo = found.get(key);
     return hasAll
         || (upTo != null && !time.isAfter(upTo))
-        || byKey.stream().anyMatch(prefixes -> prefixes.contains(key, time));
+        || byKey.stream().anyMatch(prefixes -> prefixes.test(key, time));
   }
 
   /** Whether a search has found a row's last version. Otherwise that may need older chunks. */
@@ -53,6 +55,13 @@ final class ErasedRows {
 
   boolean isEmpty() {
     return !hasAll && found.isEmpty() && byKey.isEmpty();
+  }
+
+  /** Leaves out all versions of some rows. Returns whether any of them is new here. */
+  boolean addRows(Collection<Key> keys) {
+    boolean hasNew = !keys.stream().allMatch(this::containsLast);
+    keys.forEach(key -> found.put(key, HlcTimestamp.MAX));
+    return hasNew;
   }
 
   void addAll() {
@@ -93,7 +102,7 @@ final class ErasedRows {
           Optional<Key> later = version.document().flatMap(row -> laterKey.of(key, row));
           boolean isErased = later.filter(it -> prefixes.contains(it, version.time())).isPresent();
           boolean isLater = version.time().isAfter(moment);
-          if (later.isPresent() || version.document().isEmpty()) {
+          if (later.isPresent() || version.document().isEmpty() || version.isOfErasedSubject()) {
             unknown.remove(key);
           } else if (!isLater) {
             unknown.add(key);

@@ -1,65 +1,77 @@
 package dev.isochrone.backup.restore;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multimaps;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
+import dev.isochrone.backup.archive.Backup;
 import dev.isochrone.backup.archive.BackupException;
+import dev.isochrone.backup.archive.SavedTable;
 import dev.isochrone.backup.restore.RestoreOrder.Waiver;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.backup.ErasureScope;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Key;
-import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.schema.Draft;
 import dev.isochrone.sql.schema.Index;
-import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.syntax.Constraint.Action;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What erasures change in a restore: docs/adr/0114. Erased rows and their index entries stay away,
- * and materialized views of their tables come without rows. No other row is left out, so a foreign
- * key that would lose a parent stops the restore. Used by one thread.
+ * and materialized views of their tables come without rows. An erasure that has followed foreign
+ * keys also takes the children that were deleted before it. Any other child that would lose its
+ * parent stops the restore. Used by one thread.
  */
 final class ErasurePlan {
   private final Erasures erasures;
   private final Schema schema;
   private final HlcTimestamp moment;
   private final ListMultimap<Integer, Selection.Part> parts;
+  private final List<Backup> backups;
   private final PartReader reader;
   private final RestoreOrder order;
   private final Draft definitions;
   private final Map<Integer, ErasedRows> rows = new HashMap<>();
+
+  /** The tables whose erased rows take their children along. */
+  private final Set<Table> cascading = new HashSet<>();
+
+  /** The tables that lose rows of the moment which no record names. */
+  private final Set<Table> shortened = new HashSet<>();
+
   private final Set<String> notes = new LinkedHashSet<>();
 
-  /** Creates an empty plan. The schema has all tables of the moment, restored or not. */
+  /** Creates an empty plan. */
   ErasurePlan(
       Erasures erasures,
-      Schema schema,
+      List<Backup> backups,
       Selection selection,
       PartReader reader,
       RestoreOrder order) {
     this.erasures = erasures;
-    this.schema = schema;
+    this.backups = backups;
+    this.schema = selection.schema();
     this.moment = selection.moment();
     this.parts = Multimaps.index(selection.parts(), part -> part.table().spec().id());
     this.reader = reader;
@@ -69,14 +81,32 @@ final class ErasurePlan {
 
   /** Reads the files that it needs, and refuses a restore that can't be right. */
   void make() throws IOException, FormatException {
-    for (Table table : schema.tables()) {
-      if (table.specs().stream().allMatch(spec -> partsOf(spec).isEmpty())) {
-        continue;
+    List<Table> restored =
+        schema.tables().stream()
+            .filter(table -> table.specs().stream().anyMatch(spec -> !partsOf(spec).isEmpty()))
+            .toList();
+    Set<Table> withAncestors =
+        ImmutableSet.copyOf(
+            Traverser.<Table>forGraph(
+                    child -> Lists.transform(schema.referencesFrom(child), Reference::parent))
+                .depthFirstPostOrder(restored));
+    for (Table table : withAncestors) {
+      if (restored.contains(table) && table.materialization().isEmpty()) {
+        findByLaterKeys(table.spec());
       }
-      if (showsErasedRows(table)) {
+      if (erasures.of(table.spec(), moment, note -> {}).stream()
+          .anyMatch(ErasedPrefixes::cascades)) {
+        cascading.add(table);
+      }
+      if (new SqlTables(schema.stored().all()).hasDependents(table.spec())) {
+        findSubjects(table);
+      }
+    }
+    followForeignKeys(withAncestors);
+    for (Table table : restored) {
+      if (table.materialization().isPresent() && showsErasedRows(table)) {
         emptyView(table);
       } else {
-        findByLaterKeys(table.spec());
         findEntries(table);
       }
     }
@@ -95,7 +125,7 @@ final class ErasurePlan {
             new ErasedRows(
                 moment,
                 erasures.of(table, moment, notes::add).stream()
-                    .filter(each -> each.fitsKeyOf(table))
+                    .flatMap(each -> each.byKeyOf(table).stream())
                     .toList()));
   }
 
@@ -127,8 +157,7 @@ final class ErasurePlan {
                     .map(view -> schema.dependencies().sourcesOf(view.query()))
                     .orElse(Set.of()));
     return Streams.stream(sources.breadthFirst(table))
-        .skip(1)
-        .anyMatch(source -> !erasedLater(source.spec()).isEmpty());
+        .anyMatch(source -> !erasedLater(source.spec()).isEmpty() || shortened.contains(source));
   }
 
   /** The nodes fill a continuous view by themselves once they find no record of its progress. */
@@ -152,7 +181,7 @@ final class ErasurePlan {
 
   private void findByLaterKeys(TableSpec table) throws IOException, FormatException {
     for (ErasedPrefixes prefixes : erasedLater(table)) {
-      if (prefixes.fitsKeyOf(table) || findByLaterKey(table, prefixes)) {
+      if (prefixes.byKeyOf(table).isPresent() || findByLaterKey(table, prefixes)) {
         continue;
       }
       String cause =
@@ -196,8 +225,91 @@ final class ErasurePlan {
     }
   }
 
+  /** The backup may lack the records of a subject's erasure. */
+  private void findSubjects(Table table) throws IOException, FormatException {
+    for (Selection.Part part : savedParts(table.spec())) {
+      Map<Key, Boolean> found = reader.rowsOfErasedSubjects(part);
+      if (rowsOf(table.spec()).addRows(found.keySet())) {
+        cascading.add(table);
+      }
+      if (found.containsValue(true)) {
+        shortened.add(table);
+      }
+    }
+  }
+
+  private void followForeignKeys(Set<Table> tables) throws IOException, FormatException {
+    Set<Table> due = new LinkedHashSet<>(Sets.intersection(tables, cascading));
+    while (!due.isEmpty()) {
+      Table parent = due.iterator().next();
+      due.remove(parent);
+      for (Reference reference : schema.referencesTo(parent)) {
+        if (tables.contains(reference.child())
+            && reference.onErase() == Action.CASCADE
+            && eraseChildren(reference)) {
+          due.add(reference.child());
+        }
+      }
+    }
+  }
+
+  /** Returns whether it has found further rows. */
+  private boolean eraseChildren(Reference reference) throws IOException, FormatException {
+    Table child = reference.child();
+    boolean hasFound = false;
+    for (Selection.Part part : savedParts(child.spec())) {
+      Orphans orphans = orphansIn(part, reference);
+      orphans.removeAdopted();
+      hasFound |= rowsOf(child.spec()).addRows(orphans.keys());
+      if (orphans.living() > 0) {
+        shortened.add(child);
+        notes.add(
+            "rows of %s are left out, because they referred to erased rows of %s"
+                .formatted(child.name(), reference.parent().name()));
+      }
+    }
+    return hasFound;
+  }
+
+  /** With residency by home, a foreign key holds within each domain. */
+  private Orphans orphansIn(Selection.Part children, Reference reference)
+      throws IOException, FormatException {
+    TableSpec parent = reference.parent().spec();
+    Orphans orphans = new Orphans(reader, reference, children, moment);
+    for (Selection.Part part : savedParts(parent)) {
+      if (!parent.placement().isResidentByHome() || part.domain().equals(children.domain())) {
+        orphans.readParents(part, rowsOf(parent));
+      }
+    }
+    orphans.readChildren(rowsOf(reference.child().spec()));
+    return orphans;
+  }
+
+  /** The parts of a table, even if it is not restored. */
+  private List<Selection.Part> savedParts(TableSpec table) {
+    List<Selection.Part> saved = new ArrayList<>(partsOf(table));
+    for (Backup backup : saved.isEmpty() ? backups : List.<Backup>of()) {
+      SavedTable found = backup.manifest().tables().get(table.id());
+      if (found != null) {
+        found
+            .chainAt(moment)
+            .ifPresent(
+                chain ->
+                    saved.add(
+                        new Selection.Part(
+                            backup,
+                            found,
+                            chain,
+                            /* isCopy= */ true,
+                            table.name(),
+                            table.attributes())));
+      }
+    }
+    return saved;
+  }
+
   private void checkParents(Reference reference) throws IOException, FormatException {
-    int orphans = countOrphans(reference);
+    long orphans = countOrphans(reference);
     if (orphans == 0) {
       return;
     }
@@ -219,50 +331,18 @@ final class ErasurePlan {
             + ", so it is not valid; delete or change these rows, then run ALTER TABLE with VALIDATE CONSTRAINT");
   }
 
-  private int countOrphans(Reference reference) throws IOException, FormatException {
+  private long countOrphans(Reference reference) throws IOException, FormatException {
     Table parent = reference.parent();
     Table child = reference.child();
     if (partsOf(child.spec()).stream().allMatch(Selection.Part::isCopy)
-        || erasedLater(parent.spec()).isEmpty()) {
+        || partsOf(parent.spec()).isEmpty()
+        || (erasedLater(parent.spec()).isEmpty() && !shortened.contains(parent))) {
       return 0;
     }
-    Set<List<KeyPart>> gone =
-        Set.copyOf(values(parent, reference.parentColumns(), /* isErased= */ true, any -> true));
-    return gone.isEmpty()
-        ? 0
-        : values(child, reference.childColumns(), /* isErased= */ false, gone::contains).size();
-  }
-
-  /** The values of some columns at the moment, in the erased rows or in the others. Omits nulls. */
-  private Collection<List<KeyPart>> values(
-      Table table, List<Integer> columns, boolean isErased, Predicate<List<KeyPart>> isWanted)
-      throws IOException, FormatException {
-    ErasedRows erased = rowsOf(table.spec());
-    Map<Key, List<KeyPart>> byRow = new HashMap<>();
-    for (Selection.Part part : partsOf(table.spec())) {
-      reader.forEach(
-          part,
-          version ->
-              version
-                  .document()
-                  .filter(any -> erased.contains(version.key(), version.time()) == isErased)
-                  .map(row -> encode(table, columns, table.codec().decode(version.key(), row)))
-                  .filter(values -> values.size() == columns.size() && isWanted.test(values))
-                  .ifPresentOrElse(
-                      values -> byRow.put(version.key(), values),
-                      () -> byRow.remove(version.key())));
+    long count = 0;
+    for (Selection.Part part : partsOf(child.spec())) {
+      count += orphansIn(part, reference).living();
     }
-    return byRow.values();
-  }
-
-  private static List<KeyPart> encode(Table table, List<Integer> columns, @Nullable Object[] row) {
-    List<KeyPart> values = new ArrayList<>();
-    for (int at : columns) {
-      Object value = row[at];
-      if (value != null) {
-        values.add(KeyValues.encode(table.columns().get(at).type(), value));
-      }
-    }
-    return values;
+    return count;
   }
 }

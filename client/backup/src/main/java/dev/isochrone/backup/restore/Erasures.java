@@ -42,8 +42,15 @@ import java.util.function.Consumer;
  */
 final class Erasures {
   private final ClusterId source;
-  private final Map<ErasureScope, ErasedPrefixes> byScope = new HashMap<>();
+  private final Map<Kind, ErasedPrefixes> byScope = new HashMap<>();
   private final NamedErasures byName;
+
+  private record Kind(ErasureScope scope, Optional<String> homes) {
+    ErasedPrefixes newPrefixes() {
+      return new ErasedPrefixes(
+          scope.key(), prefix -> scope.keyOf(prefix, homes.orElse("")), homes);
+    }
+  }
 
   /** Knows no erasures yet. */
   Erasures(List<Backup> backups, Directory cluster) {
@@ -82,9 +89,10 @@ final class Erasures {
     try {
       var time = new HlcTimestamp(row.getLong(ErasureScope.TIME));
       if (!row.fields().containsKey("table")) {
+        Optional<String> homes =
+            Optional.of(ErasureScope.HOMES).filter(row.fields()::containsKey).map(row::getString);
         byScope
-            .computeIfAbsent(
-                row.as(ErasureScope.class), scope -> new ErasedPrefixes(scope.key(), scope::keyOf))
+            .computeIfAbsent(new Kind(row.as(ErasureScope.class), homes), Kind::newPrefixes)
             .add(digest, time);
       } else if (!row.fields().containsKey(ErasureRecord.IS_DUPLICATE)) {
         byName.add(
@@ -105,10 +113,10 @@ final class Erasures {
    */
   List<ErasedPrefixes> of(TableSpec saved, HlcTimestamp moment, Consumer<String> notes) {
     List<ErasedPrefixes> all = new ArrayList<>(byName.of(saved, moment, notes));
-    Maps.filterKeys(byScope, scope -> scope.covers(source, saved))
+    Maps.filterKeys(byScope, kind -> kind.scope.covers(source, saved))
         .forEach(
-            (scope, prefixes) ->
-                all.add(scope.isOf(source, saved) ? prefixes : prefixes.after(moment)));
+            (kind, prefixes) ->
+                all.add(kind.scope.isOf(source, saved) ? prefixes : prefixes.after(moment)));
     return all;
   }
 
@@ -116,6 +124,7 @@ final class Erasures {
   boolean hasSpared(TableSpec restored) {
     Ancestry ancestry = restored.attributes().ancestry();
     return byScope.keySet().stream()
+        .map(Kind::scope)
         .anyMatch(
             scope ->
                 scope.root().equals(ancestry.root()) && scope.spared().contains(ancestry.copy()));

@@ -18,6 +18,8 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.encryption.WrappingKeyException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +37,12 @@ final class PartReader {
    */
   record Batch(Map<Key, List<Document>> rows, int erased, boolean isLast) {}
 
-  /** A version of a row with a home, without its large values. A deletion has no document. */
-  record Version(Key key, HlcTimestamp time, Optional<Document> document) {}
+  /**
+   * A version of a row with a home, without its large values. A deletion has no document, and that
+   * of an erased subject has no fields.
+   */
+  record Version(
+      Key key, HlcTimestamp time, Optional<Document> document, boolean isOfErasedSubject) {}
 
   private final HlcTimestamp moment;
   private final SavedSubjects subjects;
@@ -72,7 +78,22 @@ final class PartReader {
     return new Batch(rows, erased, !last.isAfter(saved.upTo()));
   }
 
-  /** Shows all versions up to the moment, also erased ones, but not those of erased subjects. */
+  /** The rows of erased subjects, each with whether it exists at the moment. */
+  Map<Key, Boolean> rowsOfErasedSubjects(Selection.Part part) throws IOException, FormatException {
+    Map<Key, Boolean> rows = new HashMap<>();
+    if (subjects.hasErasedRows(part.table().spec())) {
+      forEach(
+          part,
+          version -> {
+            if (version.isOfErasedSubject()) {
+              rows.put(version.key(), version.document().isPresent());
+            }
+          });
+    }
+    return rows;
+  }
+
+  /** Shows all versions up to the moment, also erased ones. */
   void forEach(Selection.Part part, Consumer<Version> action) throws IOException, FormatException {
     forEach(part, part.chain(), Range.closed(HlcTimestamp.MIN, moment), action);
   }
@@ -87,12 +108,18 @@ final class PartReader {
         if (times.contains(row.time())) {
           Key key = KeyTuple.decode(row.key());
           Optional<Subject> subject = subjects.find(table, key, row);
-          if (subject.filter(subjects::isErased).isEmpty() && !Chunks.isChunk(table, key)) {
+          if (!Chunks.isChunk(table, key)) {
+            boolean isErased = subject.filter(subjects::isErased).isPresent();
+            List<Document> documents =
+                isErased
+                    ? Collections.nCopies(row.payloads().size(), Document.EMPTY)
+                    : documents(table, row, subject);
             action.accept(
                 new Version(
                     key,
                     row.time(),
-                    documents(table, row, subject).stream().findFirst().map(Chunks::withNulls)));
+                    documents.stream().findFirst().map(Chunks::withNulls),
+                    isErased));
           }
         }
       }

@@ -114,7 +114,7 @@ public final class Restore {
         new SavedSubjects(newest.subjects(), cluster.subjects(), order.erasedSubjects());
     this.reader = new PartReader(selection.moment(), subjects, cipher);
     this.erasures = new Erasures(backups, cluster.directory());
-    this.erasurePlan = new ErasurePlan(erasures, selection.schema(), selection, reader, order);
+    this.erasurePlan = new ErasurePlan(erasures, backups, selection, reader, order);
   }
 
   public HlcTimestamp moment() {

@@ -16,6 +16,7 @@ import dev.isochrone.model.subject.Subject;
 import dev.isochrone.model.subject.SubjectScope;
 import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.schema.HomeKeys;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,6 +41,8 @@ final class SavedSubjects {
   /** The first components of the keys that each subject has rows with. */
   private final Map<String, Set<Key>> values = new HashMap<>();
 
+  private final Map<Integer, List<String>> homes = new HashMap<>();
+
   /**
    * Creates the subjects of a restore.
    *
@@ -57,7 +60,11 @@ final class SavedSubjects {
     Optional<Subject> subject = SubjectCipher.subjectOf(saved, table, row);
     if (subject.isPresent()
         && !subject.get().scopes().contains(SubjectScope.all(table.firstId()))) {
-      values.computeIfAbsent(subject.get().name(), any -> new HashSet<>()).add(key.prefix(1));
+      Set<Key> own = values.computeIfAbsent(subject.get().name(), any -> new HashSet<>());
+      own.add(key.prefix(1));
+      homes
+          .computeIfAbsent(table.id(), any -> HomeKeys.homesOf(table))
+          .forEach(home -> own.add(HomeKeys.withHome(key.prefix(2), home)));
     }
     return subject;
   }
@@ -69,6 +76,13 @@ final class SavedSubjects {
             .named(subject.name())
             .filter(same -> same.isErased() && same.wrappingKey().equals(subject.wrappingKey()))
             .isPresent();
+  }
+
+  boolean hasErasedRows(TableSpec table) {
+    return saved.all().stream()
+        .filter(this::isErased)
+        .flatMap(subject -> subject.scopes().stream())
+        .anyMatch(scope -> scope.table() == table.firstId());
   }
 
   /** Whether any of these subjects, or of a cluster's, has rows in the table. */
@@ -113,8 +127,8 @@ final class SavedSubjects {
     return scope.selector().isEmpty()
         ? Optional.of(SubjectScope.all(newId))
         : values.getOrDefault(subject.name(), Set.of()).stream()
-            .filter(value -> SubjectScope.of(scope.table(), value).equals(scope))
-            .map(value -> SubjectScope.of(newId, value))
+            .filter(value -> SubjectScope.ofPrefix(scope.table(), value).equals(scope))
+            .map(value -> SubjectScope.ofPrefix(newId, value))
             .findAny();
   }
 

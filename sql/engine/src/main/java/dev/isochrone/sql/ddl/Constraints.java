@@ -35,16 +35,6 @@ final class Constraints {
     }
   }
 
-  /** Expiry and erasure remove rows without regard to indexes and foreign keys. */
-  static void checkLinkable(Edit edit, Table table) {
-    if (!edit.draft().isNew(table.spec()) && edit.store().hasSubjects(table.spec())) {
-      throw SqlException.notSupported(
-          "indexes and foreign keys on table \""
-              + table.name()
-              + "\", which has a ttl or subjects");
-    }
-  }
-
   static void addCheck(Edit edit, Table table, Constraint.Check check, boolean isValid) {
     RowExpression condition = StoredTexts.ofCheck(edit, table, check.condition().expr());
     List<SqlColumn> columns = condition.columns().stream().map(table.columns()::get).toList();
@@ -85,8 +75,6 @@ final class Constraints {
     } else if (Set.copyOf(columns).size() < columns.size()) {
       throw SqlException.notSupported("a foreign key that names a column twice");
     }
-    checkLinkable(edit, child);
-    checkLinkable(edit, parent);
     // The new revision stops transactions that would delete parents without a look at this table.
     long parentId = edit.change(parent, TableDefinition::revised).id();
     Part.ForeignKey key =

@@ -196,7 +196,6 @@ final class Indexes {
       putPerCopy(edit, before, part);
       return;
     }
-    Constraints.checkLinkable(edit, before);
     if (!before.codec().keyColumns().containsAll(positions)) {
       checkPlainKeys(edit, allowsPlainKeys, "index \"" + part.name() + "\" would store its values");
     }

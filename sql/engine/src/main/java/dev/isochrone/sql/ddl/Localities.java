@@ -69,7 +69,6 @@ record Localities(TableOptions options) {
 
   private void check(Edit view, Table table) {
     Edit.checkTransactional(table.spec());
-    Constraints.checkLinkable(view, table);
     checkIsOn(view);
     if (Temporary.has(table.spec())
         || table.columns().stream().anyMatch(column -> column.field().isEmpty())) {

@@ -289,15 +289,7 @@ public final class Undrop {
 
   private void enforce(Reference reference) {
     Part.ForeignKey key = reference.key().with(reference.key().name(), /* isValid= */ false);
-    if (Stream.of(reference.child(), reference.parent())
-        .map(Table::spec)
-        .anyMatch(edit.store()::hasSubjects)) {
-      edit.change(reference.child(), each -> each.without(key));
-      notes.add(
-          "%s lacks the foreign key %s, because one of the tables has subjects now"
-              .formatted(reference.child().name(), key.name()));
-      return;
-    }
+
     edit.change(reference.parent(), TableDefinition::revised);
     validations.add(
         new Validation(

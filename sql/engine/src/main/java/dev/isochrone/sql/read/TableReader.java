@@ -233,7 +233,8 @@ public final class TableReader {
   private Iterator<@Nullable Object[]> fetchByEntries(
       Table table, Lookup lookup, List<Row> entries, Guard guard) {
     Index index = lookup.index();
-    if (lookup.isCovered()) {
+    // The history of a unique entry keeps an erased row if another row has had the value, too.
+    if (lookup.isCovered() && !(index.isUnique() && transaction.isAsOf())) {
       return Iterators.transform(entries.iterator(), index::coveredRow);
     }
     var rows = get(table, entries.stream().map(EntryCodec::rowOf).toList(), guard);

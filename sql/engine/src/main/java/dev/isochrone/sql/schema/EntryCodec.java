@@ -57,7 +57,7 @@ public final class EntryCodec {
   public static final int BUCKETS = 16;
   public static final String DOMAIN_COLUMN = "sql_domain";
   private static final int OWN_KEY_COLUMNS = 3;
-  private static final String ROW_FIELD = "sql_unique_row";
+  public static final String ROW_FIELD = "sql_unique_row";
   private static final String COVERED_FIELD = "sql_covered";
 
   /**

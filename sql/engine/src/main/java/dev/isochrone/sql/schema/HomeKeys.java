@@ -6,6 +6,7 @@ import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.StoredTables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,11 +42,24 @@ public final class HomeKeys {
     return Optional.empty();
   }
 
+  /** The homes of a stored table's locality, if it has one. */
+  public static List<String> homesOf(TableSpec spec) {
+    return Schema.of(new StoredTables(0, List.of(spec)))
+        .table(spec.name())
+        .map(Table::homes)
+        .orElse(List.of());
+  }
+
   public static Key under(String home, Key key) {
     List<KeyPart> parts = new ArrayList<>(key.parts().size() + 1);
     parts.add(new KeyPart.Text(home));
     parts.addAll(key.parts());
     return new Key(parts);
+  }
+
+  /** The stored keys in some of the {@link Table#homes}; without a locality, the key itself. */
+  public static List<Key> underEach(List<String> homes, Key key) {
+    return homes.isEmpty() ? List.of(key) : homes.stream().map(home -> under(home, key)).toList();
   }
 
   public static ScanRange under(String home, ScanRange range) {

@@ -2,7 +2,6 @@ package dev.isochrone.sql.schema;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
-import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.schema.EntryCodec.Space;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -325,12 +324,7 @@ public final class Index implements Relation {
 
   /** The row of an entry, with nulls in the columns that the index does not cover. */
   public @Nullable Object[] coveredRow(StoreTransaction.Row entry) {
-    Key key = EntryCodec.rowOf(entry);
-    @Nullable Object[] row = new Object[table.columns().size() + 1];
-    row[row.length - 1] = key;
-    for (int at : table.codec().keyColumns()) {
-      row[at] = table.codec().source(at).decode(key, null);
-    }
+    @Nullable Object[] row = table.codec().decodeKey(EntryCodec.rowOf(entry));
     for (int i = 0; i < covered.size(); i++) {
       int at = covered.get(i);
       row[at] =

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.schema;
 
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.sql.syntax.Constraint.Action;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
@@ -16,6 +17,32 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
     return schema.referencesFrom(child).stream()
         .filter(each -> each.givesHome() && each.key().isValid())
         .findFirst();
+  }
+
+  /**
+   * What an erasure of the parent does to a child, if the key's comment or its action says so. ORMs
+   * declare no actions, and so must use the comment.
+   */
+  public Optional<Action> declaredOnErase() {
+    String comment = child.comment(key).orElse("");
+    if (comment.contains("@erase cascade")) {
+      return Optional.of(Action.CASCADE);
+    }
+    return Optional.of(comment.contains("@erase set null") ? Action.SET_NULL : key.onDelete())
+        .filter(action -> action != Action.NO_ACTION && action != Action.RESTRICT);
+  }
+
+  /**
+   * The same for any key. NO_ACTION if a child can do without a parent, and so may be another's.
+   */
+  public Action onErase() {
+    return declaredOnErase().orElse(isMandatory() ? Action.CASCADE : Action.NO_ACTION);
+  }
+
+  /** Whether each child belongs to a parent. */
+  public boolean isMandatory() {
+    return givesHome()
+        || childColumns().stream().allMatch(at -> child.columns().get(at).isNotNull());
   }
 
   /** Whether a child must have the home of its parent. */

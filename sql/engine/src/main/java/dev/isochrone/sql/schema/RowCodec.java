@@ -186,4 +186,12 @@ public final class RowCodec {
     }
     return row;
   }
+
+  /** A row with nulls in all columns outside its key. */
+  public @Nullable Object[] decodeKey(Key key) {
+    @Nullable Object[] row = new Object[sources.size()];
+    row[row.length - 1] = key;
+    keyColumns().forEach(at -> row[at] = source(at).decode(key, null));
+    return row;
+  }
 }

@@ -173,6 +173,15 @@ public final class Table implements Relation {
     return primary;
   }
 
+  /** The positions of the primary key's columns, whether or not it is the stored key. */
+  public List<Integer> primaryKeyColumns() {
+    return indexes.stream()
+        .filter(index -> index.kind() == Index.Kind.PRIMARY)
+        .findFirst()
+        .orElse(primary)
+        .columns();
+  }
+
   /** The valid indexes. The stored key is the first, unless it is hidden. */
   public List<Index> indexes() {
     return indexes;

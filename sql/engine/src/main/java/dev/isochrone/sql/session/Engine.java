@@ -31,6 +31,9 @@ import dev.isochrone.sql.write.SessionTransaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +52,7 @@ public final class Engine {
               .with(ViewFunctions::define)
               .with(VerifyFunctions::define)
               .with(ConflictFunctions::define)
+              .with(ErasureFunctions::define)
               .with(LockStatements::define));
   private final NodeActivity activity = new NodeActivity();
 
@@ -125,6 +129,42 @@ public final class Engine {
         0,
         () -> transaction,
         (notice, isWarning) -> {});
+  }
+
+  /**
+   * Runs work in a transaction that no session has, in the database of a table. Like that of a
+   * session, it takes table locks and can be large. It is rolled back unless the work commits it.
+   */
+  public void transact(
+      Store store, TableName table, Runnable check, BiConsumer<Context, SessionTransaction> work) {
+    AtomicReference<SessionTransaction> open = new AtomicReference<>();
+    Settings settings =
+        new Settings("", Map.of("lock_timeout", "1min", Border.SETTING, Border.LOCAL));
+    SessionContext context =
+        new SessionContext(
+            store,
+            store.locks(),
+            this,
+            all -> all.around(table),
+            settings,
+            0,
+            () -> Objects.requireNonNull(open.get()),
+            (notice, isWarning) -> {}) {
+          @Override
+          public void checkCancelled() {
+            check.run();
+          }
+        };
+    SessionTransaction transaction = SessionTransaction.beginOwn(store, context.workspace(), check);
+    open.set(transaction);
+    try {
+      transaction.setLockTimeout(settings.lockTimeout());
+      work.accept(context, transaction);
+    } finally {
+      context.memory().release();
+      transaction.rollBack();
+      context.locks().rollBackTo(0);
+    }
   }
 
   /** A workspace for transactions that take no table locks. */

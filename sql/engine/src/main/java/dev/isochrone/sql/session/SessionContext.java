@@ -64,6 +64,7 @@ class SessionContext implements Context {
   private final ListMultimap<Integer, Long> drawnIds = LinkedListMultimap.create();
   private Consumer<Region> homeListener = home -> {};
   private boolean hasRunElsewhere;
+  private boolean isAlone;
   private Memory memory;
   private long sampleUses;
   private Instant statementStart;
@@ -118,6 +119,15 @@ class SessionContext implements Context {
 
   void onStatementReceived() {
     statementStart = engine.now();
+  }
+
+  void setAlone(boolean isOnlyStatement) {
+    isAlone = isOnlyStatement;
+  }
+
+  /** See {@link TransactionBlocks#isAlone}. False without a session. */
+  boolean isAlone() {
+    return isAlone;
   }
 
   void onTransactionBegun() {

@@ -137,6 +137,7 @@ final class TransactionBlocks {
    */
   void onStatement(boolean isLast) {
     isAlone = state == State.IMPLICIT && !hasStatements && isLast;
+    context.setAlone(isAlone);
     hasStatements = true;
     tableLevel = Optional.empty();
   }

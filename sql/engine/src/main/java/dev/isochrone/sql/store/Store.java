@@ -39,9 +39,13 @@ public interface Store {
     return true;
   }
 
-  /** Whether some rows of a table belong to subjects. Index keys would outlive their erasure. */
+  /** Whether some rows of a table belong to subjects. */
   default boolean hasSubjects(TableSpec table) {
     return false;
+  }
+
+  default StoreErasures erasures(Runnable checkCancelled) {
+    throw SqlException.notSupported("an erasure in this store");
   }
 
   /** Whether each entry of an index has the home of its row. A move of rows ends that. */

@@ -97,6 +97,11 @@ public interface StoreTransaction {
     return true;
   }
 
+  /** Whether reads see a moment that the caller has chosen. */
+  default boolean isAsOf() {
+    return false;
+  }
+
   /** Whether it reads a table at the same moment as all others for which this holds. */
   default boolean hasSnapshotOf(TableSpec table) {
     return isStrong();

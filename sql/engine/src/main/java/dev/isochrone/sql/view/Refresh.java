@@ -90,13 +90,6 @@ public final class Refresh {
                 .dependencies()
                 .sourcesOf(table.materialization().orElseThrow().query()));
     Residency.requireKept(sources, table);
-    for (Table source : sources) {
-      if (context.store().hasSubjects(source.spec())) {
-        throw SqlException.notSupported(
-                "a materialized view of \"" + source.name() + "\", which has a ttl or subjects")
-            .withDetail("Its rows would outlive their expiry or erasure.");
-      }
-    }
   }
 
   private void insert(Incremental query, List<Incremental.Share> groups) {

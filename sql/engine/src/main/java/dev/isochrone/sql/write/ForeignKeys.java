@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,12 +56,12 @@ final class ForeignKeys {
     DELETION
   }
 
-  private record Removal(Reference reference, Cause cause) {
+  private record Removal(Reference reference, Cause cause, Action onDelete) {
     Action action() {
       return switch (cause) {
         case MOVE -> Action.CASCADE;
         case UPDATE -> reference.key().onUpdate();
-        case DELETION -> reference.key().onDelete();
+        case DELETION -> onDelete;
       };
     }
   }
@@ -72,6 +73,7 @@ final class ForeignKeys {
   private final Map<Reference, List<@Nullable Object[]>> newChildren = new LinkedHashMap<>();
   private final Map<Removal, EditSpool> removedParents = new LinkedHashMap<>();
   private boolean hasActions = true;
+  private Function<Reference, Action> onDelete = reference -> reference.key().onDelete();
 
   ForeignKeys(Context context, Schema schema, Defaults defaults, RowWriter writer) {
     this.schema = schema;
@@ -80,9 +82,14 @@ final class ForeignKeys {
     this.writer = writer;
   }
 
+  void setOnDelete(Function<Reference, Action> actions) {
+    onDelete = actions;
+  }
+
   void onChanges(Table table, List<RowEdit> changes) {
     for (Reference reference : schema.referencesTo(table)) {
       List<Integer> columns = reference.parentColumns();
+      Action action = onDelete.apply(reference);
 
       for (RowEdit change : changes) {
         boolean isChanged = change.affects(columns);
@@ -93,7 +100,7 @@ final class ForeignKeys {
               change.after() == null ? Cause.DELETION : isChanged ? Cause.UPDATE : Cause.MOVE;
           removedParents
               .computeIfAbsent(
-                  new Removal(reference, cause),
+                  new Removal(reference, cause, action),
                   same -> new EditSpool(context, PARENT_BATCH_BYTES_MAX))
               .add(
                   new RowEdit(

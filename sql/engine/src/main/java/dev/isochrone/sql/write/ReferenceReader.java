@@ -191,11 +191,11 @@ public final class ReferenceReader {
   }
 
   /** Equal for a child and its parent; empty if a value is null. */
-  List<Object> ofChild(@Nullable Object[] child) {
+  public List<Object> ofChild(@Nullable Object[] child) {
     return hashKey(child, childColumns);
   }
 
-  List<Object> ofParent(@Nullable Object[] parent) {
+  public List<Object> ofParent(@Nullable Object[] parent) {
     return hashKey(parent, parentColumns);
   }
 

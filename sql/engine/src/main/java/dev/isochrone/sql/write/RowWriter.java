@@ -26,6 +26,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.ChunkWriter;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.syntax.Constraint.Action;
 import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,7 @@ public final class RowWriter {
   private final RowHomes homes;
   private final boolean isRefresh;
   private @Nullable UUID lastHiddenKey;
+  private Listener listener = (table, isDeleted) -> {};
   private final Map<Integer, RowProgress> written = new HashMap<>();
 
   public RowWriter(Library library, Context context) {
@@ -71,6 +74,17 @@ public final class RowWriter {
     this.schema = context.schema();
     this.homes = new RowHomes(context, Guard.PRESENCE);
     this.foreignKeys = new ForeignKeys(context, schema, new Defaults(library, context), this);
+  }
+
+  /** Gives foreign keys other actions for deletions, and reports the rows that change. */
+  public void cascade(Function<Reference, Action> onDelete, Listener onRows) {
+    foreignKeys.setOnDelete(onDelete);
+    listener = onRows;
+  }
+
+  /** Hears of each written row. */
+  public interface Listener {
+    void onRow(Table table, boolean isDeleted);
   }
 
   public RowHomes homes() {
@@ -273,6 +287,7 @@ public final class RowWriter {
     }
     if (phase.adds()) {
       foreignKeys.onChanges(table, changes);
+      changes.forEach(change -> listener.onRow(table, change.after() == null));
       written
           .computeIfAbsent(table.spec().id(), id -> new RowProgress(context, table, "done"))
           .add(changes.size());

@@ -466,6 +466,11 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   @Override
+  public List<Key> lockUnerased(TableSpec table, List<Key> keys) {
+    return inner.lockUnerased(stored(table), keys);
+  }
+
+  @Override
   public void lockAhead(Map<TableSpec, List<Key>> keys) {
     long count = keys.values().stream().mapToLong(List::size).sum();
     if (keys.keySet().stream()
@@ -830,6 +835,11 @@ public final class SessionTransaction implements StoreTransaction {
   @Override
   public void measure(Optional<Traffic> traffic) {
     inner.measure(traffic);
+  }
+
+  @Override
+  public boolean isAsOf() {
+    return inner.isAsOf();
   }
 
   @Override

@@ -31,6 +31,7 @@ import dev.isochrone.zone.conflicts.ConflictSettler;
 import dev.isochrone.zone.conflicts.ConflictView;
 import dev.isochrone.zone.conflicts.grpc.ConflictsService;
 import dev.isochrone.zone.encryption.grpc.EncryptionFeature;
+import dev.isochrone.zone.erasure.DeletedRows;
 import dev.isochrone.zone.erasure.RowEraser;
 import dev.isochrone.zone.erasure.grpc.ErasureFeature;
 import dev.isochrone.zone.expiry.ExpiryFeature;
@@ -113,7 +114,14 @@ final class NodeFeatures {
     var feeds = new FeedsFeature(node, localNode, gateway, replicas, historyReads, requestIds);
     var parts =
         new SqlLayer.Parts(
-            node, gateway, replicas::all, transactions, scans, feeds.feeds(), security.access());
+            node,
+            gateway,
+            replicas::all,
+            transactions,
+            scans,
+            feeds.feeds(),
+            security.access(),
+            security.subjectCalls());
     this.sql = sqlFactory.create(parts);
     DataFeature data = new DataFeature(node, gateway, scans, sql.writes(), requestIds);
     LinksFeature links = new LinksFeature(node, localNode, gateway, replicas);
@@ -230,7 +238,8 @@ final class NodeFeatures {
 
   private ErasureFeature erasure(Gateway gateway, ReplicaManager replicas, Executor historyReads) {
     var eraser = new RowEraser(gateway, replicas, node.clock(), new HistoryThreads(historyReads));
-    return new ErasureFeature(node, eraser);
+    return new ErasureFeature(
+        node, eraser, new DeletedRows(eraser, new RowSealer(security.subjects())));
   }
 
   private ConflictSettler conflictSettler(

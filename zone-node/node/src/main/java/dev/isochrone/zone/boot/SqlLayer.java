@@ -14,6 +14,7 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.gateway.grpc.DefinedWrites;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.scan.ScanManager;
+import dev.isochrone.zone.security.grpc.SubjectsService;
 import dev.isochrone.zone.transaction.Transactions;
 import dev.isochrone.zone.transaction.grpc.DefinedStatements;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -34,7 +35,8 @@ public interface SqlLayer {
       Transactions transactions,
       ScanManager scans,
       Feeds feeds,
-      AccessControl access) {}
+      AccessControl access,
+      SubjectsService subjects) {}
 
   /** Creates the layer while its node starts, before the ports open. */
   @FunctionalInterface

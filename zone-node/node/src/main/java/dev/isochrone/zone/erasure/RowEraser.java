@@ -70,7 +70,7 @@ public record RowEraser(
   private static final int READ_MAX = 10_000;
 
   /** Bounds how long its log entry delays other writes. */
-  private static final int ERASURES_MAX = 500;
+  static final int ERASURES_MAX = 500;
 
   /**
    * The result of a slice.
@@ -82,9 +82,9 @@ public record RowEraser(
   public record Erased(int rows, HlcTimestamp at, int homeVersion, Optional<ResumeToken> next) {}
 
   /** A row to erase. */
-  private record Trace(LocatedRow row, Mutation erasure, boolean isLive) {}
+  record Trace(LocatedRow row, Mutation erasure, boolean isLive) {}
 
-  private record Slice(PartitionReplica leader, List<Trace> traces, Optional<ResumeToken> next) {}
+  record Slice(PartitionReplica leader, List<Trace> traces, Optional<ResumeToken> next) {}
 
   /** Erases a slice, and waits until all regions that hold its rows have done the same. */
   public CompletableFuture<Outcome<Erased>> erase(
@@ -103,8 +103,7 @@ public record RowEraser(
                     refusal -> completedFuture(Outcome.refused(refusal))));
   }
 
-  private CompletableFuture<Outcome<Erased>> write(
-      Slice slice, int homeVersion, TimeLimit deadline) {
+  CompletableFuture<Outcome<Erased>> write(Slice slice, int homeVersion, TimeLimit deadline) {
     if (slice.traces.isEmpty()) {
       return completedFuture(Outcome.done(new Erased(0, clock.now(), homeVersion, slice.next)));
     }
@@ -129,10 +128,7 @@ public record RowEraser(
     RangeLocation place = RangePlacement.place(directory, table, range, region).orThrow();
     ScanSegment segment = ScanSegment.first(layout, place, resume);
     PartitionEntry partition = layout.partition(segment.partition());
-    PartitionReplica leader =
-        replicas
-            .findLeader(partition.id())
-            .orElseThrow(() -> gateway.notLeader(partition.id()).asException());
+    PartitionReplica leader = leaderOf(partition);
     try (StoreSnapshot snapshot = leader.store().snapshot()) {
       requireAllRows(directory, table, partition, leader, snapshot.metadata());
       List<StoredKeyRange> ranges =
@@ -166,7 +162,8 @@ public record RowEraser(
                 trace(
                     new LocatedRow(directory, table, row, partition),
                     stored.getOrDefault(each, Optional.empty()),
-                    leader));
+                    leader,
+                    Condition.None.NONE));
           }
         }
         // Beyond the first two bounds, rows or conflict records have not been read.
@@ -181,6 +178,12 @@ public record RowEraser(
     }
   }
 
+  PartitionReplica leaderOf(PartitionEntry partition) throws RefusedException {
+    return replicas
+        .findLeader(partition.id())
+        .orElseThrow(() -> gateway.notLeader(partition.id()).asException());
+  }
+
   /** Chunks follow all rows of their slot, so a range within a partition key lacks them. */
   private static Optional<StoredKeyRange> chunksBeside(
       RangeLocation place, ScanRange range, Optional<ResumeToken> resume) {
@@ -192,7 +195,7 @@ public record RowEraser(
   }
 
   /** A row that is still on its way here would be missed. */
-  private void requireAllRows(
+  void requireAllRows(
       Directory directory,
       TableSpec table,
       PartitionEntry partition,
@@ -219,7 +222,8 @@ public record RowEraser(
     }
   }
 
-  private Trace trace(LocatedRow row, Optional<StoredRow> stored, PartitionReplica leader)
+  Trace trace(
+      LocatedRow row, Optional<StoredRow> stored, PartitionReplica leader, Condition condition)
       throws RefusedException, FormatException {
     Optional<Refusal> refusal = gateway.writes().admission().checkAtHome(row, leader);
     if (refusal.isPresent()) {
@@ -231,7 +235,7 @@ public record RowEraser(
         new Mutation(
             key,
             Optional.empty(),
-            Condition.None.NONE,
+            condition,
             new Mutation.RoutedBy(row.home().ruleVersion(), row.home().epoch(), row.homeVersion()),
             new RowVersion.WrittenBy(versions.schema(), versions.policy()),
             row.isHomed() || stored.isEmpty()

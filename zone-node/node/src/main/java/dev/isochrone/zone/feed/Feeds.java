@@ -317,13 +317,16 @@ public record Feeds(
     return new Round(rows.patches().date(page), merged.heldUpTo());
   }
 
-  /** Of an erased row, only a deletion shows. */
+  /** Of an erased row, only a deletion shows. The key of an index entry has erased values. */
   private Optional<RowChange> open(StoredChange change, FeedRows rows)
       throws FormatException, RefusedException {
     StoredKey key = change.key();
     var reader = new LocalRowReader(node.sealer());
     LocalRowReader.RowContent after = reader.decode(rows.table(), key, Optional.of(change.after()));
     if (newestDocument(after).isEmpty() && !RecordCodec.isTombstone(change.after().record())) {
+      return Optional.empty();
+    } else if (rows.table().attributes().links().isInternal()
+        && RecordCodec.isErasure(change.after().record())) {
       return Optional.empty();
     }
     return Optional.of(

@@ -35,6 +35,7 @@ import dev.isochrone.sql.store.ConflictLog;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.Setbacks;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreErasures;
 import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
@@ -50,14 +51,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The cluster for one caller. Not thread-safe. */
 final class NodeStore implements Store {
 
-  private final Supplier<StoredTables> tables;
+  private final NodeStores stores;
   private final StoreContext context;
   private final TableGrants grants;
   private final DirectoryChanges changes;
@@ -74,14 +74,14 @@ final class NodeStore implements Store {
   private final Region userRegion;
 
   NodeStore(
-      Supplier<StoredTables> tables,
+      NodeStores stores,
       TableGrants grants,
       DirectoryChanges changes,
       DiskRoom room,
       AuditTrail audit,
       Region userRegion) {
     this.userRegion = userRegion;
-    this.tables = tables;
+    this.stores = stores;
     this.context = grants.context();
     this.grants = grants;
     this.changes = changes;
@@ -96,7 +96,7 @@ final class NodeStore implements Store {
 
   @Override
   public StoredTables tables() {
-    return tables.get();
+    return stores.tables();
   }
 
   @Override
@@ -135,6 +135,11 @@ final class NodeStore implements Store {
         .newestCopy()
         .filter(copy -> copy.subjects().covers(table))
         .isPresent();
+  }
+
+  @Override
+  public StoreErasures erasures(Runnable checkCancelled) {
+    return stores.erasuresOf(grants.caller(), checkCancelled);
   }
 
   @Override
@@ -417,7 +422,14 @@ final class NodeStore implements Store {
 
   /** Runs a change if the caller may make it, once the audit log has it. */
   void audited(String call, Demand demand, Runnable change) {
-    schema.audited(List.of(new SchemaGrants.Need(call, demand)), waiter(() -> {}), change);
+    audited(call, List.of(demand), change);
+  }
+
+  void audited(String call, List<Demand> demands, Runnable change) {
+    schema.audited(
+        demands.stream().map(demand -> new SchemaGrants.Need(call, demand)).toList(),
+        waiter(() -> {}),
+        change);
   }
 
   private Waiter waiter(Runnable checkCancelled) {

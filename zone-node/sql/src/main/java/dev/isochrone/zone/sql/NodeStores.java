@@ -6,17 +6,22 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.access.Caller;
+import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.audit.AuditTrail;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.session.DomainRun;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.DomainWork;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreErasures;
 import dev.isochrone.sql.store.StoredTables;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the stores of a node, which share its view of the tables. Thread-safe. */
 public final class NodeStores {
@@ -25,6 +30,8 @@ public final class NodeStores {
   private final DiskRoom room;
   private final AuditTrail audit;
   private volatile Known known = new Known(0, new StoredTables(0, List.of()));
+
+  private volatile @Nullable BiFunction<Caller, Runnable, StoreErasures> erasures;
 
   private record Known(long directoryVersion, StoredTables tables) {}
 
@@ -42,8 +49,7 @@ public final class NodeStores {
   }
 
   NodeStore storeOf(TableGrants grants) {
-    return new NodeStore(
-        this::tables, grants, changes, room, audit, context.gateway().localRegion());
+    return new NodeStore(this, grants, changes, room, audit, context.gateway().localRegion());
   }
 
   /** Runs a statement that a node of another region has forwarded. It blocks. */
@@ -73,7 +79,21 @@ public final class NodeStores {
 
   private NodeStore storeFrom(Region origin, Caller caller) {
     TableGrants grants = new TableGrants(context, caller, Optional.empty(), "sql from " + origin);
-    return new NodeStore(this::tables, grants, changes, room, audit, origin);
+    return new NodeStore(this, grants, changes, room, audit, origin);
+  }
+
+  /** Call it once, before the first store is used. */
+  public void eraseWith(BiFunction<Caller, Runnable, StoreErasures> factory) {
+    erasures = factory;
+  }
+
+  StoreErasures erasuresOf(Caller caller, Runnable checkCancelled) {
+    return Objects.requireNonNull(erasures).apply(caller, checkCancelled);
+  }
+
+  /** Runs a change if the caller may make it, once the audit log has it. */
+  public void audited(Caller caller, String call, List<Demand> demands, Runnable change) {
+    storeOf(new TableGrants(context, caller)).audited(call, demands, change);
   }
 
   StoreContext context() {

@@ -205,6 +205,11 @@ final class NodeTransaction implements StoreTransaction {
   }
 
   @Override
+  public boolean isAsOf() {
+    return options.level().moment().isPresent();
+  }
+
+  @Override
   public boolean isStrong() {
     return options.level().consistency() == Consistency.STRONG;
   }

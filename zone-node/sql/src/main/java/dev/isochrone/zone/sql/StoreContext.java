@@ -69,7 +69,7 @@ public record StoreContext(
     return gateway.directory();
   }
 
-  RequestHeader newHeader() {
+  public RequestHeader newHeader() {
     return new RequestHeader(
         requestIds.get(),
         Optional.of(gateway.localRegion()),
@@ -90,7 +90,7 @@ public record StoreContext(
   }
 
   /** The homes of a range; none if no row can be in it. */
-  SortedSet<Region> homes(TableSpec table, ScanRange range) {
+  public SortedSet<Region> homes(TableSpec table, ScanRange range) {
     Directory directory = directory();
     Outcome<RangeLocation> location =
         RangePlacement.place(

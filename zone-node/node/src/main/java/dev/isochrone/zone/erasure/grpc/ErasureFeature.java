@@ -1,14 +1,23 @@
 package dev.isochrone.zone.erasure.grpc;
 
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import dev.isochrone.api.internal.v1.EraseDeletedAnswer;
+import dev.isochrone.api.internal.v1.EraseDeletedRequest;
+import dev.isochrone.api.internal.v1.ErasureStepsGrpc;
+import dev.isochrone.api.internal.v1.ListDeletedAnswer;
+import dev.isochrone.api.internal.v1.ListDeletedRequest;
 import dev.isochrone.api.v1.EraseAnswer;
 import dev.isochrone.api.v1.EraseRequest;
 import dev.isochrone.api.v1.ErasureGrpc;
 import dev.isochrone.api.v1.TablesGrpc;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -29,20 +38,25 @@ import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.RequestWire;
 import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.cluster.TableAttributesWire;
+import dev.isochrone.zone.erasure.DeletedRows;
 import dev.isochrone.zone.erasure.RowEraser;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.grpc.CallDeadlines;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.routing.TableLookup;
+import dev.isochrone.zone.transaction.protocol.HomesVersion;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** {@code isochrone.v1.Erasure}. */
-public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFeature {
+/** {@code isochrone.v1.Erasure/Erase}, and the steps of an erasure that leaders take. */
+public record ErasureFeature(NodeParts node, RowEraser eraser, DeletedRows deleted)
+    implements NodeFeature {
   @Override
   public void declare(Permissions permissions) {
     permissions.declareAll(
@@ -58,10 +72,65 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
 
   @Override
   public void serve(Services clients, Services servers) {
-    clients.add(ErasureGrpc.getEraseMethod(), this::erase, answer -> answer);
+    clients.add(
+        ErasureGrpc.getEraseMethod(),
+        request -> erase(request, /* isStep= */ false),
+        answer -> answer);
+    servers.add(
+        ErasureStepsGrpc.getErasePrefixMethod(),
+        request -> erase(request, /* isStep= */ true),
+        answer -> answer);
+    servers.add(
+        ErasureStepsGrpc.getListDeletedMethod(), this::listDeleted, ErasureFeature::toAnswer);
+    servers.add(
+        ErasureStepsGrpc.getEraseDeletedMethod(),
+        this::eraseDeleted,
+        count -> EraseDeletedAnswer.newBuilder().setKeys(count).build());
   }
 
-  private CompletableFuture<Outcome<EraseAnswer>> erase(EraseRequest request)
+  private CompletableFuture<Outcome<DeletedRows.Page>> listDeleted(ListDeletedRequest request)
+      throws RefusedException {
+    ScanRange range =
+        request.getPrefix().isEmpty()
+            ? ScanRange.ALL
+            : ScanRange.of(FieldPath.of("prefix").decode(request.getPrefix(), KeyTuple::decode));
+    var query =
+        new DeletedRows.Query(
+            request.getTableId(),
+            range,
+            new HlcTimestamp(request.getHlc()),
+            new HomesVersion(request.getHomeVersion(), request.getRemovals()),
+            request.getVersionsMax(),
+            Set.copyOf(request.getFieldList()));
+    return deleted.list(
+        query,
+        resumeToken(request.getResumeToken(), query.tableId(), range),
+        CallDeadlines.of(node.ticker()));
+  }
+
+  private static ListDeletedAnswer toAnswer(DeletedRows.Page page) {
+    ListDeletedAnswer.Builder answer = ListDeletedAnswer.newBuilder();
+    page.rows()
+        .forEach(
+            (key, documents) ->
+                answer
+                    .addRowBuilder()
+                    .setKey(ProtoBytes.toProto(key.tuple()))
+                    .addAllDocument(Iterables.transform(documents, ProtoBytes::toProto)));
+    page.next().ifPresent(next -> answer.setNext(ProtoBytes.toProto(next.encode())));
+    return answer.build();
+  }
+
+  private CompletableFuture<Outcome<Integer>> eraseDeleted(EraseDeletedRequest request)
+      throws RefusedException {
+    List<Key> keys = new ArrayList<>();
+    for (ByteString key : request.getKeyList()) {
+      keys.add(FieldPath.of("key").decode(key, KeyTuple::decode));
+    }
+    return deleted.erase(request.getTableId(), keys, CallDeadlines.of(node.ticker()));
+  }
+
+  private CompletableFuture<Outcome<EraseAnswer>> erase(EraseRequest request, boolean isStep)
       throws RefusedException {
     Directory directory = eraser.gateway().directory();
     var routedBy = new RequestHeader.RoutedBy(request.getTableId(), 0, 0);
@@ -73,12 +142,16 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
                 Optional.of(routedBy))
             .orThrow();
     Optional<Refusal> refusal =
-        table
-            .checkChangeable()
-            .or(() -> directory.sqlTables().checkUnlinked(table, "an erasure"))
-            .or(() -> checkSettled(directory, table));
+        table.checkChangeable().or(() -> checkSettled(node, directory, table));
     if (refusal.isPresent()) {
       throw refusal.get().asException();
+    } else if (table.attributes().links().isInternal()
+        || (!isStep && directory.sqlTables().hasDependents(table))) {
+      throw Refusal.of(
+              RefusalCode.NOT_SUPPORTED,
+              "this call would bypass the indexes, foreign keys or views of %s; use a client of this release, with grants on all of them"
+                  .formatted(table.label()))
+          .asException();
     }
     FieldPath path = FieldPath.of("prefix");
     Key prefix =
@@ -87,12 +160,13 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
     var unusedCheck =
         RangePlacement.place(directory, table, ScanRange.of(prefix), eraser.gateway().localRegion())
             .orThrow();
-    Optional<ResumeToken> resume = resumeToken(request, table, prefix);
+    Optional<ResumeToken> resume =
+        resumeToken(request.getResumeToken(), table.id(), ScanRange.of(prefix));
     TimeLimit deadline = CallDeadlines.of(node.ticker());
     List<TableSpec> relatives =
         Ancestry.relativesOf(node.cluster(), table, directory.tables().values());
     List<Long> spared = Ancestry.sparedBy(table, relatives);
-    return markDropped(relatives, spared)
+    return markDropped(node, relatives, spared)
         .thenCompose(
             failure ->
                 failure.isPresent()
@@ -102,22 +176,21 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
         .thenApply(outcome -> outcome.map(erased -> toProto(erased, spared)));
   }
 
-  private static Optional<ResumeToken> resumeToken(
-      EraseRequest request, TableSpec table, Key prefix) throws RefusedException {
-    if (request.getResumeToken().isEmpty()) {
+  private static Optional<ResumeToken> resumeToken(ByteString encoded, int tableId, ScanRange range)
+      throws RefusedException {
+    if (encoded.isEmpty()) {
       return Optional.empty();
     }
     FieldPath path = FieldPath.of("resume_token");
-    ResumeToken token = path.decode(request.getResumeToken(), ResumeToken::decode);
+    ResumeToken token = path.decode(encoded, ResumeToken::decode);
     path.require(
-        token.matches(table.id(), ScanRange.of(prefix)) && token.slot().isPresent(),
-        "belongs to other rows");
+        token.matches(tableId, range) && token.slot().isPresent(), "belongs to other rows");
     return Optional.of(token);
   }
 
   /** Keeps the dropped ones among these tables from being undropped, one after the other. */
-  private CompletableFuture<Optional<Refusal>> markDropped(
-      List<TableSpec> relatives, List<Long> spared) {
+  public static CompletableFuture<Optional<Refusal>> markDropped(
+      NodeParts node, List<TableSpec> relatives, List<Long> spared) {
     CompletableFuture<Optional<Refusal>> all = CompletableFuture.completedFuture(Optional.empty());
     for (TableSpec table : relatives) {
       Ancestry ancestry = table.attributes().ancestry();
@@ -127,13 +200,15 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
         all =
             all.thenCompose(
                 failure ->
-                    failure.isPresent() ? CompletableFuture.completedFuture(failure) : mark(table));
+                    failure.isPresent()
+                        ? CompletableFuture.completedFuture(failure)
+                        : mark(node, table));
       }
     }
     return all;
   }
 
-  private CompletableFuture<Optional<Refusal>> mark(TableSpec kept) {
+  private static CompletableFuture<Optional<Refusal>> mark(NodeParts node, TableSpec kept) {
     return node.controllers()
         .callLeader(
             Relays.methodFor(TablesGrpc.getSetAttributesMethod()),
@@ -155,7 +230,8 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
   }
 
   /** Refuses while a region may have versions that will come back as conflict records or copies. */
-  private Optional<Refusal> checkSettled(Directory directory, TableSpec table) {
+  public static Optional<Refusal> checkSettled(
+      NodeParts node, Directory directory, TableSpec table) {
     if (!FormatFeature.ERASURES.isOn(node.formatLevel())) {
       return Optional.of(
           Refusal.of(

@@ -49,7 +49,11 @@ import java.util.stream.Collectors;
 
 /** A node's audit log, access control and subject keys, which calls use until the ports close. */
 public record SecurityFeature(
-    NodeParts node, AuditLog audit, AccessControl access, SubjectKeyring subjects)
+    NodeParts node,
+    AuditLog audit,
+    AccessControl access,
+    SubjectKeyring subjects,
+    SubjectsService subjectCalls)
     implements NodeFeature {
   /** Opens all three. The keyring begins to load keys at once. */
   public static SecurityFeature open(NodeParts node) throws IOException {
@@ -78,7 +82,17 @@ public record SecurityFeature(
       cleanup.add(access);
       SubjectKeyring subjects = openKeyring(node);
       cleanup.release();
-      return new SecurityFeature(node, audit, access, subjects);
+      return new SecurityFeature(
+          node,
+          audit,
+          access,
+          subjects,
+          new SubjectsService(
+              node.directory(),
+              node.controllers(),
+              subjects,
+              () -> regionKey(node),
+              node.random()));
     }
   }
 
@@ -138,16 +152,16 @@ public record SecurityFeature(
     permissions.needs(AuditGrpc.getReadAuditMethod(), toInspect(Action.AUDIT));
     permissions.needs(SubjectsGrpc.getListSubjectsMethod(), toInspect(ADMIN));
     permissions.needs(SubjectsGrpc.getCreateSubjectMethod(), q -> toChange(ADMIN, q.getName()));
-    permissions.needs(SubjectsGrpc.getEraseSubjectMethod(), q -> toChange(ADMIN, q.getName()));
+    permissions.needs(
+        SubjectsGrpc.getEraseSubjectMethod(),
+        q -> toChange(ADMIN, q.getName(), Permissions.flag(q.getKeyOnly(), "key-only")));
   }
 
   @Override
   public void serve(Services clients, Services servers) {
     clients.add(new AuditService(audit));
     new AccessService(access, node.directory(), node.controllers()).serve(clients);
-    clients.add(
-        new SubjectsService(
-            node.directory(), node.controllers(), subjects, this::regionKey, node.random()));
+    clients.add(subjectCalls);
     clients.add(
         BackupsGrpc.getReadCatalogMethod(),
         request -> completedFuture(catalog(request.getVersionMin())),
@@ -180,7 +194,7 @@ public record SecurityFeature(
                 Duration.ZERO));
   }
 
-  private Optional<WrappingKeyUri> regionKey() {
+  private static Optional<WrappingKeyUri> regionKey(NodeParts node) {
     return node.controllers()
         .newestCopy()
         .flatMap(FetchedDirectory::keys)

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -50,6 +51,8 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
   private final Supplier<Optional<WrappingKeyUri>> regionKey;
   private final LongSupplier random;
   private final ExecutorService executor = Threads.worker("subject-calls", WAITING_MAX);
+  private volatile Function<String, CompletableFuture<Outcome<SubjectChanged>>> eraser =
+      this::forget;
 
   /**
    * Creates the service.
@@ -77,7 +80,7 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
   @Override
   public void eraseSubject(EraseSubjectRequest request, StreamObserver<SubjectChanged> observer) {
     UnaryResponses.send(
-        change(ChangeSubjectRequest.newBuilder().setErase(request.getName())),
+        request.getKeyOnly() ? forget(request.getName()) : eraser.apply(request.getName()),
         observer,
         /* requestId= */ "",
         answer -> answer);
@@ -88,6 +91,20 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
       ListSubjectsRequest request, StreamObserver<ListSubjectsAnswer> observer) {
     answer(
         observer, () -> CompletableFuture.completedFuture(Outcome.done(list(request.getName()))));
+  }
+
+  /** Lets SQL erase what depends on a subject's rows, before it calls {@link #forget}. */
+  public void eraseWith(Function<String, CompletableFuture<Outcome<SubjectChanged>>> byName) {
+    eraser = byName;
+  }
+
+  /** Removes a subject's data key from the directory. */
+  public CompletableFuture<Outcome<SubjectChanged>> forget(String name) {
+    return change(ChangeSubjectRequest.newBuilder().setErase(name));
+  }
+
+  public Subjects subjects() {
+    return keyring.subjects();
   }
 
   private <A> void answer(
@@ -106,7 +123,8 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
     UnaryResponses.send(result, observer, /* requestId= */ "", answer -> answer);
   }
 
-  private CompletableFuture<Outcome<SubjectChanged>> create(CreateSubjectRequest request) {
+  /** Blocks while it calls the key service. */
+  public CompletableFuture<Outcome<SubjectChanged>> create(CreateSubjectRequest request) {
     try {
       Subject subject =
           new Subject(

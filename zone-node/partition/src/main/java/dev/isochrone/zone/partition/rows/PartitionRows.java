@@ -70,9 +70,14 @@ public final class PartitionRows {
 
   /** The conflict records of a row, ascending by the stamp of the lost version. */
   public List<ConflictRecord> conflicts(StoredKey key) {
+    return isDetached(key) ? List.of() : conflicts(store, key);
+  }
+
+  /** The same for any thread. */
+  public static List<ConflictRecord> conflicts(PartitionStore store, StoredKey key) {
     List<ConflictRecord> found = new ArrayList<>();
     Optional<ConflictId> after = Optional.of(new ConflictId(key, BEFORE_ALL));
-    while (after.isPresent() && !isDetached(key)) {
+    while (after.isPresent()) {
       List<StoredConflict> page = store.conflicts().list(key.tableId(), after, PAGE);
       after = Optional.empty();
       for (StoredConflict stored : page) {

@@ -61,24 +61,28 @@ final class DirectorySpread {
 
   /** Completes when this node has a version, and the others have it or were too slow. */
   CompletableFuture<Optional<Refusal>> awaitEverywhere(long version) {
+    return awaitOthers(version).thenCompose(any -> awaitHere(() -> version() >= version));
+  }
+
+  /** Completes with whether all other nodes have confirmed a version in time. */
+  CompletableFuture<Boolean> awaitOthers(long version) {
     AwaitDirectoryRequest request =
         AwaitDirectoryRequest.newBuilder().setGlobalVersion(version).build();
     Directory directory = node.directory().get();
-    CompletableFuture<?>[] others =
-        directory.regions().values().stream()
-            .filter(
-                region ->
-                    !directory.overrides().versions().failovers().containsKey(region.region()))
-            .flatMap(region -> region.nodes().values().stream())
-            .filter(other -> !other.id().equals(node.self().id()))
-            .map(
-                other ->
-                    new ControllerClient(
-                        node.channels(), List.of(Address.of(other.internal())), ELSEWHERE_MAX))
-            .map(other -> other.callAny(DefinitionsGrpc.getAwaitDirectoryMethod(), request))
-            .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(others)
-        .thenCompose(any -> awaitHere(() -> version() >= version));
+    return directory.regions().values().stream()
+        .filter(
+            region -> !directory.overrides().versions().failovers().containsKey(region.region()))
+        .flatMap(region -> region.nodes().values().stream())
+        .filter(other -> !other.id().equals(node.self().id()))
+        .map(
+            other ->
+                new ControllerClient(
+                    node.channels(), List.of(Address.of(other.internal())), ELSEWHERE_MAX))
+        .map(other -> other.callAny(DefinitionsGrpc.getAwaitDirectoryMethod(), request))
+        .map(call -> call.thenApply(outcome -> outcome.toOptional().isPresent()))
+        .reduce(
+            CompletableFuture.completedFuture(true),
+            (all, next) -> all.thenCombine(next, Boolean::logicalAnd));
   }
 
   void serve(Services servers) {

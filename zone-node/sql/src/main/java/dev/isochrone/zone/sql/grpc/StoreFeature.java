@@ -12,6 +12,7 @@ import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.scan.grpc.ScanChunk;
 import dev.isochrone.zone.scan.grpc.ScanForwarder;
@@ -53,6 +54,7 @@ final class StoreFeature implements NodeFeature {
   private final DefinedTables defined;
   private final Undrops undrops;
   private final ContinuousViews views;
+  private final NodeErasures erasures;
   private final FragmentThreads fragmentThreads;
   private final Fragments fragments;
   private final CopyIndexes indexes;
@@ -106,6 +108,7 @@ final class StoreFeature implements NodeFeature {
     this.views = new ContinuousViews(stores, engine, parts.access().callerOfNode());
     this.indexes = new CopyIndexes(parts, stores::tables, engine, spillSpace);
     scans.filterBy(indexes);
+    this.erasures = new NodeErasures(context, stores, engine, parts, spread);
     this.fragmentThreads = new FragmentThreads(node, parts.replicas());
     this.checks = new FailoverChecks(stores, engine, parts.access().callerOfNode());
     node.stalls().addSource(checks::listDamages);
@@ -143,7 +146,13 @@ final class StoreFeature implements NodeFeature {
   }
 
   @Override
+  public void declare(Permissions permissions) {
+    erasures.declare(permissions);
+  }
+
+  @Override
   public void serve(Services clients, Services servers) {
+    erasures.serve(clients, servers);
     spread.serve(servers);
     room.serve(servers);
     backends.serve(servers);
@@ -163,6 +172,7 @@ final class StoreFeature implements NodeFeature {
   @Override
   public void closeReaders() {
     checks.close();
+    erasures.close();
     statements.close();
     fragmentThreads.close();
     indexes.close();

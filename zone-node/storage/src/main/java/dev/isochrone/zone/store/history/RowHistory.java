@@ -10,6 +10,8 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -22,8 +24,10 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -145,6 +149,9 @@ public final class RowHistory {
   /** Passes on the blocks that it reads, unless several entries of a row may cover the time. */
   private Outcome<Optional<StoredRow>> findOld(
       StoredKey key, StoredRow newest, HlcTimestamp at, Consumer<List<OldVersion>> onBlock) {
+    if (RecordCodec.isErasure(newest.record()) && !RecordCodec.isSiblings(newest.record())) {
+      return asOf(key, Optional.empty(), at); // It hides all that a search could find.
+    }
     Predicate<OldVersion> isMatch = entry -> entry.covers(at) && entry.key().equals(key);
     HistoryLog.View view = log.view(key.tableId(), entry -> entry.key().equals(key));
     Stream<OldVersion> buffered = view.buffered().stream().filter(isMatch);
@@ -213,6 +220,32 @@ public final class RowHistory {
     return newest.isEmpty() || max < 1
         ? Outcome.done(List.of())
         : search(() -> Outcome.done(findVersions(key, newest.get(), before, max)));
+  }
+
+  /**
+   * Shows the former versions of many rows, also erased ones, in any order and perhaps twice. It
+   * reads each block once.
+   */
+  public void forEachFormer(
+      int tableId, Set<StoredKey> keys, BiConsumer<StoredKey, StoredRow> action)
+      throws RefusedException {
+    Consumer<OldVersion> show =
+        entry -> entry.row().ifPresent(row -> action.accept(entry.key(), row));
+    var unused =
+        search(
+                () -> {
+                  HistoryLog.View view = log.view(tableId, entry -> keys.contains(entry.key()));
+                  view.buffered().forEach(show);
+                  for (Segment segment : view.series().segments()) {
+                    keys.stream()
+                        .flatMap(key -> segments.index(segment).blocksOf(key).stream())
+                        .distinct()
+                        .forEach(
+                            block -> segments.read(segment, block, keys::contains).forEach(show));
+                  }
+                  return Outcome.done(view);
+                })
+            .orThrow();
   }
 
   private List<StoredRow> findVersions(

@@ -1,0 +1,423 @@
+package dev.isochrone.chaos.application;
+
+import static dev.isochrone.chaos.application.Cluster.EU;
+import static dev.isochrone.chaos.application.Cluster.US;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.client.Backups;
+import dev.isochrone.client.Feed;
+import dev.isochrone.client.SubjectAdmin;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedScope;
+import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.feed.RowChange;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.server.encryption.WrappingKeys;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Erasures and subjects on related tables. Each value of the erased customer contains "secret". */
+@Tag("full")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ErasureTest {
+  private static final String VALUES =
+      "SELECT email FROM customers UNION ALL SELECT left(note, 9) FROM orders UNION ALL SELECT item FROM lines ORDER BY 1";
+  private static final List<String> OTHERS = List.of("bob", "bob-line", "bob-order");
+
+  private Operator operator;
+  private Path dir;
+  private Sql sql;
+  private int tests;
+  private String schema;
+
+  @BeforeAll
+  void start(@TempDir Path temporary) throws Exception {
+    dir = temporary;
+
+    operator = new Operator(dir, /* round= */ 0);
+  }
+
+  @BeforeEach
+  void connect() throws SQLException {
+    schema = "s" + ++tests;
+
+    sql = operator.cluster.connectSql(EU);
+    sql.run(
+        "CREATE SCHEMA " + schema,
+        "SET search_path = " + schema,
+        """
+        CREATE TABLE customers (id serial PRIMARY KEY, email text UNIQUE, friend int REFERENCES customers);
+        CREATE TABLE orders (id serial PRIMARY KEY, customer int NOT NULL REFERENCES customers, note text);
+        CREATE TABLE lines (id serial PRIMARY KEY, of_order int NOT NULL REFERENCES orders, item text);
+        CREATE INDEX ON lines (item)""");
+  }
+
+  @AfterEach
+  void disconnect() throws SQLException {
+    sql.run("DROP SCHEMA " + schema + " CASCADE");
+    sql.close();
+  }
+
+  @AfterAll
+  void stop() {
+    operator.close();
+  }
+
+  @Test
+  void erase_changedAndDeletedRows_leavesNoPast() throws Exception {
+    HlcTimestamp start = Cluster.now();
+    fill();
+    sql.run(
+        "CREATE MATERIALIZED VIEW items WITH (refresh = 'continuous') AS SELECT item, count(*) FROM lines GROUP BY 1",
+        "CREATE MATERIALIZED VIEW names AS SELECT item FROM items");
+    HlcTimestamp before = Cluster.now();
+    sql.run(
+        "UPDATE customers SET email = 'secret2' WHERE id = 1",
+        "UPDATE customers SET friend = 1",
+        "UPDATE orders SET note = repeat('secret', 200000) WHERE id = 1",
+        "DELETE FROM lines WHERE id = 3",
+        "DELETE FROM orders WHERE id = 3");
+
+    List<String> preview =
+        sql.rows(
+            "SELECT concat_ws(' ', relation::regclass, action, rows) FROM erase_preview('customers', 1)");
+    assertThat(preview)
+        .containsExactlyInAnyOrder(
+            "customers erase 1",
+            "customers detach 1",
+            "orders erase 1",
+            "lines erase 1",
+            "items refresh 0",
+            "names refresh 0");
+    assertThat(run("erase %s.customers 1 --dry-run").output()).contains("lines", "detach");
+    assertThat(feedsWithSecrets(start)).hasSize(5);
+    run("erase %s.customers 1 --yes").requireDone();
+
+    assertThat(sql.rows(VALUES)).isEqualTo(OTHERS);
+    assertThat(asOf(before, VALUES)).isEqualTo(OTHERS);
+    assertThat(sql.rows("TABLE names")).containsExactly("bob-line");
+    assertThatThrownBy(() -> asOf(before, "TABLE items")).hasMessageContaining("history");
+    assertThat(feedsWithSecrets(start)).isEmpty();
+    sql.run("INSERT INTO lines VALUES (9, 2, 'bob-line')");
+    Cluster.patiently().until(() -> sql.rows("SELECT count FROM items"), List.of("2")::equals);
+  }
+
+  @Test
+  void restore_childrenDeletedBeforeTheHistory_leavesThemOut() throws Exception {
+    fill();
+    HlcTimestamp before = backUp();
+    sql.run("DELETE FROM lines WHERE id = 3", "DELETE FROM orders WHERE id = 3");
+    spread();
+    sql.run("SELECT erase('customers', 1)");
+    HlcTimestamp after = backUp();
+
+    run("restore --table %s.lines --as %s.copy --at " + before + " --from " + operator.backupPlace)
+        .requireDone();
+    assertThat(sql.rows("SELECT item FROM copy")).containsExactly("bob-line");
+    assertRestoresOthers(before);
+    assertRestoresOthers(after);
+  }
+
+  @Test
+  void erase_movedTenant_coversAllHomesButNoRowThatLeftIt() throws Exception {
+    spread();
+    HlcTimestamp start = Cluster.now();
+    fill();
+    sql.run("UPDATE orders SET customer = 1 WHERE id = 2");
+    HlcTimestamp before = Cluster.now();
+    sql.run(
+        "UPDATE customers SET sql_home = 'us-east' WHERE id = 1",
+        "UPDATE orders SET customer = 2 WHERE id = 2");
+    HlcTimestamp moved = backUp();
+    run("erase %s.customers 1 --yes").requireDone();
+
+    assertThat(asOf(before, VALUES)).isEqualTo(OTHERS);
+    assertThat(asOf(moved, VALUES)).isEqualTo(OTHERS);
+    assertThat(feedsWithSecrets(start)).isEmpty();
+    assertRestoresOthers(moved);
+  }
+
+  @Test
+  void erase_globalParentWithManyChildren_isRepeatedAfterEachFailure() throws Exception {
+    sql.run("ALTER TABLE customers SET (locality = 'global')");
+    HlcTimestamp start = Cluster.now();
+    fill();
+    sql.run("INSERT INTO lines SELECT n, 1, 'secret' || n FROM generate_series(10, 7000) n");
+    HlcTimestamp before = Cluster.now();
+    String state = "";
+    for (int millis = 100; !state.equals(Life.DONE); millis *= 2) {
+      sql.run("SET statement_timeout = " + millis);
+      state = sql.state("SELECT erase('customers', 1)");
+
+      assertThat(state).isIn(Life.DONE, "57014", "40003");
+      assertThat(millis).isLessThan(120_000);
+    }
+    sql.run("RESET statement_timeout");
+
+    assertThat(asOf(before, VALUES)).isEqualTo(OTHERS);
+    assertThat(feedsWithSecrets(start)).isEmpty();
+  }
+
+  @Test
+  void erase_uniqueValueOfTwoRows_hidesOnlyTheErasedOne() throws Exception {
+    sql.run(
+        "CREATE TABLE users (id numeric PRIMARY KEY, login text, name text); CREATE UNIQUE INDEX ON users (login) INCLUDE (name)",
+        "INSERT INTO users VALUES (1, 'a', 'secret')");
+    HlcTimestamp first = Cluster.now();
+    sql.run("DELETE FROM users", "INSERT INTO users VALUES (2, 'a', 'bob')");
+    HlcTimestamp second = Cluster.now();
+    sql.run("UPDATE users SET login = 'b'", "SELECT erase('users', '1')");
+
+    String query = "SELECT name FROM users WHERE login = 'a'";
+    assertThat(asOf(first, query)).isEmpty();
+    assertThat(asOf(second, query)).containsExactly("bob");
+  }
+
+  @Test
+  void erase_optionalKeys_needAChoice() throws Exception {
+    fill();
+    sql.run(
+        "CREATE TABLE posts (id int PRIMARY KEY, author int REFERENCES customers, editor int REFERENCES customers, next int NOT NULL REFERENCES posts)",
+        "INSERT INTO posts VALUES (1, 1, 2, 3), (2, 2, 1, 2), (3, NULL, NULL, 1)");
+    HlcTimestamp before = Cluster.now();
+    run("erase %s.customers 1 --yes").requireRefused("posts_editor_fkey");
+
+    sql.run(
+        "COMMENT ON CONSTRAINT posts_author_fkey ON posts IS '@erase cascade'",
+        "COMMENT ON CONSTRAINT posts_editor_fkey ON posts IS '@erase set null'",
+        "SELECT erase('customers', 1)");
+    assertThat(sql.rows("SELECT id FROM posts WHERE editor IS NULL")).containsExactly("2");
+    assertThat(asOf(before, "SELECT id FROM posts")).containsExactly("2");
+  }
+
+  @Test
+  void erase_unsuitableStatement_changesNothing() throws Exception {
+    fill();
+    sql.run("EXPLAIN SELECT * FROM erase('customers', 1)", "BEGIN");
+    assertThatThrownBy(() -> sql.run("SELECT erase('customers', 1)"))
+        .hasMessageContaining("transaction block");
+    sql.run("ROLLBACK");
+    assertThatThrownBy(() -> asOf(Cluster.now(), "SELECT erase('customers', 1)"))
+        .isInstanceOf(SQLException.class);
+    assertThatThrownBy(() -> sql.run("SELECT erase('customers', 1, 2)"))
+        .hasMessageContaining("primary key");
+    assertThat(sql.rows(VALUES)).hasSize(8);
+  }
+
+  @Test
+  void undrop_childDroppedBeforeTheErasure_isRefused() throws Exception {
+    fill();
+    sql.run(
+        "DROP TABLE lines", "SELECT erase('customers', id) FROM customers WHERE email = 'secret'");
+    run("table undrop %s.lines").requireRefused("erased");
+  }
+
+  @Test
+  void erase_multiMasterTable_coversAllRegions() throws Exception {
+    run("table create %s.carts --key id:int64 --policy lww").requireDone();
+    run("put %s.carts 1 {}").requireDone();
+    sql.run("SELECT erase('carts', 1)");
+    assertThat(run("get %s.carts 1").isDone()).isFalse();
+  }
+
+  @Test
+  void erase_sameKeyInTwoDomains_sparesTheOtherPerson() throws Exception {
+    run("residency create eu --regions eu-west").requireDone();
+    run("residency create us --regions us-east").requireDone();
+    spread();
+    sql.run(
+        "ALTER TABLE customers SET (residency = 'by-home:eu,us')",
+        "SET isochrone.domain = 'local'");
+    try (Sql far = operator.cluster.connectSql(US)) {
+      far.run(
+          "SET search_path = " + schema,
+          "INSERT INTO customers VALUES (1, 'secret')",
+          "INSERT INTO orders VALUES (1, 1, 'secret')");
+    }
+    fill();
+    sql.run(
+        "CREATE MATERIALIZED VIEW names WITH (residency = 'eu') AS SELECT email FROM customers");
+    String place = dir.resolve("eu") + " --key file:" + dir.resolve("key");
+    operator
+        .cluster
+        .run(EU, "backup run --once --domain eu --to " + place, attempt -> {})
+        .requireDone();
+    HlcTimestamp before = Cluster.now();
+    run("erase %s.customers 1 --yes").requireDone();
+    assertThat(asOf(before, VALUES)).isEmpty();
+    assertThat(sql.rows(VALUES)).hasSize(8);
+
+    run("erase %s.customers eu-west/2 --yes").requireDone();
+    assertThat(sql.rows("TABLE names")).containsExactly("secret");
+    operator
+        .cluster
+        .run(
+            EU,
+            "restore --table " + schema + ".lines --as " + schema + ".copy --from " + place,
+            attempt -> {})
+        .requireDone();
+    assertThat(sql.rows("SELECT item FROM copy")).containsExactly("secret", "secret");
+  }
+
+  @Test
+  void erase_childThatAFailoverLost_removesItsConflictRecords() throws Exception {
+    fill();
+    sql.run(
+        "SET isochrone.write_concern = 'all'",
+        "UPDATE lines SET item = item",
+        "RESET isochrone.write_concern");
+    run("replication pause --from eu-west --to us-east").requireDone();
+    sql.run("INSERT INTO lines VALUES (4, 1, 'secret'), (5, 2, 'bob-line')");
+    sql.close();
+    operator.cluster.kill(EU);
+    run("region failover eu-west --isolated").requireDone();
+    operator.cluster.restart(EU);
+    run("replication resume --from eu-west --to us-east").requireDone();
+    Cluster.patiently()
+        .until(
+            () ->
+                operator
+                    .client(US)
+                    .refreshDirectory()
+                    .overrides()
+                    .versions()
+                    .failovers()
+                    .isEmpty());
+    run("region failback eu-west").requireDone();
+    sql = operator.cluster.connectSql(EU);
+    assertThat(run("conflicts list %s.lines -o json").output()).contains("secret");
+
+    run("erase %s.customers 1 --yes").requireDone();
+    assertThat(run("conflicts list %s.lines -o json").output())
+        .contains("bob-line")
+        .doesNotContain("secret");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void eraseSubject_relatedTables_leavesNothingDerived(boolean isSpread) throws Exception {
+    Path key = dir.resolve(schema + ".key");
+    var unused = WrappingKeys.createFile(key);
+    if (isSpread) {
+      spread();
+      run("subject create %s --rows %s.customers/1 --key file:" + key).requireDone();
+    }
+    sql.run("SELECT create_subject('%s', 'file:%s', 'customers/1')".formatted(schema, key));
+    HlcTimestamp start = Cluster.now();
+    fill();
+    sql.run(
+        "CREATE MATERIALIZED VIEW names AS SELECT email FROM customers",
+        "CREATE INDEX ON customers (friend)");
+    HlcTimestamp before = backUp();
+    if (isSpread) {
+      new SubjectAdmin(operator.client(US)).erase(schema);
+    } else {
+      sql.run("SELECT erase_subject('%s')".formatted(schema));
+    }
+
+    assertThat(asOf(before, VALUES)).isEqualTo(OTHERS);
+    assertThat(sql.rows("TABLE names")).containsExactly("bob");
+    sql.run("DROP INDEX customers_friend_idx");
+    assertThat(feedsWithSecrets(start)).isEmpty();
+    assertThatThrownBy(() -> sql.run("INSERT INTO customers VALUES (1)"))
+        .hasMessageContaining("erased");
+    assertRestoresOthers(before);
+  }
+
+  private void fill() throws SQLException {
+    sql.run(
+        "INSERT INTO customers VALUES (1, 'secret'), (2, 'bob')",
+        "INSERT INTO orders VALUES (1, 1, 'secret'), (2, 2, 'bob-order'), (3, 1, 'secret')",
+        "INSERT INTO lines VALUES (1, 1, 'secret'), (2, 2, 'bob-line'), (3, 3, 'secret')");
+  }
+
+  private void spread() throws SQLException {
+    sql.run(
+        "ALTER TABLE customers SET (locality = 'by-row')",
+        "ALTER TABLE orders SET (home_of = 'customer')",
+        "ALTER TABLE lines SET (home_of = 'of_order')");
+  }
+
+  private HlcTimestamp backUp() {
+    operator.backUp(Cluster.now());
+    HlcTimestamp moment = Cluster.now();
+    operator.backUp(Cluster.now());
+    return moment;
+  }
+
+  private void assertRestoresOthers(HlcTimestamp moment) throws Exception {
+    sql.run("DROP TABLE customers, orders, lines CASCADE");
+    run("restore --table %s.lines --at " + moment + " --from " + operator.backupPlace)
+        .requireDone();
+    assertThat(sql.rows(VALUES)).isEqualTo(OTHERS);
+  }
+
+  private List<String> asOf(HlcTimestamp moment, String query) throws SQLException {
+    try (Sql far = operator.cluster.connectSql(US)) {
+      far.run(
+          "SET search_path = " + schema,
+          "SET isochrone.domain = 'local'",
+          "BEGIN AS OF SYSTEM TIME '" + moment + "'");
+      return far.rows(query);
+    }
+  }
+
+  /** Reads the feeds of the three tables and their indexes, with chunks. */
+  private Set<TableName> feedsWithSecrets(HlcTimestamp since) throws Exception {
+    Set<TableName> found = new HashSet<>();
+    Backups backups = operator.client(US).backups();
+    var catalog = backups.catalog();
+    HlcTimestamp end = Cluster.now();
+    for (TableSpec table : catalog.directory().sqlTables().inUse().toList()) {
+      if (table.visibleName().toString().matches(schema + ".(customers|orders|lines)")
+          && table.attributes().links().kind() != Links.Kind.SEQUENCE) {
+        Feed feed = backups.feed(table.name(), FeedScope.ALL, FeedStart.after(since));
+        FeedPage page;
+        do {
+          page = feed.poll();
+          for (RowChange change : page.changes()) {
+            Bytes bytes =
+                new ByteWriter()
+                    .raw(KeyTuple.encode(change.key()))
+                    .raw(
+                        DocumentCodec.encode(
+                            change.after().or(change::before).orElse(Document.EMPTY)))
+                    .toBytes();
+            if (new String(bytes.shared(), StandardCharsets.ISO_8859_1).contains("secret")) {
+              found.add(table.name());
+            }
+          }
+        } while (!page.upTo().isAfter(end));
+      }
+    }
+    return found;
+  }
+
+  private Cluster.Result run(String command) {
+    return operator.cluster.run(US, command.replace("%s", schema), attempt -> {});
+  }
+}

@@ -1,0 +1,48 @@
+package dev.isochrone.cli.row;
+
+import dev.isochrone.cli.command.InputException;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyText;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.sql.schema.HomeKeys;
+import dev.isochrone.wire.home.ScopePaths;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads prefixes of keys that leave out the home of a locality, as SQL does. */
+public final class HomePrefixes {
+  private HomePrefixes() {}
+
+  /**
+   * The prefix under each home in the client's residency domain; or just once, if it needs no home.
+   */
+  public static List<Key> parse(IsochroneClient client, TableSpec table, String text)
+      throws RefusedException, InputException {
+    List<String> homes = HomeKeys.homesOf(table);
+    if (homes.isEmpty() || homes.stream().anyMatch(home -> text.startsWith(home + "/"))) {
+      return List.of(KeyText.parsePrefix(table, text).orThrow());
+    }
+    Directory directory = client.directory();
+    List<Key> prefixes = new ArrayList<>();
+    for (String home : homes) {
+      Key prefix = KeyText.parsePrefix(table, home + "/" + text).orThrow();
+      if (!table.placement().isResidentByHome()
+          || directory
+              .domain(table, client.region())
+              .map(ResidencyDomain::name)
+              .filter(new ScopePaths(directory, table).findDomains(prefix)::contains)
+              .isPresent()) {
+        prefixes.add(prefix);
+      }
+    }
+    if (prefixes.isEmpty()) {
+      throw new InputException(
+          "each residency domain has rows of its own; choose one with --region");
+    }
+    return prefixes;
+  }
+}

@@ -1,0 +1,109 @@
+package dev.isochrone.backup.restore;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.sql.schema.HomeKeys;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.write.ReferenceReader;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The rows of one part that refer to erased rows by one foreign key. That includes rows which were
+ * deleted before the moment, because a restore writes their versions, too. Not thread-safe.
+ */
+final class Orphans {
+  private final PartReader reader;
+  private final Reference reference;
+  private final ReferenceReader values;
+  private final Selection.Part children;
+  private final HlcTimestamp moment;
+
+  /** The referenced values that erased rows were the last to have. */
+  private final Set<List<Object>> gone = new HashSet<>();
+
+  /** Whether each orphan exists at the moment. */
+  private final Map<Key, Boolean> found = new HashMap<>();
+
+  Orphans(PartReader reader, Reference reference, Selection.Part children, HlcTimestamp moment) {
+    this.reader = reader;
+    this.reference = reference;
+    this.values = new ReferenceReader(reference);
+    this.children = children;
+    this.moment = moment;
+  }
+
+  void readParents(Selection.Part parents, ErasedRows erased) throws IOException, FormatException {
+    reader.forEach(
+        parents,
+        version ->
+            version
+                .document()
+                .map(row -> values.ofParent(reference.parent().codec().decode(version.key(), row)))
+                .filter(each -> !each.isEmpty())
+                .ifPresent(
+                    erased.contains(version.key(), version.time()) ? gone::add : gone::remove));
+  }
+
+  void readChildren(ErasedRows erased) throws IOException, FormatException {
+    if (gone.isEmpty()) {
+      return;
+    }
+    reader.forEach(
+        children,
+        version -> {
+          if (version.document().isEmpty()) {
+            found.replace(version.key(), false);
+          } else if (isOrphan(version) && !erased.contains(version.key(), version.time())) {
+            found.put(version.key(), true);
+          } else {
+            found.remove(version.key());
+          }
+        });
+  }
+
+  /**
+   * Forgets the rows that got another parent after the moment, because no erasure has taken them.
+   */
+  void removeAdopted() throws IOException, FormatException {
+    if (living() == 0) {
+      return;
+    }
+    Table child = reference.child();
+    reader.forEachEver(
+        children,
+        version -> {
+          if (version.time().isAfter(moment)
+              && version.document().isPresent()
+              && !version.isOfErasedSubject()
+              && !isOrphan(version)) {
+            found.remove(version.key(), true);
+            child
+                .homes()
+                .forEach(home -> found.remove(HomeKeys.withHome(version.key(), home), true));
+          }
+        });
+  }
+
+  private boolean isOrphan(PartReader.Version version) {
+    return gone.contains(
+        values.ofChild(
+            reference.child().codec().decode(version.key(), version.document().orElseThrow())));
+  }
+
+  Set<Key> keys() {
+    return found.keySet();
+  }
+
+  /** How many exist at the moment. */
+  long living() {
+    return Collections.frequency(found.values(), true);
+  }
+}

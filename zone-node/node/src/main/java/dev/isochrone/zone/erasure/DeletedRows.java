@@ -1,0 +1,348 @@
+package dev.isochrone.zone.erasure;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.row.ConflictRecord;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.scan.ResumeToken;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RangeLocation;
+import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.rows.PartitionRows;
+import dev.isochrone.zone.routing.Answers;
+import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.routing.Moments;
+import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.scan.Scan;
+import dev.isochrone.zone.scan.ScanSegment;
+import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.transaction.protocol.HomesVersion;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists and erases deleted rows of transactional tables at their leader: docs/adr/0167. A row
+ * counts as deleted, too, if it has only conflict records. Thread-safe; never blocks.
+ */
+public record DeletedRows(RowEraser eraser, RowSealer sealer) {
+  /** These bound how long a page holds its thread, and the size of its message. */
+  private static final int READ_BYTES_MAX = 16 << 20;
+
+  private static final int PAGE_BYTES_MAX = 1 << 20;
+  private static final int PAGE_ROWS_MAX = 2_000;
+
+  private static final Refusal MOVING =
+      Refusal.of(
+          RefusalCode.NOT_READY,
+          "rows have moved, or their history or a transaction is on its way");
+
+  /**
+   * What to list.
+   *
+   * @param upTo the list has the deletions up to this time
+   * @param homes no rows may have moved since then
+   * @param versionsMax how many of a row's last versions to return
+   */
+  public record Query(
+      int tableId,
+      ScanRange range,
+      HlcTimestamp upTo,
+      HomesVersion homes,
+      int versionsMax,
+      Set<String> fields) {}
+
+  /**
+   * Has the encoded fields of each row's versions, as far as history and conflict records know
+   * them.
+   */
+  public record Page(Map<StoredKey, Set<Bytes>> rows, Optional<ResumeToken> next) {}
+
+  /** Lists the next rows of this home whose content may still be read. */
+  public CompletableFuture<Outcome<Page>> list(
+      Query query, Optional<ResumeToken> resume, TimeLimit deadline) throws RefusedException {
+    Search search = new Search(query, resume);
+    return new Step<>(
+            eraser
+                .gateway()
+                .moments()
+                .await(query.upTo, search.leader, search::span)
+                .thenCompose(any -> eraser.threads().run(search::read)))
+        .then(page -> new Step<>(search.awaitCopies(page, deadline)))
+        .future();
+  }
+
+  private final class Search {
+    final Gateway gateway = eraser.gateway();
+    final Routes routes = new Routes(gateway.directory());
+    final Query query;
+    final TableSpec table;
+    final RangeLocation place;
+    final ScanSegment segment;
+    final PartitionEntry partition;
+    final PartitionReplica leader;
+    @Nullable KeyedRow lastErasure;
+
+    Search(Query query, Optional<ResumeToken> resume) throws RefusedException {
+      this.query = query;
+      table = routes.table(query.tableId);
+      place =
+          RangePlacement.place(routes.directory(), table, query.range, gateway.localRegion())
+              .orThrow();
+      Layout layout = routes.region(gateway.localRegion()).layout();
+      segment = ScanSegment.first(layout, place, resume);
+      partition = layout.partition(segment.partition());
+      leader = eraser.leaderOf(partition);
+    }
+
+    Moments.Span span() {
+      return gateway
+          .moments()
+          .span(Moments.Rows.in(routes.directory(), table, Set.of(gateway.localRegion())), leader);
+    }
+
+    Page read() throws RefusedException, FormatException {
+      Moments.Span span = span();
+      if (routes.hasMoved(table, query.homes)
+          || span.isCopying()
+          || query.upTo.isAfter(span.safe())) {
+        throw MOVING.asException();
+      }
+      try (StoreSnapshot snapshot = leader.store().snapshot()) {
+        eraser.requireAllRows(routes.directory(), table, partition, leader, snapshot.metadata());
+        NavigableSet<StoredKey> keys =
+            new TreeSet<>(leader.store().conflicts().keys(segment.keys(), PAGE_ROWS_MAX));
+        return page(keys, addDeleted(snapshot.rows(segment.keys()), keys));
+      }
+    }
+
+    /** Returns the last key that it has read, unless it has read all. */
+    Optional<StoredKey> addDeleted(Iterator<KeyedRow> rows, Set<StoredKey> keys) {
+      long windowStart = query.upTo.millis() - table.attributes().history().toMillis();
+      long bytes = 0;
+      while (rows.hasNext()) {
+        KeyedRow row = rows.next();
+        Bytes record = row.row().record();
+        if (RecordCodec.isErasure(record)) {
+          if (lastErasure == null || row.row().stampedAt().isAfter(lastErasure.row().stampedAt())) {
+            lastErasure = row;
+          }
+        } else if (RecordCodec.isTombstone(record)
+            && row.row().stampedAt().millis() >= windowStart) {
+          keys.add(row.key());
+        }
+        bytes += row.key().bytes().length() + record.length();
+        if (bytes >= READ_BYTES_MAX || keys.size() >= 2 * PAGE_ROWS_MAX) {
+          return Optional.of(row.key());
+        }
+      }
+      return Optional.empty();
+    }
+
+    Page page(NavigableSet<StoredKey> keys, Optional<StoredKey> last)
+        throws RefusedException, FormatException {
+      NavigableSet<StoredKey> known = last.map(end -> keys.headSet(end, true)).orElse(keys);
+      var former =
+          formerVersions(
+              ImmutableSet.copyOf(
+                  Iterables.filter(Iterables.limit(known, PAGE_ROWS_MAX), key -> !key.isChunk())));
+      Map<StoredKey, Set<Bytes>> rows = new LinkedHashMap<>();
+      int examined = 0;
+      long bytes = 0;
+      for (StoredKey key : known) {
+        if (!key.isChunk()
+            && place.contains(key)
+            && isDeleted(leader, key)
+            && routes.locate(key).home().region().equals(gateway.localRegion())) {
+          Set<Bytes> documents = new HashSet<>();
+          for (var fields : former.getOrDefault(key, new TreeMap<>()).values()) {
+            fields.orThrow().ifPresent(documents::add);
+          }
+          for (ConflictRecord lost : PartitionRows.conflicts(leader.store(), key)) {
+            fieldsOf(key, RecordCodec.encode(key, lost.loser()))
+                .orThrow()
+                .ifPresent(documents::add);
+          }
+          rows.put(key, documents);
+          bytes += key.bytes().length() + documents.stream().mapToInt(Bytes::length).sum();
+        }
+        if (++examined == PAGE_ROWS_MAX || bytes >= PAGE_BYTES_MAX) {
+          return new Page(rows, Optional.of(new ResumeToken(table.id(), query.range, key)));
+        }
+      }
+      return new Page(
+          rows,
+          last.map(key -> new ResumeToken(table.id(), query.range, key))
+              .or(
+                  () ->
+                      segment.next().map(slot -> new ResumeToken(table.id(), query.range, slot))));
+    }
+
+    /** Keeps only the wanted fields, because rows can be large. */
+    Map<StoredKey, NavigableMap<Version, Outcome<Optional<Bytes>>>> formerVersions(
+        Set<StoredKey> keys) throws RefusedException {
+      Map<StoredKey, NavigableMap<Version, Outcome<Optional<Bytes>>>> all = new HashMap<>();
+      leader
+          .store()
+          .history()
+          .forEachFormer(
+              table.id(),
+              query.versionsMax == 0 ? Set.of() : keys,
+              (key, old) -> {
+                var versions = all.computeIfAbsent(key, any -> new TreeMap<>());
+                if (!RecordCodec.isTombstone(old.record())) {
+                  versions.put(old.version(), fieldsOf(key, old.record()));
+                }
+                if (versions.size() > query.versionsMax) {
+                  versions.pollFirstEntry();
+                }
+              });
+      return all;
+    }
+
+    Outcome<Optional<Bytes>> fieldsOf(StoredKey key, Bytes record) {
+      try {
+        Document whole = sealer.document(key, RecordCodec.decode(key, record)).orElse(null);
+        return Outcome.done(
+            whole == null
+                ? Optional.empty()
+                : Optional.of(
+                    DocumentCodec.encode(
+                        new Document(Maps.filterKeys(whole.fields(), query.fields::contains)))));
+      } catch (RefusedException e) {
+        return Outcome.refused(e.refusal());
+      } catch (FormatException e) {
+        return Outcome.refused(Scan.corrupt());
+      }
+    }
+
+    /** An attempt that failed may have left erasures that other regions still lack. */
+    CompletableFuture<Outcome<Page>> awaitCopies(Page page, TimeLimit deadline)
+        throws RefusedException {
+      return lastErasure == null
+          ? completedFuture(Outcome.done(page))
+          : gateway
+              .writes()
+              .replicated()
+              .await(
+                  leader,
+                  routes.locate(lastErasure.key()),
+                  WriteConcern.ALL,
+                  lastErasure.row().version(),
+                  Answers.timeToAnswer(deadline))
+              .thenApply(outcome -> outcome.map(any -> page));
+    }
+  }
+
+  /**
+   * Erases the first of these rows with their chunks, except for those that exist, and waits for
+   * all copies.
+   *
+   * @return how many keys it has handled; at least one
+   */
+  public CompletableFuture<Outcome<Integer>> erase(int tableId, List<Key> keys, TimeLimit deadline)
+      throws RefusedException {
+    Routes routes = new Routes(eraser.gateway().directory());
+    List<LocatedRow> rows = new ArrayList<>();
+    for (Key key : keys) {
+      rows.add(
+          routes.locate(Placement.place(routes.directory(), routes.table(tableId), key).orThrow()));
+    }
+    if (!rows.get(0).home().region().equals(eraser.gateway().localRegion())) {
+      throw MOVING.asException();
+    }
+    PartitionReplica leader = eraser.leaderOf(rows.get(0).partition());
+    List<RowEraser.Trace> traces = new ArrayList<>();
+    return new Step<>(eraser.threads().run(() -> addTraces(routes, leader, rows, traces)))
+        .then(
+            count ->
+                new Step<>(
+                        eraser.write(
+                            new RowEraser.Slice(leader, traces, Optional.empty()),
+                            routes.homeVersion(),
+                            deadline))
+                    .map(any -> count))
+        .future();
+  }
+
+  private int addTraces(
+      Routes routes, PartitionReplica leader, List<LocatedRow> rows, List<RowEraser.Trace> traces)
+      throws RefusedException, FormatException {
+    LocatedRow first = rows.get(0);
+    int count = 0;
+    try (StoreSnapshot snapshot = leader.store().snapshot()) {
+      eraser.requireAllRows(
+          routes.directory(), first.table(), first.partition(), leader, snapshot.metadata());
+      for (LocatedRow row : rows) {
+        if (traces.size() >= RowEraser.ERASURES_MAX
+            || !routes.partition(row).equals(routes.partition(first))) {
+          break;
+        }
+        StoredKey key = row.place().key();
+        if (isDeleted(leader, key)) {
+          traces.add(eraser.trace(row, Optional.empty(), leader, Condition.Absent.ABSENT));
+          var range =
+              StoredKeyRange.ofPrefix(
+                  key.tableId(), row.place().slot(), KeyTuple.encodeMarked(Routes.keyOf(key)));
+          Set<StoredKey> chunks = leader.store().conflicts().keys(range, PAGE_ROWS_MAX);
+          snapshot.rows(range).forEachRemaining(chunk -> chunks.add(chunk.key()));
+          for (StoredKey chunk : chunks) {
+            traces.add(
+                eraser.trace(routes.locate(chunk), Optional.empty(), leader, Condition.None.NONE));
+          }
+        }
+        count++;
+      }
+    }
+    return count;
+  }
+
+  private static boolean isDeleted(PartitionReplica leader, StoredKey key) {
+    return leader
+        .store()
+        .newest(key)
+        .map(row -> RecordCodec.isTombstone(row.record()))
+        .orElseGet(() -> leader.store().conflicts().hasAny(key));
+  }
+}

@@ -1,0 +1,201 @@
+package dev.isochrone.zone.sql.erasure;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.backup.ErasureEffect;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.read.RowLocker;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.view.Refresh;
+import dev.isochrone.sql.write.Batches;
+import dev.isochrone.sql.write.EditBatcher;
+import dev.isochrone.sql.write.RowWriter;
+import dev.isochrone.sql.write.SessionTransaction;
+import dev.isochrone.zone.sql.SqlErrors;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+
+/**
+ * One erasure: it deletes rows in a transaction, replaces the views, and then hides the past by a
+ * {@link Sweep}. The views come first, because a continuous view needs the past rows. It stores no
+ * progress; each step finds what is left to do.
+ */
+public record Cascade(
+    Engine engine, Store store, ErasureCalls calls, Reach reach, Runnable checkCancelled) {
+  private static final int ATTEMPTS_MAX = 10;
+
+  /** A restore asks only when a view was erased, so its record needs no real key. */
+  private static final Key ANY_ROW = Key.of(0);
+
+  @CanIgnoreReturnValue
+  public List<ErasureEffect> run(NamedRows rows, boolean isPreview) {
+    Table root = rows.table();
+    RowWriter.checkNoView(root);
+    reach.checkDecided();
+    Iterables.concat(reach.specs(), Lists.transform(reach.views(), Table::spec))
+        .forEach(calls::checkErasable);
+    boolean isTransactional = root.spec().attributes().isTransactional();
+    List<ErasureEffect> effects =
+        new ArrayList<>(
+            isTransactional ? delete(rows, isPreview) : List.of(erasePlain(rows, isPreview)));
+    reach
+        .views()
+        .forEach(view -> effects.add(new ErasureEffect(nameOf(view), ErasureEffect.REFRESH, 0)));
+    if (isPreview) {
+      return effects;
+    }
+    try {
+      HlcTimestamp deletedAt = calls.now();
+      rows.prefix().ifPresent(prefix -> calls.record(root, List.of(prefix), deletedAt));
+      reach.erased().forEach(table -> calls.markDropped(table.spec()));
+      replaceViews();
+      if (isTransactional) {
+        new Sweep(this).run(rows);
+      }
+      checkUnchanged();
+      return effects;
+    } catch (SqlException e) {
+      String message =
+          "the rows are deleted, but their erasure is unfinished; run it again. The cause: "
+              + SqlErrors.toRefusal(e).message();
+      throw SqlState.STATEMENT_COMPLETION_UNKNOWN
+          .error("%s", message)
+          .causedBy(Refusal.of(RefusalCode.OUTCOME_UNKNOWN, message));
+    }
+  }
+
+  private List<ErasureEffect> delete(NamedRows rows, boolean isPreview) {
+    Multiset<Map.Entry<Table, String>> counts = LinkedHashMultiset.create();
+    transact(
+        (context, transaction) -> {
+          counts.clear();
+          reach
+              .changed()
+              .forEach(table -> context.locks().lockTable(table.spec(), LockMode.ROW_EXCLUSIVE));
+          checkUnchanged();
+          RowWriter writer = new RowWriter(engine.library(), context);
+          writer.cascade(
+              reach::actionOf,
+              (table, isDeleted) ->
+                  counts.add(
+                      Map.entry(table, isDeleted ? ErasureEffect.ERASE : ErasureEffect.DETACH)));
+          EditBatcher edits = writer.edit(rows.table());
+          RowLocker locker = new RowLocker(transaction, rows.table());
+          for (var found = rows.find(context); found.hasNext(); ) {
+            locker
+                .lockForEdit(Batches.take(found), RowLockMode.KEY_WRITE)
+                .forEach(row -> row.filter(rows.filter()).ifPresent(edits::delete));
+          }
+          edits.finish();
+          writer.finish();
+          transaction.runDeferredChecks();
+          if (!isPreview) {
+            transaction.commit();
+          }
+        });
+    return counts.isEmpty()
+        ? List.of(new ErasureEffect(nameOf(rows.table()), ErasureEffect.ERASE, 0))
+        : counts.elementSet().stream()
+            .map(
+                each ->
+                    new ErasureEffect(nameOf(each.getKey()), each.getValue(), counts.count(each)))
+            .toList();
+  }
+
+  private ErasureEffect erasePlain(NamedRows rows, boolean isPreview) {
+    AtomicLong count = new AtomicLong();
+    if (isPreview) {
+      transact((context, transaction) -> count.set(Iterators.size(rows.find(context))));
+    } else {
+      count.set(calls.erasePrefix(rows.table().spec(), rows.prefix().orElseThrow()));
+    }
+    return new ErasureEffect(nameOf(rows.table()), ErasureEffect.ERASE, count.get());
+  }
+
+  /**
+   * A refresh of a closed view gives it a new table, and readers can't reach the past of the old
+   * one.
+   */
+  public void replaceViews() {
+    for (Table planned : reach.views()) {
+      transact(
+          (context, transaction) -> {
+            context.locks().lockTable(current(planned).spec(), LockMode.EXCLUSIVE);
+            Table view = current(planned);
+            transaction.close(view);
+            Refresh.run(engine.library(), context, view);
+            transaction.commit();
+          });
+      calls.record(current(planned), List.of(ANY_ROW), calls.now());
+      calls.markDropped(current(planned).spec());
+    }
+  }
+
+  /**
+   * A new index or a rewrite may have copied the rows, and a new foreign key leads to other tables.
+   */
+  private void checkUnchanged() {
+    Reach now = new Reach(schema(), current(reach.root()), reach.isInDomain());
+    if (!Lists.transform(now.specs(), TableSpec::id)
+            .equals(Lists.transform(reach.specs(), TableSpec::id))
+        || !Lists.transform(now.views(), Table::id)
+            .equals(Lists.transform(reach.views(), Table::id))) {
+      throw changed();
+    }
+  }
+
+  private Table current(Table table) {
+    return schema()
+        .table(table.spec().name())
+        .filter(found -> found.oid() == table.oid())
+        .orElseThrow(Cascade::changed);
+  }
+
+  private Schema schema() {
+    return engine.schemaOf(store.tables()).around(reach.root().spec().name());
+  }
+
+  private static SqlException changed() {
+    return SqlState.SERIALIZATION_FAILURE.error("the schema has changed during the erasure");
+  }
+
+  /** Runs work in a transaction, and again after a conflict. */
+  public void transact(BiConsumer<Context, SessionTransaction> work) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        engine.transact(store, reach.root().spec().name(), checkCancelled, work);
+        return;
+      } catch (SqlException e) {
+        if (!(e.state() == SqlState.SERIALIZATION_FAILURE
+                || e.state() == SqlState.DEADLOCK_DETECTED)
+            || attempt == ATTEMPTS_MAX) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static String nameOf(Table table) {
+    return SqlObject.textOf(table.schema(), table.name());
+  }
+}

@@ -1,0 +1,85 @@
+package dev.isochrone.zone.sql.erasure;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.HomeKeys;
+import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows with which an erasure begins.
+ *
+ * @param prefix of their {@link #identity}; empty if they must be searched for
+ * @param filter reads only the stored key and the primary key
+ */
+public record NamedRows(Table table, Optional<Key> prefix, Predicate<@Nullable Object[]> filter) {
+  /** The rows whose stored keys begin alike, in any home of a locality. */
+  public static NamedRows ofPrefix(Table table, Key stored) {
+    if (table.locality().isPresent() && stored.parts().size() == 1) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "the prefix names only a home of \"%s\"; add the key of the rows", table.name());
+    }
+    Key prefix = identity(table, stored);
+    return new NamedRows(
+        table,
+        Optional.of(prefix),
+        row -> identity(table, RowCodec.keyOf(row)).prefix(prefix.parts().size()).equals(prefix));
+  }
+
+  /** The rows with these first values of the primary key. */
+  public static NamedRows ofPrimaryKey(Table table, Key values) {
+    List<Integer> columns = table.primaryKeyColumns().subList(0, values.parts().size());
+    boolean isStored =
+        Collections.indexOfSubList(table.codec().keyColumns(), columns)
+            == (table.locality().isPresent() ? 1 : 0);
+    return new NamedRows(
+        table,
+        Optional.of(values).filter(any -> isStored),
+        row ->
+            values
+                .parts()
+                .equals(
+                    columns.stream()
+                        .flatMap(
+                            at ->
+                                Stream.ofNullable(row[at])
+                                    .map(
+                                        value ->
+                                            KeyValues.encode(
+                                                table.columns().get(at).type(), value)))
+                        .toList()));
+  }
+
+  /** The part of a stored key that a row keeps when it moves. */
+  public static Key identity(Table table, Key stored) {
+    return table.locality().isPresent() ? HomeKeys.withoutHome(stored) : stored;
+  }
+
+  List<ScanRange> ranges(List<String> homes) {
+    return prefix
+        .map(key -> Lists.transform(HomeKeys.underEach(homes, key), ScanRange::of))
+        .orElseGet(() -> TableReader.homeRanges(table, homes));
+  }
+
+  /** Reads those that exist. */
+  public Iterator<@Nullable Object[]> find(Context context) {
+    List<ScanRange> ranges = ranges(table.homesScannedBy(context.store().region()));
+    return Iterators.filter(
+        new TableReader(context.transaction(), context).scan(table, ranges, Guard.NONE),
+        filter::test);
+  }
+}

@@ -1,0 +1,103 @@
+package dev.isochrone.zone.sql.erasure;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Lists;
+import com.google.common.graph.Traverser;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Border;
+import dev.isochrone.sql.syntax.Constraint.Action;
+import dev.isochrone.sql.syntax.Names;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The tables and views that an erasure in one table can change. Pure.
+ *
+ * @param isInDomain whether this region may hold rows of a table
+ */
+public record Reach(Schema schema, Table root, Predicate<TableSpec> isInDomain) {
+  /** A row of the named table is another customer, so only an explicit cascade takes it along. */
+  Action actionOf(Reference reference) {
+    return reference.child().oid() != root.oid()
+        ? reference.onErase()
+        : reference
+            .declaredOnErase()
+            .orElse(reference.isMandatory() ? Action.NO_ACTION : Action.SET_NULL);
+  }
+
+  List<Reference> followedFrom(Table parent) {
+    return schema.referencesTo(parent).stream()
+        .filter(each -> actionOf(each) == Action.CASCADE)
+        .toList();
+  }
+
+  /** Refuses to guess whether rows belong to a parent that they can do without. */
+  void checkDecided() {
+    List<String> keys =
+        erased().stream()
+            .flatMap(parent -> schema.referencesTo(parent).stream())
+            .filter(each -> actionOf(each) == Action.NO_ACTION && !each.isMandatory())
+            .map(
+                each ->
+                    Names.quote(each.key().name())
+                        + " ON "
+                        + SqlObject.textOf(each.child().schema(), each.child().name()))
+            .toList();
+    if (!keys.isEmpty()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "these foreign keys can be null, so their rows may belong to others: %s. Choose for each, as in COMMENT ON CONSTRAINT %s IS '@erase cascade', or '@erase set null'",
+          String.join(", ", keys), keys.get(0));
+    }
+  }
+
+  /** The tables that can lose rows. */
+  Set<Table> erased() {
+    return ImmutableSet.copyOf(
+        Traverser.<Table>forGraph(parent -> Lists.transform(followedFrom(parent), Reference::child))
+            .breadthFirst(root));
+  }
+
+  /** Also those whose rows are only detached. */
+  public Set<Table> changed() {
+    Set<Table> all = new LinkedHashSet<>(erased());
+    erased().forEach(parent -> schema.referencesTo(parent).forEach(each -> all.add(each.child())));
+    return all;
+  }
+
+  /** The materialized views that have rows, each after the views that it reads. */
+  public List<Table> views() {
+    Set<Table> stale = changed();
+    List<Table> views = new ArrayList<>();
+    for (Table table : Traverser.forGraph(this::sourcesOf).depthFirstPostOrder(schema.tables())) {
+      boolean isOfOtherDomain = Border.divides(root.spec()) && !isInDomain.test(table.spec());
+      if (!isOfOtherDomain
+          && !Collections.disjoint(sourcesOf(table), stale)
+          && stale.add(table)
+          && table.materialization().orElseThrow().definition().isPopulated()) {
+        views.add(table);
+      }
+    }
+    return views;
+  }
+
+  public Set<Table> sourcesOf(Table table) {
+    return table
+        .materialization()
+        .map(view -> schema.dependencies().sourcesOf(view.query()))
+        .orElse(Set.of());
+  }
+
+  /** All stored tables, with indexes. */
+  List<TableSpec> specs() {
+    return changed().stream().flatMap(table -> table.specs().stream()).toList();
+  }
+}

@@ -1,0 +1,343 @@
+package dev.isochrone.zone.sql.grpc;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import com.google.common.graph.Traverser;
+import com.google.protobuf.ByteString;
+import dev.isochrone.api.internal.v1.CreateTableRequest;
+import dev.isochrone.api.internal.v1.DirectoriesGrpc;
+import dev.isochrone.api.internal.v1.EraseDeletedRequest;
+import dev.isochrone.api.internal.v1.ErasureStepsGrpc;
+import dev.isochrone.api.internal.v1.ListDeletedAnswer;
+import dev.isochrone.api.internal.v1.ListDeletedRequest;
+import dev.isochrone.api.internal.v1.TableAnswer;
+import dev.isochrone.api.v1.EraseAnswer;
+import dev.isochrone.api.v1.EraseRequest;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.backup.BackupTables;
+import dev.isochrone.model.backup.ErasureScope;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.RowWrite;
+import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Ancestry;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.ViewState;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.server.directory.ControllerClient;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.ScanWire;
+import dev.isochrone.wire.cluster.TableWire;
+import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.zone.erasure.grpc.ErasureFeature;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.sql.SqlErrors;
+import dev.isochrone.zone.sql.StoreContext;
+import dev.isochrone.zone.sql.Waiter;
+import dev.isochrone.zone.sql.erasure.ErasureCalls;
+import dev.isochrone.zone.transaction.protocol.HomesVersion;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The calls of one erasure. They fail if rows have moved since it began. Not thread-safe. */
+final class GrpcErasureCalls implements ErasureCalls {
+  private static final Duration ATTEMPT_MAX = Duration.ofSeconds(10);
+  private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(30);
+  private static final int RECORDS_IN_FLIGHT_MAX = 500;
+
+  private final StoreContext context;
+  private final NodeParts node;
+  private final Waiter waiter;
+  private final HomesVersion homes;
+
+  /** Chooses the node of a region. It moves on after each refusal, and so finds the leader. */
+  private final AtomicInteger turn = new AtomicInteger();
+
+  private HlcTimestamp lastErased = HlcTimestamp.MIN;
+
+  GrpcErasureCalls(StoreContext context, Waiter waiter) {
+    this.context = context;
+    this.node = context.node();
+    this.waiter = waiter;
+    this.homes = new Routes(directory()).homes();
+  }
+
+  @Override
+  public void checkErasable(TableSpec table) {
+    SqlErrors.throwIfRefused(ErasureFeature.checkSettled(node, directory(), table));
+    if (!directory().mayHold(table, node.config().region())) {
+      throw SqlErrors.of(
+          Refusal.of(
+              RefusalCode.NOT_RESIDENT,
+              "the erasure reaches %s, whose rows must not pass through this region; run it in one of %s"
+                  .formatted(table.label(), directory().homes(table))));
+    }
+  }
+
+  @Override
+  public void markDropped(TableSpec table) {
+    List<TableSpec> relatives = relativesOf(table);
+    SqlErrors.throwIfRefused(
+        waiter.await(
+            ErasureFeature.markDropped(node, relatives, Ancestry.sparedBy(table, relatives))));
+    List<TableSpec> children =
+        Lists.newArrayList(Traverser.forGraph(this::droppedChildren).breadthFirst(table));
+    SqlErrors.throwIfRefused(waiter.await(ErasureFeature.markDropped(node, children, List.of())));
+  }
+
+  /** A dropped view is no child, because it returns without its rows. */
+  private List<TableSpec> droppedChildren(TableSpec parent) {
+    List<TableSpec> kept = directory().sqlTables().kept();
+    return kept.stream()
+        .filter(
+            each ->
+                each.undropped().attributes().links().parents().contains(parent.undropped().name()))
+        .filter(
+            each ->
+                kept.stream()
+                    .noneMatch(state -> ViewState.isStateOf(state.undropped(), each.undropped())))
+        .toList();
+  }
+
+  private List<TableSpec> relativesOf(TableSpec table) {
+    return Ancestry.relativesOf(node.cluster(), table, directory().tables().values());
+  }
+
+  @Override
+  public Iterator<Map.Entry<Key, List<Document>>> listDeleted(
+      TableSpec table, ScanRange range, int versionsMax, Collection<String> fields) {
+    var request =
+        ListDeletedRequest.newBuilder()
+            .setTableId(table.id())
+            .setPrefix(ProtoBytes.toProto(range.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY)))
+            .setHlc(now().packed())
+            .setHomeVersion(homes.homeVersion())
+            .setRemovals(homes.removals())
+            .setVersionsMax(versionsMax)
+            .addAllField(fields);
+    Deque<Region> regions = new ArrayDeque<>(homesOf(table, range));
+    return Iterators.concat(
+        new Iterator<Iterator<Map.Entry<Key, List<Document>>>>() {
+          @Override
+          public boolean hasNext() {
+            return !regions.isEmpty();
+          }
+
+          @Override
+          public Iterator<Map.Entry<Key, List<Document>>> next() {
+            ListDeletedAnswer page =
+                ask(regions.element(), ErasureStepsGrpc.getListDeletedMethod(), request.build());
+            request.setResumeToken(page.getNext());
+            if (page.getNext().isEmpty()) {
+              regions.remove();
+            }
+            return Iterators.transform(page.getRowList().iterator(), GrpcErasureCalls::decode);
+          }
+        });
+  }
+
+  private static Map.Entry<Key, List<Document>> decode(ListDeletedAnswer.Row row) {
+    try {
+      List<Document> documents = new ArrayList<>();
+      for (ByteString each : row.getDocumentList()) {
+        documents.add(DocumentCodec.fromVerifiedRecord(ProtoBytes.fromProto(each)));
+      }
+      return Map.entry(KeyTuple.decode(ProtoBytes.fromProto(row.getKey())), documents);
+    } catch (FormatException e) {
+      throw SqlState.DATA_CORRUPTED.error("a deleted row is damaged; run 'isochrone verify'");
+    }
+  }
+
+  @Override
+  public void eraseDeleted(TableSpec table, Collection<Key> keys) {
+    Routes routes = new Routes(directory());
+    try {
+      NavigableSet<StoredKey> stored = new TreeSet<>();
+      for (Key key : keys) {
+        stored.add(
+            Placement.place(routes.directory(), routes.table(table.id()), key).orThrow().key());
+      }
+      for (Routes.Batch batch : routes.batches(stored)) {
+        Region home = routes.locate(batch.keys().get(0)).home().region();
+        for (int done = 0; done < batch.keys().size(); ) {
+          var request = EraseDeletedRequest.newBuilder().setTableId(table.id());
+          batch.keys().stream()
+              .skip(done)
+              .forEach(key -> request.addKey(ProtoBytes.toProto(key.tuple())));
+          done += ask(home, ErasureStepsGrpc.getEraseDeletedMethod(), request.build()).getKeys();
+        }
+      }
+    } catch (RefusedException e) {
+      throw SqlErrors.of(e.refusal());
+    }
+  }
+
+  @Override
+  public long erasePrefix(TableSpec table, Key prefix) {
+    var request =
+        EraseRequest.newBuilder()
+            .setTable(table.name().toString())
+            .setTableId(table.id())
+            .setPrefix(ScanWire.components(prefix));
+    List<Region> regions = homesOf(table, ScanRange.of(prefix));
+    if (regions.isEmpty()) {
+      throw SqlState.INSUFFICIENT_PRIVILEGE.error(
+          "no home of this residency domain can have these rows; erase them in their own");
+    }
+    long rows = 0;
+    // Backups date multi-master versions by their arrival, which only a second pass is sure to
+    // follow.
+    for (Region home :
+        table.placement().locality().isHomed() ? regions : Iterables.concat(regions, regions)) {
+      do {
+        EraseAnswer answer = ask(home, ErasureStepsGrpc.getErasePrefixMethod(), request.build());
+        if (answer.getHomeVersion() != homes.homeVersion()) {
+          throw SqlState.SERIALIZATION_FAILURE.error("rows may have moved; erase again");
+        }
+        rows += answer.getRows();
+        lastErased = lastErased.max(new HlcTimestamp(answer.getHlc()));
+        request.setResumeToken(answer.getNext());
+      } while (!request.getResumeToken().isEmpty());
+    }
+    return rows;
+  }
+
+  @Override
+  public void record(Table table, Collection<Key> prefixes, HlcTimestamp upTo) {
+    TableSpec spec = table.spec();
+    int first = table.locality().isPresent() ? 1 : 0;
+    var fields =
+        ErasureScope.Field.ofKey(spec, (long) first + prefixes.iterator().next().parts().size());
+    var scope =
+        new ErasureScope(
+            Ancestry.nameOf(node.cluster(), spec),
+            spec.id(),
+            Ancestry.rootOf(node.cluster(), spec),
+            Ancestry.sparedBy(spec, relativesOf(spec)),
+            fields.subList(first, fields.size()));
+    String own = spec.placement().isResidentByHome() ? String.join(",", table.homes()) : "";
+    Document row =
+        Document.from(scope)
+            .with(Document.of(Map.of(ErasureScope.TIME, upTo.packed(), ErasureScope.HOMES, own)));
+    createRecords();
+    for (List<Key> some : Iterables.partition(prefixes, RECORDS_IN_FLIGHT_MAX)) {
+      var unused =
+          SqlErrors.valueOf(
+              waiter.repeat(
+                  TimeLimit.in(ATTEMPTS_MAX, node.ticker()),
+                  refusal ->
+                      refusal.kind() != RefusalKind.NEVER
+                          || refusal.code() == RefusalCode.NO_SUCH_TABLE,
+                  deadline ->
+                      Step.all(
+                              some.stream()
+                                  .map(prefix -> put(scope.keyOf(prefix, own), row, deadline)))
+                          .future()));
+    }
+  }
+
+  private Step<WriteAnswer> put(Key key, Document row, TimeLimit deadline) {
+    var request =
+        new WriteRequest(
+            context.newHeader(),
+            BackupTables.ERASURES,
+            List.of(RowWrite.put(new KeyForm.Typed(key), row)),
+            WriteConcern.ALL);
+    return new Step<>(context.gateway().write(request, deadline));
+  }
+
+  private void createRecords() {
+    if (directory().table(BackupTables.ERASURES).isEmpty()) {
+      var request =
+          CreateTableRequest.newBuilder()
+              .setClusterId(node.cluster().hex())
+              .setRequest("erasures-" + now())
+              .setKnownTable(directory().lastTableId())
+              .setTable(TableWire.toProto(BackupTables.defineErasures(node.config().region())))
+              .build();
+      // A node of another region may create it at the same time, with another home.
+      Outcome<TableAnswer> created =
+          waiter.repeat(
+              waiter.deadline(),
+              refusal -> directory().table(BackupTables.ERASURES).isEmpty(),
+              deadline ->
+                  node.controllers()
+                      .callLeader(
+                          DirectoriesGrpc.getCreateTableMethod(),
+                          request,
+                          "this cluster has no controllers"));
+      if (directory().table(BackupTables.ERASURES).isEmpty()) {
+        var unused = SqlErrors.valueOf(created);
+      }
+    }
+  }
+
+  @Override
+  public HlcTimestamp now() {
+    return node.clock().now().max(lastErased);
+  }
+
+  private List<Region> homesOf(TableSpec table, ScanRange range) {
+    return context.homes(table, range).stream()
+        .filter(home -> directory().mayHold(table, home, node.config().region()))
+        .toList();
+  }
+
+  private <Q, A> A ask(Region region, MethodDescriptor<Q, A> method, Q request) {
+    List<NodeEntry> nodes = List.copyOf(new Routes(directory()).region(region).nodes().values());
+    return SqlErrors.valueOf(
+        waiter.repeat(
+            TimeLimit.in(ATTEMPTS_MAX, node.ticker()),
+            refusal -> {
+              int leader =
+                  Iterables.indexOf(
+                      nodes, each -> refusal.endpoint().equals(Optional.of(each.client())));
+              turn.set(leader < 0 ? turn.get() + 1 : leader);
+              return refusal.kind() != RefusalKind.NEVER;
+            },
+            deadline ->
+                new ControllerClient(
+                        node.channels(),
+                        List.of(Address.of(nodes.get(turn.get() % nodes.size()).internal())),
+                        ATTEMPT_MAX)
+                    .callAny(method, request)));
+  }
+
+  private Directory directory() {
+    return context.gateway().directory();
+  }
+}

@@ -1,0 +1,244 @@
+package dev.isochrone.zone.sql.grpc;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import dev.isochrone.api.internal.v1.ErasureStepsGrpc;
+import dev.isochrone.api.v1.CascadeAnswer;
+import dev.isochrone.api.v1.CascadeRequest;
+import dev.isochrone.api.v1.ErasureGrpc;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.backup.ErasureEffect;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.server.Services;
+import dev.isochrone.server.Threads;
+import dev.isochrone.server.access.Caller;
+import dev.isochrone.server.access.Demand;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreErasures;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.ScanWire;
+import dev.isochrone.zone.boot.SqlLayer;
+import dev.isochrone.zone.grpc.Permissions;
+import dev.isochrone.zone.grpc.RowDemands;
+import dev.isochrone.zone.security.grpc.AccessInterceptor;
+import dev.isochrone.zone.sql.DefinedTables;
+import dev.isochrone.zone.sql.NodeStores;
+import dev.isochrone.zone.sql.StoreContext;
+import dev.isochrone.zone.sql.Waiter;
+import dev.isochrone.zone.sql.erasure.Cascade;
+import dev.isochrone.zone.sql.erasure.NamedRows;
+import dev.isochrone.zone.sql.erasure.Reach;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Runs erasures for callers of SQL and gRPC. It checks all grants first, and then works with the
+ * node's rights, so no erasure ends halfway for lack of one, and the audit log gets no keys.
+ * Thread-safe.
+ */
+final class NodeErasures implements AutoCloseable {
+  private static final int THREADS_MAX = 16;
+  private static final int WAITING_MAX = 64;
+  private static final String CALL = "Erasure/Cascade";
+
+  private final StoreContext context;
+  private final NodeStores stores;
+  private final Engine engine;
+  private final Caller ofNode;
+  private final ExecutorService pool;
+  private final SubjectErasures subjects;
+
+  NodeErasures(
+      StoreContext context,
+      NodeStores stores,
+      Engine engine,
+      SqlLayer.Parts parts,
+      DirectorySpread spread) {
+    this.context = context;
+    this.stores = stores;
+    this.engine = engine;
+    this.ofNode = parts.access().callerOfNode();
+    this.pool = Threads.workers("erasures-" + context.node().self().id(), THREADS_MAX, WAITING_MAX);
+    this.subjects = new SubjectErasures(parts.node(), parts.subjects(), spread, this);
+    parts.subjects().eraseWith(subjects::start);
+    stores.eraseWith(OfCaller::new);
+  }
+
+  void declare(Permissions permissions) {
+    permissions.declare(
+        ErasureGrpc.getCascadeMethod(),
+        (rows, q) ->
+            Demand.toChange(Action.SCHEMA, Permissions.flag(q.getPreview(), "preview"))
+                .on(rows.table(q.getTableId())));
+  }
+
+  /** Runs work on a thread for erasures. */
+  <T> CompletableFuture<Outcome<T>> start(Function<Waiter, T> work) {
+    return DefinedTables.on(
+        pool, () -> work.apply(new Waiter(context.node().ticker(), this::checkOpen)));
+  }
+
+  void serve(Services clients, Services servers) {
+    servers.add(
+        ErasureStepsGrpc.getEraseScopesMethod(),
+        request -> start(waiter -> subjects.takeStep(request, waiter)),
+        answer -> answer);
+    clients.add(ErasureGrpc.getCascadeMethod(), this::cascade, this::toAnswer);
+  }
+
+  private CompletableFuture<Outcome<List<ErasureEffect>>> cascade(CascadeRequest request)
+      throws RefusedException {
+    FieldPath path = FieldPath.of("prefix");
+    Key prefix =
+        ScanWire.bound(request.getPrefix(), path)
+            .orElseThrow(() -> path.refused(RefusalCode.INVALID_REQUEST, "is required"));
+    Directory directory = context.gateway().directory();
+    TableSpec table = new Routes(directory).table(request.getTableId());
+    var unusedCheck =
+        RangePlacement.place(
+                directory, table, ScanRange.of(prefix), context.gateway().localRegion())
+            .orThrow();
+    var erasures = new OfCaller(AccessInterceptor.CALLER.get().copy(), this::checkOpen);
+    return DefinedTables.on(
+        pool,
+        () -> erasures.run(table, root -> NamedRows.ofPrefix(root, prefix), request.getPreview()));
+  }
+
+  private CascadeAnswer toAnswer(List<ErasureEffect> effects) {
+    var answer = CascadeAnswer.newBuilder().setHlc(context.node().clock().now().packed());
+    effects.forEach(
+        each ->
+            answer
+                .addEffectBuilder()
+                .setRelation(each.relation())
+                .setAction(each.action())
+                .setRows(each.rows()));
+    return answer.build();
+  }
+
+  private final class OfCaller implements StoreErasures {
+    private final Caller caller;
+    private final Waiter waiter;
+
+    OfCaller(Caller caller, Runnable checkCancelled) {
+      this.caller = caller;
+      this.waiter = new Waiter(context.node().ticker(), checkCancelled);
+    }
+
+    @Override
+    public List<ErasureEffect> erase(TableSpec table, Key values, boolean isPreview) {
+      return run(table, root -> NamedRows.ofPrimaryKey(root, values), isPreview);
+    }
+
+    @Override
+    public void createSubject(
+        String name, String wrappingKey, SetMultimap<TableSpec, ScanRange> rows) {
+      asAdmin(
+          "Subjects/CreateSubject", name, () -> subjects.create(name, wrappingKey, rows, waiter));
+    }
+
+    @Override
+    public void eraseSubject(String name) {
+      asAdmin("Subjects/EraseSubject", name, () -> subjects.erase(name, waiter));
+    }
+
+    private void asAdmin(String call, String name, Runnable change) {
+      stores.audited(caller, call, List.of(Demand.toChange(Action.ADMIN, "sql", name)), change);
+    }
+
+    List<ErasureEffect> run(TableSpec table, Function<Table, NamedRows> rows, boolean isPreview) {
+      List<ErasureEffect> effects = new ArrayList<>();
+      withCascade(
+          table,
+          waiter,
+          cascade ->
+              stores.audited(
+                  caller,
+                  CALL,
+                  demandsOf(cascade.reach(), isPreview),
+                  () ->
+                      effects.addAll(cascade.run(rows.apply(cascade.reach().root()), isPreview))));
+      return effects;
+    }
+
+    /** A refresh shows the present rows of a view's sources to the view's readers. */
+    private List<Demand> demandsOf(Reach reach, boolean isPreview) {
+      RowDemands rows = new RowDemands(context.gateway().directory(), caller.clock());
+      SetMultimap<Table, Action> actions = LinkedHashMultimap.create();
+      Iterables.concat(reach.changed(), reach.views())
+          .forEach(table -> actions.putAll(table, List.of(Action.SCHEMA, Action.DELETE)));
+      reach
+          .views()
+          .forEach(
+              view -> reach.sourcesOf(view).forEach(source -> actions.put(source, Action.READ)));
+      return actions.entries().stream()
+          .map(
+              each ->
+                  Demand.toChange(each.getValue(), Permissions.flag(isPreview, "preview"))
+                      .on(rows.table(each.getKey().spec())))
+          .toList();
+    }
+  }
+
+  /** Passes on an erasure in a table, which has the node's rights. */
+  void withCascade(TableSpec table, Waiter waiter, Consumer<Cascade> action) {
+    Store store = stores.storeOf(ofNode.copy());
+    try {
+      if (!store.isOn(FormatFeature.CASCADING_ERASURES)) {
+        throw SqlException.notSupported(
+            "an erasure that follows indexes and foreign keys before 'isochrone upgrade finalize'");
+      }
+      Schema schema = engine.schemaOf(store.tables()).around(table.name());
+      Table root =
+          schema
+              .table(table.name())
+              .filter(found -> found.spec().id() == table.id())
+              .orElseThrow(
+                  () ->
+                      SqlState.UNDEFINED_TABLE.error(
+                          "this is no table, or it was dropped or replaced meanwhile"));
+      action.accept(
+          new Cascade(
+              engine,
+              store,
+              new GrpcErasureCalls(context, waiter),
+              new Reach(
+                  schema,
+                  root,
+                  spec -> context.gateway().directory().mayHold(spec, store.region())),
+              waiter.checkCancelled()));
+    } finally {
+      store.locks().close();
+    }
+  }
+
+  private void checkOpen() {
+    if (pool.isShutdown()) {
+      throw SqlState.ADMIN_SHUTDOWN.error("the node is stopping");
+    }
+  }
+
+  @Override
+  public void close() {
+    pool.shutdown();
+  }
+}
