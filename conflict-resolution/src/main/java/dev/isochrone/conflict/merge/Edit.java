@@ -98,7 +98,8 @@ public final class Edit {
               change.clears() ? wasRead.test(element.stamp()) : removed.contains(element.value()));
       if (change.field().isFallback() && !elements.isEmpty()) {
         continue; // The row has a later value than the writer has read.
-      } else if (change.field().isRunning()) {
+      }
+      if (change.field().isRunning()) {
         addRunning(elements, change, stamp);
       } else if (!addEach(elements, change, stamp)) {
         return Outcome.refused(

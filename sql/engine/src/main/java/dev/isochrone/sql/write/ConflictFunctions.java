@@ -3,7 +3,6 @@ package dev.isochrone.sql.write;
 import com.google.common.base.Ascii;
 import com.google.common.base.Enums;
 import com.google.common.collect.Iterators;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import com.google.common.io.BaseEncoding;
 import dev.isochrone.model.Region;
@@ -34,6 +33,8 @@ import dev.isochrone.sql.store.ConflictLog;
 import dev.isochrone.sql.store.MultiMasterStore;
 import dev.isochrone.sql.type.Json;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -172,12 +173,14 @@ public record ConflictFunctions(Context context, Table table) {
         values.put(column.name(), value);
       }
     }
-    return Lists.<@Nullable Object>newArrayList(
-        IDS.encode(id.shared()),
-        new Json.Struct(keys),
-        version.isEmpty() ? null : new Json.Struct(values),
-        regionOf(stamp),
-        Instant.ofEpochMilli(stamp.at().millis()));
+    @Nullable Object[] described = {
+      IDS.encode(id.shared()),
+      new Json.Struct(keys),
+      version.isEmpty() ? null : new Json.Struct(values),
+      regionOf(stamp),
+      Instant.ofEpochMilli(stamp.at().millis())
+    };
+    return new ArrayList<@Nullable Object>(Arrays.asList(described));
   }
 
   private @Nullable String regionOf(Stamp stamp) {

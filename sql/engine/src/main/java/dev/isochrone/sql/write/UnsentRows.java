@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -222,13 +223,11 @@ final class UnsentRows {
         for (long bytes = 0;
             rows.hasNext() && group.size() < WriteRequest.ROWS_MAX;
             group.add(rows.next())) {
-          bytes += rows.peek().estimateBytes();
+          Write next = Objects.requireNonNull(rows.peek());
+          bytes += next.estimateBytes();
           if (!group.isEmpty()
               && (bytes > BATCH_BYTES_MAX
-                  || !rows.peek()
-                      .key()
-                      .prefix(columns)
-                      .equals(group.get(0).key().prefix(columns)))) {
+                  || !next.key().prefix(columns).equals(group.get(0).key().prefix(columns)))) {
             break;
           }
         }

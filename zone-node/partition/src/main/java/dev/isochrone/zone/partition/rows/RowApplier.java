@@ -354,7 +354,7 @@ public record RowApplier(
           changes,
           rules,
           change,
-          isPartOfCopy && isMultiMaster(change, rules) ? isFirstCopy : isPartOfCopy,
+          (isPartOfCopy && isMultiMaster(change, rules)) ? isFirstCopy : isPartOfCopy,
           at);
       Optional<Refusal> refusal =
           addRemoteChange(changes, sender, batch.freeze(), change, rules, at);
