@@ -204,7 +204,8 @@ class FeedsOfRegionsTest {
     assertThatThrownBy(() -> table(EU, "homed").get("ap-south/relayed", ReadLevel.asOf(between)))
         .hasMessageContaining("a lost region");
     run(EU, "backup run --once --to " + archive);
-    assertThatThrownBy(() -> requireRestored(EU, "homed", between)).hasMessageContaining("hole");
+    assertThatThrownBy(() -> requireRestored(EU, "homed", between))
+        .hasMessageContaining("restorable moments");
   }
 
   @Test
@@ -217,7 +218,7 @@ class FeedsOfRegionsTest {
       assertThatThrownBy(
               () ->
                   sql.run(
-                      "CREATE MATERIALIZED VIEW total WITH (continuous = true) AS SELECT count(*) FROM pages"))
+                      "CREATE MATERIALIZED VIEW total WITH (refresh = 'continuous') AS SELECT count(*) FROM pages"))
           .hasMessageContaining("can't follow a multi-master table");
       sql.run("INSERT INTO pages (title, views, tags) VALUES ('a', 1, '{x}'), ('b', 2, '{}')");
       run(EU, "backup run --once --to " + archive);
@@ -254,7 +255,7 @@ class FeedsOfRegionsTest {
     write(US, "inherited");
     mirror.await(Key.of("us-east", "inherited"));
     cluster.kill(US);
-    run(EU, "region failover us-east --to eu-west --isolated --yes");
+    run(EU, "region failover us-east --to eu-west --isolated");
     run(EU, "put homed us-east/inherited {}");
     mirror.requireEqual();
 

@@ -244,7 +244,7 @@ class FeedsTest {
 
     sql("ALTER TABLE teal ALTER id TYPE text");
     done(run("feed reset painter"));
-    assertThat(done(run("feed list"))).containsPattern("painter +default.teal ");
+    assertThat(done(run("feed list"))).containsPattern("painter +teal ");
   }
 
   @Test

@@ -160,7 +160,7 @@ final class ReplicaFeed {
     HlcTimestamp closed = metadata.time().closed();
     HlcTimestamp complete =
         gateway.replicaStaleness().writersOf(rows.table()).stream()
-            .filter(rows.directory().regions()::containsKey)
+            .filter(region -> rows.directory().region(region).isPresent())
             .map(this::frontier)
             .reduce(closed, HlcTimestamp::min);
     ChangeSearch.Found found =

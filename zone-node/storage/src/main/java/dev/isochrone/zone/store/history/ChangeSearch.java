@@ -1,6 +1,5 @@
 package dev.isochrone.zone.store.history;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.FluentIterable;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
@@ -63,8 +62,8 @@ public final class ChangeSearch {
     Arrival join(Arrival other) {
       return new Arrival(
           position,
-          Comparators.min(entry, other.entry, OldVersion.BY_STEP),
-          Comparators.max(last, other.last, OldVersion.BY_STEP));
+          OldVersion.BY_STEP.compare(entry, other.entry) <= 0 ? entry : other.entry,
+          OldVersion.BY_STEP.compare(last, other.last) >= 0 ? last : other.last);
     }
   }
 
