@@ -22,9 +22,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.function.Executable;
 
 /**
  * The life of one schema: takes the {@link Step}s of a seed, and compares the cluster with the
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Life {
   static final String DONE = "00000";
+  private static final int LOST_TRANSACTIONS = 8;
 
   final Choices choose;
   final Model model;
@@ -44,6 +47,7 @@ final class Life {
   private Snapshot present = new Snapshot(List.of());
   private Region region = Cluster.EU;
   private @Nullable Sql sql;
+  private Optional<Sql> ddl = Optional.empty();
   private @Nullable Throwable failure;
   private Optional<HeldMigration> held = Optional.empty();
 
@@ -58,35 +62,97 @@ final class Life {
     this.operator = operator;
     this.choose = new Choices(seed);
     this.model = new Model(postgres);
-    this.repertoire = Step.repertoire(choose);
+    this.repertoire =
+        Step.repertoire(choose, isMultiMaster() ? MultiMaster.LACKING : Set.of(Step.COUNT));
+  }
+
+  /** In three of ten lives, all tables are multi-master. */
+  boolean isMultiMaster() {
+    return Set.of(3L, 6L, 9L).contains(seed % 10);
+  }
+
+  /** Whether the life writes just before a failover, and then rests until the writes are back. */
+  boolean losesWrites() {
+    return operator.story == Operator.Story.FAILOVER && Set.of(2L, 5L, 9L).contains(seed % 10);
   }
 
   /** Connects to one of the regions that serve, and takes further steps, unless one has failed. */
   void live(int steps) {
+    connect(
+        choose.of(operator.serving()),
+        () -> {
+          if (taken.isEmpty()) {
+            require("CREATE SCHEMA " + schema());
+            model.sql.run(ColumnType.CREATE_MOOD);
+            take(Step.CREATE_TABLE);
+            take(Step.CREATE_TABLE);
+          }
+          if (held.isPresent()) {
+            held.get().finish();
+            held = Optional.empty();
+          }
+          compare();
+          for (int end = taken.size() + steps; taken.size() < end; ) {
+            take(choose.of(repertoire));
+          }
+          Reads.verify(this);
+          awaitCopies();
+        });
+  }
+
+  /** Every other life erases a subject, and then restores the moment before. */
+  void end() {
+    if (seed % 2 == 0) {
+      connect(
+          region,
+          () -> {
+            model.moments.clear();
+            take(Step.ERASE_SUBJECT);
+            take(Step.RESTORE);
+            Reads.verify(this);
+          });
+    }
+  }
+
+  /** Gives all tables their home in the region that will fail. */
+  void prepareLoss() {
+    if (!isMultiMaster()) {
+      connect(
+          operator.victim,
+          () -> present.tables().forEach(table -> set(table, "home", region.name())));
+    }
+  }
+
+  /** Commits transactions in a region whose link is paused. The model keeps them. */
+  void writeToLose() {
+    connect(
+        operator.victim,
+        () -> {
+          for (int i = 0; i < LOST_TRANSACTIONS; i++) {
+            take(choose.of(List.of(Step.RECOVER, Step.DEFER, Step.INSERT, Step.DELETE)));
+          }
+        });
+  }
+
+  private void connect(Region next, Executable work) {
     if (failure != null) {
       return;
     }
-    region = choose.of(operator.serving());
+    region = next;
     note("-- in " + region + ", " + operator);
     try (Sql connection = operator.cluster.connectSql(region)) {
       sql = connection;
       require("SET search_path = " + schema());
-      if (taken.isEmpty()) {
-        require("CREATE SCHEMA " + schema());
-        model.sql.run(ColumnType.CREATE_MOOD);
-        take(Step.CREATE_TABLE);
-        take(Step.CREATE_TABLE);
-      }
-      if (held.isPresent()) {
-        held.get().finish();
-        held = Optional.empty();
-      }
-      compare();
-      for (int end = taken.size() + steps; taken.size() < end; ) {
-        take(choose.of(repertoire));
-      }
+      work.execute();
     } catch (Throwable e) {
       fail(e);
+    }
+  }
+
+  /** Waits until the copies of multi-master tables are equal. */
+  void awaitCopies() {
+    if (isMultiMaster() && operator.areAllServing()) {
+      operator.awaitLinks();
     }
   }
 
@@ -194,6 +260,7 @@ final class Life {
   /** Remembers this moment, so that later steps can return to it. */
   @CanIgnoreReturnValue
   Model.Moment remember() throws RefusedException {
+    awaitCopies();
     var moment = new Model.Moment(step(), Cluster.now(), present, tableIds());
     model.moments.add(moment);
     note("-- the moment is " + moment.time());
@@ -205,6 +272,20 @@ final class Life {
     return Maps.toMap(
         Lists.transform(present.tables(), Relation::name),
         name -> directory.table(new TableName(schema(), name)).orElseThrow().id());
+  }
+
+  Region region() {
+    return region;
+  }
+
+  /** Chooses another connection for the DDL of {@link #ours}. */
+  void sendDdlTo(Optional<Sql> connection) {
+    ddl = connection;
+  }
+
+  /** Sets an option that PostgreSQL lacks. */
+  void set(Relation table, String option, String value) {
+    ours("ALTER TABLE %s SET (%s = '%s')".formatted(table.name(), option, value), DONE);
   }
 
   Sql sql() {
@@ -240,7 +321,9 @@ final class Life {
   private boolean attempt(String statement, String... allowedStates) {
     String state = DONE;
     try {
-      sql().run(statement);
+      ddl.filter(any -> !statement.matches("(SELECT|INSERT|UPDATE|DELETE) .*"))
+          .orElse(sql())
+          .run(statement);
     } catch (SQLException e) {
       state = e.getSQLState();
       note("--   " + state + " " + e.getMessage());

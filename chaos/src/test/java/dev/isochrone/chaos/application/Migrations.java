@@ -27,8 +27,12 @@ final class Migrations {
             new Relation.Column("a", ColumnType.INT4, ""),
             newColumn(life, "b"),
             newColumn(life, "c"));
-    life.require(
-        "CREATE TABLE %s (id int%s, %s)".formatted(name, key, Joiner.on(", ").join(fields)));
+    String create =
+        "CREATE TABLE %s (id int%s, %s)".formatted(name, key, Joiner.on(", ").join(fields));
+    String policy = "(policy = '%s')".formatted(life.choose.of("lww", "vector", "merge"));
+    boolean hasPolicy = life.isMultiMaster() && life.choose.oneIn(2);
+    life.model.sql.run(create);
+    life.ours(hasPolicy ? create + " WITH " + policy : create, Life.DONE);
     life.model.setLineage(name, life.model.descend(""));
     StringJoiner rows = new StringJoiner(", ");
     for (int id = life.choose.below(2); id < ColumnType.IDS - 1; id++) {
@@ -38,6 +42,9 @@ final class Migrations {
               .collect(joining(", ", "(" + id + ", ", ")")));
     }
     life.require("INSERT INTO " + name + " VALUES " + rows);
+    if (life.isMultiMaster() && !hasPolicy) {
+      life.ours("ALTER TABLE " + name + " SET " + policy, Life.DONE);
+    }
   }
 
   static void renameTable(Life life) throws RefusedException {
@@ -167,7 +174,9 @@ final class Migrations {
             + life.choose.of("", " INCLUDE (" + column.get() + ")")
             + life.choose.of(
                 "", "", " WHERE (id > 1)", " WHERE (" + column.get() + " IS NOT NULL)");
-    if (!table.rules().containsKey(rule)) {
+    if (life.isMultiMaster() && rule.startsWith(Relation.UNIQUE_INDEX)) {
+      life.ours(table.add(rule), NOT_SUPPORTED);
+    } else if (!table.rules().containsKey(rule)) {
       life.both(table.add(rule));
     }
   }
@@ -200,10 +209,7 @@ final class Migrations {
     Relation table = life.table();
     String rule = life.pick(table.rules().keySet(), each -> !each.equals(Relation.KEY));
     life.remember();
-    dropRuleOf(life, table, rule);
-  }
 
-  static void dropRuleOf(Life life, Relation table, String rule) throws SQLException {
     life.model.sql.run(table.drop(rule));
     life.ours(Snapshot.read(life.sql()).get(table.name()).drop(rule), Life.DONE);
   }
@@ -239,8 +245,7 @@ final class Migrations {
   }
 
   private static boolean hasForeignKey(Relation table, Relation.Column column) {
-    return table.rules().keySet().stream()
-        .anyMatch(rule -> rule.startsWith("FOREIGN KEY (" + column.name() + ")"));
+    return table.foreignKeys().stream().anyMatch(key -> key.column().equals(column.name()));
   }
 
   private static Relation.Column newColumn(Life life, String name) {

@@ -1,9 +1,9 @@
 package dev.isochrone.chaos.application;
 
 import static java.util.stream.Collectors.joining;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.Lists;
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.hlc.HlcTimestamp;
 import java.sql.SQLException;
@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * What a life's schema must hold. PostgreSQL has its present. This class remembers its past, and
@@ -31,7 +33,13 @@ final class Model {
   /** A table that was dropped or rewritten just after the moment. */
   record Kept(Moment moment, Relation table) {}
 
-  private record Erasure(int step, String lineage, String id) {}
+  /**
+   * What an erasure has done in one table.
+   *
+   * @param ids the rows that must never return
+   * @param mayCover also the children that were deleted before, whose last parents the model lacks
+   */
+  private record Erasure(int step, String lineage, List<String> ids, Predicate<String> mayCover) {}
 
   final Sql sql;
   final List<Moment> moments = new ArrayList<>();
@@ -71,42 +79,76 @@ final class Model {
     }
   }
 
-  void erase(int step, Relation table, int id) throws SQLException {
-    sql.run("DELETE FROM %s WHERE id = %s".formatted(table.name(), id));
-    erasures.add(new Erasure(step, table.lineage(), String.valueOf(id)));
+  /** Deletes a row with its descendants, and refreshes the views of all tables that may change. */
+  void erase(int step, String name, int id) throws SQLException {
+    Snapshot before = Snapshot.read(sql);
+    Relation root = before.get(name);
+    List<ForeignKey> declared =
+        before.foreignKeys().stream().filter(key -> !key.hasAction()).toList();
+    for (ForeignKey key : declared) {
+      sql.run(key.replace(key.rule().replace("(id)", "(id) ON DELETE CASCADE")));
+    }
+    sql.run(Writes.deleteOf(root, id));
+    for (ForeignKey key : declared) {
+      sql.run(key.replace(key.rule()));
+    }
+    erasures.add(new Erasure(step, root.lineage(), List.of("" + id), ("" + id)::equals));
+
+    Snapshot after = before.withRowsOf(sql);
+    List<Relation> changed = Lists.newArrayList(root);
+    before.keysTo(root).forEach(key -> changed.add(key.child()));
+    for (Relation child : before.descendants(root)) {
+      // Without a key, an id does not identify a row.
+      Predicate<String> isGone =
+          each -> !child.hasKey() || !after.get(child.name()).ids().contains(each);
+      List<String> ids = child.hasKey() ? child.ids().stream().filter(isGone).toList() : List.of();
+      erasures.add(new Erasure(step, child.lineage(), ids, isGone));
+      before.keysTo(child).forEach(key -> changed.add(key.child()));
+    }
+    if (changed.stream()
+        .flatMap(table -> before.readers(table).stream())
+        .anyMatch(Relation::isMaterialized)) {
+      sql.run("REFRESH MATERIALIZED VIEW m");
+    }
   }
 
   boolean hasErasedSince(Moment moment) {
     return erasures.stream().anyMatch(erasure -> erasure.step() >= moment.step());
   }
 
-  /** The ids that were erased since a moment, from a table or from its restored successors. */
-  List<String> erasedSince(Moment moment, Relation table) {
+  boolean hasErasedSince(Moment moment, Relation table) {
+    return erasuresSince(moment, table).findAny().isPresent();
+  }
+
+  /** The erasures in a table, and in its restored successors. */
+  private Stream<Erasure> erasuresSince(Moment moment, Relation table) {
     return erasures.stream()
         .filter(
             erasure ->
                 table.isTable()
                     && erasure.step() >= moment.step()
-                    && erasure.lineage().startsWith(table.lineage()))
-        .map(Erasure::id)
-        .toList();
+                    && erasure.lineage().startsWith(table.lineage()));
   }
 
-  Relation withoutErased(Moment moment, Relation table) {
-    Relation left = table;
-    for (String id : erasedSince(moment, table)) {
-      left = left.without(id);
-    }
-    return left;
+  List<String> erasedSince(Moment moment, Relation table) {
+    return erasuresSince(moment, table).flatMap(erasure -> erasure.ids().stream()).toList();
   }
 
-  /**
-   * Creates relations of the past again.
-   *
-   * @return false, and nothing has changed, if their rows violate a foreign key
-   */
-  boolean recreate(List<Relation> relations, UnaryOperator<String> lineage) throws SQLException {
-    sql.run("BEGIN");
+  boolean mayBeErased(Moment moment, Relation table, String id) {
+    return erasuresSince(moment, table).anyMatch(erasure -> erasure.mayCover().test(id));
+  }
+
+  /** The rows of a moment that no erasure can have taken, neither directly nor with a parent. */
+  Snapshot spared(Moment moment) {
+    return moment
+        .snapshot()
+        .without((table, row) -> mayBeErased(moment, table, row.id()))
+        .withoutOrphans();
+  }
+
+  /** Creates relations of the past again. */
+  void recreate(List<Relation> relations, UnaryOperator<String> lineage) throws SQLException {
+
     List<String> rules = new ArrayList<>();
     for (Relation relation : relations) {
       if (relation.isTable()) {
@@ -118,10 +160,7 @@ final class Model {
       relation.rules().keySet().forEach(rule -> rules.add(relation.add(rule)));
     }
     rules.sort(Comparator.comparing(rule -> rule.contains("FOREIGN KEY")));
-    String state = sql.state(String.join("; ", rules));
-    sql.run("END");
-    assertThat(state).isIn(Life.DONE, "23503");
-    return state.equals(Life.DONE);
+    sql.run(String.join("; ", rules));
   }
 
   private void createWithRows(Relation table) throws SQLException {

@@ -31,31 +31,44 @@ final class Operator implements AutoCloseable {
   private static final List<Region> REGIONS = List.of(Cluster.EU, Cluster.US);
 
   final Cluster cluster;
+  final Story story;
+  final Region victim;
+
+  /** Runs the backup, and is never failed over. */
+  final Region other;
 
   /** The backup's directory, and the option with its key. */
   final String backupPlace;
 
   private final Map<Region, IsochroneClient> clients = new TreeMap<>();
-  private final Story story;
-  private final Region victim;
-  private final Region other;
+  private final Path dir;
   private List<Region> serving = REGIONS;
   private String state = UNDISTURBED;
+  private boolean isLinkPaused;
   private HlcTimestamp backedUp = HlcTimestamp.MIN;
 
   /** The number of the round decides on the story and its region. */
   Operator(Path dir, int round) throws Exception {
+    this.dir = dir;
     story = Story.values()[round % Story.values().length];
     victim = REGIONS.get(round % 2);
     other = REGIONS.get(1 - round % 2);
     cluster = new Cluster(dir, Set.copyOf(REGIONS));
-    var unused = WrappingKeys.createFile(dir.resolve("key"));
-    backupPlace = dir.resolve("backup") + " --key file:" + dir.resolve("key");
+    backupPlace = dir.resolve("backup") + " --key " + newKey("key");
     for (Region region : REGIONS) {
       clients.put(region, cluster.connect(region));
+      run(
+          "table create %s --key id:int64 --transactional --pinned %s"
+              .formatted(probeOf(region), region));
+      run("residency create %s --regions %1$s".formatted(region));
     }
-    run("table create probe --key id:int64 --transactional --pinned " + victim);
     backUp(Cluster.now());
+  }
+
+  /** Creates a wrapping key, and returns its URI. */
+  String newKey(String name) throws IOException {
+    var unused = WrappingKeys.createFile(dir.resolve(name));
+    return "file:" + dir.resolve(name);
   }
 
   List<Region> serving() {
@@ -82,6 +95,13 @@ final class Operator implements AutoCloseable {
       run("backup run --once --to " + backupPlace);
       backedUp = start;
     }
+  }
+
+  /** Makes the failover lose the victim's further writes. The failback replays them. */
+  void pauseLink() {
+    awaitLink(victim, other);
+    run("replication pause --from %s --to %s".formatted(victim, other));
+    isLinkPaused = true;
   }
 
   void disturb() throws Exception {
@@ -113,12 +133,13 @@ final class Operator implements AutoCloseable {
   private void crash(Region region) throws IOException {
     cluster.kill(region);
     cluster.restart(region);
-    awaitLinks();
+    awaitLink(victim, other);
   }
 
-  /** The heir first gets all writes, because the model loses none. */
   private void failOver() {
-    awaitLinks();
+    if (!isLinkPaused) {
+      awaitLink(victim, other);
+    }
     cluster.kill(victim);
     serving = List.of(other);
     run("region failover " + victim + " --isolated");
@@ -126,27 +147,40 @@ final class Operator implements AutoCloseable {
 
   private void failBack() throws IOException {
     cluster.restart(victim);
+    run("replication resume --from %s --to %s".formatted(victim, other));
     Cluster.patiently()
         .alias("the failover ends")
         .until(() -> client(other).refreshDirectory().overrides().versions().failovers().isEmpty());
     run("region failback " + victim);
     serving = REGIONS;
     awaitLinks();
+    cluster
+        .run(other, "lost replay --all", attempt -> System.out.print(attempt.output()))
+        .requireDone();
   }
 
-  /** Waits until the other region has all that the victim has written. */
-  private void awaitLinks() {
+  void awaitLinks() {
+    awaitLink(victim, other);
+    awaitLink(other, victim);
+  }
+
+  /** Waits until a region has all that another has written. */
+  private void awaitLink(Region from, Region to) {
     HlcTimestamp now = Cluster.now();
     Cluster.patiently()
         .alias("the link catches up")
         .until(
             () ->
-                client(other)
-                    .table("probe")
+                client(to)
+                    .table(probeOf(from))
                     .get("1", ReadLevel.SNAPSHOT)
                     .moment()
                     .orElseThrow()
                     .isAfter(now));
+  }
+
+  private static String probeOf(Region home) {
+    return "probe" + REGIONS.indexOf(home);
   }
 
   private void run(String command) {

@@ -2,6 +2,7 @@ package dev.isochrone.chaos.application;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.TreeMultiset;
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.sql.testing.Postgres;
@@ -10,6 +11,7 @@ import java.sql.DriverManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -66,15 +68,23 @@ class RandomApplicationTest {
   }
 
   private static void play(Operator operator, List<Life> lives) throws Exception {
+    List<Life> losers = lives.stream().filter(Life::losesWrites).toList();
+    List<Life> others = lives.stream().filter(life -> !life.losesWrites()).toList();
     live(lives);
-    hold(lives);
+    losers.forEach(Life::prepareLoss);
+    hold(others);
+    if (!losers.isEmpty()) {
+      operator.pauseLink();
+      losers.forEach(Life::writeToLose);
+    }
     operator.disturb();
-    live(lives);
+    live(others);
     if (operator.areAllServing()) {
       hold(lives);
     }
     operator.proceed();
     live(lives);
+    inParallel(lives, Life::end);
     System.out.println(
         "steps: "
             + TreeMultiset.create(lives.stream().flatMap(life -> life.taken().stream()).toList()));
@@ -84,7 +94,7 @@ class RandomApplicationTest {
    * A decided commit holds up other DDL, so only the last life of a round stays at such a point.
    */
   private static void hold(List<Life> lives) {
-    for (Life life : lives) {
+    for (Life life : Iterables.filter(lives, each -> !each.isMultiMaster())) {
       int turn = roundOf((int) life.seed) / Operator.Story.values().length;
       life.hold(
           () ->
@@ -96,11 +106,13 @@ class RandomApplicationTest {
 
   private static void live(List<Life> lives) throws InterruptedException {
     lives.forEach(Life::release);
+    inParallel(lives, life -> life.live(STEPS_PER_PHASE));
+  }
 
+  private static void inParallel(List<Life> lives, Consumer<Life> work)
+      throws InterruptedException {
     List<Thread> threads =
-        lives.stream()
-            .map(life -> new Thread(() -> life.live(STEPS_PER_PHASE), life.toString()))
-            .toList();
+        lives.stream().map(life -> new Thread(() -> work.accept(life), life.toString())).toList();
     threads.forEach(Thread::start);
     for (Thread thread : threads) {
       thread.join();

@@ -150,11 +150,17 @@ final class Reads {
     life.note("watch %s from %s".formatted(table.name(), moment.time()));
     Set<String> ids = new TreeSet<>(Lists.transform(then.rows(), Row::id));
     Map<String, Row> changed = new TreeMap<>();
-    for (RowChange change : changesSince(life.grpc(table), moment.time())) {
+    life.awaitCopies();
+    // A copy that was away had other rows at the moment.
+    Table watched =
+        life.isMultiMaster()
+            ? life.operator.client(life.operator.other).table(life.qualified(table.name()))
+            : life.grpc(table);
+    for (RowChange change : changesSince(watched, moment.time())) {
       String id = KeyText.format(change.key());
       boolean existed = ids.remove(id);
       Row before = changed.remove(id);
-      if (!life.model.erasedSince(moment, then).contains(id)) {
+      if (!life.model.mayBeErased(moment, then, id)) {
         assertThat(change.before().isPresent())
             .as("%s has a former row", change)
             .isEqualTo(existed);
@@ -168,6 +174,16 @@ final class Reads {
     }
     assertThat(table.rows()).map(Row::id).containsExactlyInAnyOrderElementsOf(ids);
     assertThat(changed.values()).isSubsetOf(table.rows());
+  }
+
+  /** The cluster's own checks must find nothing. */
+  static void verify(Life life) throws SQLException {
+    for (Relation table : life.present().tables()) {
+      String query =
+          "SELECT * FROM verify_indexes('%s') UNION ALL SELECT * FROM verify_foreign_keys('%1$s')"
+              .formatted(table.name());
+      assertThat(life.sql().rows(query)).as(query).isEmpty();
+    }
   }
 
   /** Lets a continuous view follow some writes. */

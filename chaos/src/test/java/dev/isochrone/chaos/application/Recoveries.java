@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.refusal.RefusedException;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,23 +24,20 @@ final class Recoveries {
 
   static void restoreCopy(Life life) throws SQLException {
     Model.Moment moment = life.pick(life.model.moments);
-    Relation table = life.model.withoutErased(moment, life.pick(moment.snapshot().tables()));
+    Relation table = life.pick(moment.snapshot().tables());
     runRestore(
             life,
             moment,
             " --table " + life.qualified(table.name()) + " --as " + life.qualified("copied"))
         .requireDone();
-    assertThat(Row.query(life.sql(), "TABLE copied")).as("the copy").isEqualTo(table.rows());
+    var unused = readRestored(life, moment, table, "copied");
     life.ours("DROP TABLE copied", Life.DONE);
   }
 
   /** Restores a relation with its parents or sources, under the names that they had. */
   static void restore(Life life) throws SQLException {
     Model.Moment moment = life.pick(life.model.moments);
-    List<Relation> wanted =
-        moment.snapshot().withNeeds(life.pick(moment.snapshot().relations())).stream()
-            .map(each -> life.model.withoutErased(moment, each))
-            .toList();
+    List<Relation> wanted = moment.snapshot().withNeeds(life.pick(moment.snapshot().relations()));
     List<String> names = Lists.transform(wanted, Relation::name);
     free(life, names);
     Cluster.Result result =
@@ -47,16 +45,45 @@ final class Recoveries {
             life,
             moment,
             names.stream().map(name -> " --table " + life.qualified(name)).collect(joining()));
-    if (!life.model.recreate(wanted, life.model::descend)) {
+    if (!result.isDone() && wanted.stream().anyMatch(each -> mayHaveOrphans(life, moment, each))) {
       result.requireRefused("--waive foreign-keys");
       return;
     }
     result.requireDone();
-    Relation last = List.copyOf(wanted).get(wanted.size() - 1);
+    List<Relation> restored = new ArrayList<>();
+    for (Relation each : wanted) {
+      restored.add(each.isTable() ? readRestored(life, moment, each, each.name()) : each);
+    }
+    life.model.recreate(restored, life.model::descend);
+    Relation last = wanted.get(wanted.size() - 1);
     if (last.isMaterialized()) {
       checkRestoredView(life, moment, last);
       life.require("REFRESH MATERIALIZED VIEW " + last.name());
     }
+  }
+
+  /** Requires the rows of the moment, without the erased ones. */
+  private static Relation readRestored(Life life, Model.Moment moment, Relation table, String name)
+      throws SQLException {
+    List<Row> rows = Row.query(life.sql(), "TABLE " + name);
+    List<Row> spared = life.model.spared(moment).get(table.name()).rows();
+    List<String> erased = life.model.erasedSince(moment, table);
+    assertThat(rows)
+        .as("the restored rows of %s", table.name())
+        .isSubsetOf(table.rows())
+        .noneMatch(row -> erased.contains(row.id()))
+        .filteredOn(spared::contains)
+        .isEqualTo(spared);
+    return table.with(rows);
+  }
+
+  private static boolean mayHaveOrphans(Life life, Model.Moment moment, Relation table) {
+    Snapshot spared = life.model.spared(moment);
+    List<String> erased = life.model.erasedSince(moment, table);
+    return table.rows().stream()
+        .filter(row -> !erased.contains(row.id()))
+        .anyMatch(
+            row -> table.foreignKeys().stream().anyMatch(key -> spared.lacksParent(key, row)));
   }
 
   /** A materialized view has its former rows, or after an erasure it may wait for a refresh. */
@@ -68,7 +95,7 @@ final class Recoveries {
             .filter(table -> moment.snapshot().readers(table).contains(view))
             .flatMap(table -> life.model.erasedSince(moment, table).stream())
             .toList();
-    if (erased.isEmpty() || !life.sql().state(query).equals("55000")) {
+    if (!life.model.hasErasedSince(moment) || !life.sql().state(query).equals("55000")) {
       assertThat(Row.query(life.sql(), query))
           .as("the restored view")
           .isEqualTo(view.rows())
@@ -99,13 +126,19 @@ final class Recoveries {
     life.ours(
         "TRUNCATE " + table.name() + life.choose.of("", " RESTART IDENTITY") + " CASCADE",
         Life.DONE);
-    if (table.hasKey() && life.operator.areAllServing()) {
-      Writes.eraseIn(life, table);
+    // A child that the erasure can't detach would return without its parent.
+    if (table.hasKey()
+        && life.operator.areAllServing()
+        && life.present().foreignKeys().stream().noneMatch(ForeignKey::setsNull)) {
+      Removals.eraseIn(life, table);
     }
     life.command(
             "table undrop %s --cascade --as-of %s"
                 .formatted(life.qualified(table.name()), before.time()))
         .requireDone();
+    if (life.present().find("m").isPresent()) {
+      life.require("REFRESH MATERIALIZED VIEW m");
+    }
   }
 
   /**
@@ -121,8 +154,8 @@ final class Recoveries {
         alter + " ADD " + new Relation.Column("hidden", column.type(), column.options()),
         "UPDATE %s SET hidden = %s".formatted(table.name(), column.name()));
     life.require(alter + " DROP " + column.name());
-    if (table.hasKey() && !life.present().isLinked(table) && life.operator.areAllServing()) {
-      Writes.eraseIn(life, table);
+    if (table.hasKey() && life.operator.areAllServing()) {
+      Removals.eraseIn(life, table);
     }
     life.both(
         "UPDATE %s SET id = id WHERE id <= %s"
@@ -154,9 +187,9 @@ final class Recoveries {
     free(life, List.of(table.name()));
     life.model.kept.remove(kept);
     int id = requireNonNull(kept.moment().tableIds().get(table.name()));
-    if (life.model.erasedSince(kept.moment(), table).isEmpty()) {
+    if (!life.model.hasErasedSince(kept.moment(), table)) {
       life.undrop(id);
-      assertThat(life.model.recreate(List.of(table), lineage -> lineage)).isTrue();
+      life.model.recreate(List.of(table), lineage -> lineage);
       dropInherited(life, table);
     } else {
       assertThatThrownBy(() -> life.undrop(id)).hasMessageContaining("--waive-erasures");

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Multimaps;
+import com.google.common.graph.SuccessorsFunction;
 import com.google.common.graph.Traverser;
 import dev.isochrone.chaos.access.Sql;
 import java.sql.SQLException;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /** All relations of a connection's schema, in the order of their names. */
@@ -114,19 +116,44 @@ record Snapshot(List<Relation> relations) {
   }
 
   boolean isAlone(Relation table) {
-    return !isInForeignKey(table) && readers(table).isEmpty();
+    return table.parents().isEmpty() && keysTo(table).isEmpty() && readers(table).isEmpty();
   }
 
-  private boolean isInForeignKey(Relation table) {
-    return !table.parents().isEmpty()
-        || relations.stream().anyMatch(other -> other.parents().contains(table.name()));
+  List<ForeignKey> foreignKeys() {
+    return relations.stream().flatMap(each -> each.foreignKeys().stream()).toList();
   }
 
-  /** As docs/sql-tables.md defines it. */
-  boolean isLinked(Relation table) {
-    return isInForeignKey(table)
-        || table.rules().keySet().stream().anyMatch(Relation::isIndex)
-        || readers(table).stream().anyMatch(Relation::isMaterialized);
+  List<ForeignKey> keysTo(Relation parent) {
+    return foreignKeys().stream().filter(key -> key.parent().equals(parent.name())).toList();
+  }
+
+  /** The tables that an erasure reaches by one or more foreign keys. */
+  List<Relation> descendants(Relation table) {
+    SuccessorsFunction<Relation> children =
+        parent ->
+            keysTo(parent).stream().filter(key -> !key.setsNull()).map(ForeignKey::child).toList();
+    return ImmutableList.copyOf(
+        Traverser.forGraph(children).breadthFirst(children.successors(table)));
+  }
+
+  Snapshot without(BiPredicate<Relation, Row> isGone) {
+    return new Snapshot(
+        relations.stream().map(each -> each.without(row -> isGone.test(each, row))).toList());
+  }
+
+  /** Follows the keys that an erasure follows. */
+  Snapshot withoutOrphans() {
+    Snapshot left =
+        without(
+            (table, row) ->
+                table.foreignKeys().stream()
+                    .anyMatch(key -> !key.setsNull() && lacksParent(key, row)));
+    return left.equals(this) ? this : left.withoutOrphans();
+  }
+
+  boolean lacksParent(ForeignKey key, Row child) {
+    String id = child.get(key.column());
+    return !id.isEmpty() && !get(key.parent()).ids().contains(id);
   }
 
   @Override

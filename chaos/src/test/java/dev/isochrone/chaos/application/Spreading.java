@@ -1,9 +1,12 @@
 package dev.isochrone.chaos.application;
 
+import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.model.Region;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/** The step that gives tables a locality for a while. The model must not notice. */
+/** The steps that place tables. The model must not notice. */
 final class Spreading {
   private static final int STEPS = 4;
 
@@ -14,6 +17,8 @@ final class Spreading {
           Step.INSERT_NUMBERED,
           Step.UPDATE,
           Step.DELETE,
+          Step.EXPIRE,
+          Step.ERASE,
           Step.RECOVER,
           Step.WRITE_IN_WITH,
           Step.LOCK_ROW,
@@ -26,12 +31,21 @@ final class Spreading {
           Step.REINDEX,
           Step.DROP_AND_UNDROP);
 
+  private static final List<Step> IN_ALL_DOMAINS =
+      List.of(
+          Step.ADD_KEY,
+          Step.ADD_INDEX,
+          Step.CHANGE_TYPE,
+          Step.DROP_COLUMN,
+          Step.SWAP_COLUMNS,
+          Step.TRUNCATE);
+
   private Spreading() {}
 
   static void spread(Life life) throws Exception {
     Relation table = life.table();
     boolean isGlobal = life.choose.oneIn(3);
-    set(life, table, "locality", isGlobal ? "global" : "by-row");
+    life.set(table, "locality", isGlobal ? "global" : "by-row");
     List<Relation> spread = new ArrayList<>(isGlobal ? List.of() : inherit(life, table));
     spread.add(table);
     for (int i = 0; i < STEPS; i++) {
@@ -43,27 +57,66 @@ final class Spreading {
       }
       life.take(life.choose.of(MEANWHILE));
     }
+    Reads.verify(life);
     for (Relation each : spread) {
-      set(life, each, "home", life.choose.of(life.operator.serving()).name());
+      life.set(each, "home", life.choose.of(life.operator.serving()).name());
     }
+  }
+
+  static void relocate(Life life) {
+    Relation table = life.table(any -> life.operator.areAllServing());
+    life.command(
+            "table relocate %s --pinned %s"
+                .formatted(life.qualified(table.name()), life.pick(life.operator.serving())))
+        .requireDone();
+  }
+
+  /**
+   * Gives all tables residency by home. Their rows are in the life's domain, and their DDL comes
+   * from the other. No statement undoes a residency, so the tables are dropped at the end.
+   */
+  static void reside(Life life) throws Exception {
+    Region abroad = life.pick(life.operator.serving(), each -> !each.equals(life.region()));
+    life.require("DROP MATERIALIZED VIEW IF EXISTS m");
+    life.compare();
+    List<Relation> tables = life.present().tables();
+    for (Relation table : tables) {
+      life.set(table, "locality", "by-row");
+      life.ours("UPDATE %s SET sql_home = '%s'".formatted(table.name(), life.region()), Life.DONE);
+    }
+    // A residency purges the tables' past, and the backup has no rows of domains.
+    life.operator.backUp(Cluster.now());
+    List<Model.Moment> restorable = List.copyOf(life.model.moments);
+    life.ours("SET isochrone.domain = '%s'".formatted(life.region()), Life.DONE);
+    try (Sql far = life.operator.cluster.connectSql(abroad)) {
+      far.run("SET search_path = " + life.schema());
+      life.sendDdlTo(Optional.of(far));
+      tables.forEach(table -> life.set(table, "residency", "by-home:eu-west,us-east"));
+      for (int i = 0; i < 2 * STEPS; i++) {
+        life.take(
+            i % 2 == 0
+                ? life.pick(IN_ALL_DOMAINS)
+                : life.pick(MEANWHILE, step -> step != Step.LOCK_ROW && step != Step.FOLLOW));
+      }
+      life.sendDdlTo(Optional.empty());
+    }
+    Reads.verify(life);
+    for (Relation table : tables) {
+      life.require("DROP TABLE " + table.name() + " CASCADE");
+    }
+    life.model.moments.retainAll(restorable);
+    life.model.kept.clear();
   }
 
   /** Returns the children that now follow a parent. Deferred keys would differ from the model. */
   private static List<Relation> inherit(Life life, Relation parent) {
-    String key = "FOREIGN KEY \\((\\w)\\) REFERENCES " + parent.name() + "\\b(?!.*DEFERRED).*";
     List<Relation> children = new ArrayList<>();
-    for (Relation child : life.present().tables()) {
-      for (String rule : child.rules().keySet()) {
-        if (rule.matches(key) && !child.equals(parent)) {
-          set(life, child, "home_of", rule.replaceFirst(key, "$1"));
-          children.add(child);
-        }
+    for (ForeignKey key : life.present().keysTo(parent)) {
+      if (!key.rule().contains("DEFERRED") && !key.child().equals(parent)) {
+        life.set(key.child(), "home_of", key.column());
+        children.add(key.child());
       }
     }
     return children;
-  }
-
-  private static void set(Life life, Relation table, String option, String value) {
-    life.ours("ALTER TABLE %s SET (%s = '%s')".formatted(table.name(), option, value), Life.DONE);
   }
 }

@@ -3,6 +3,7 @@ package dev.isochrone.chaos.application;
 import dev.isochrone.sql.conformance.Choices;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** What a life can do, and how often. A new feature is one line here, and one method. */
@@ -15,9 +16,12 @@ enum Step {
   MERGE(4, Writes::merge),
   REMOVE(1, Writes::remove),
   TRUNCATE(1, Writes::truncate),
-  EXPIRE(1, Writes::expire),
-  ERASE(3, Writes::erase),
-  UNLINK_AND_ERASE(3, Writes::unlinkAndErase),
+  COUNT(3, MultiMaster::count),
+
+  EXPIRE(3, Removals::expire),
+  ERASE(4, Removals::erase),
+  /** Only at the end of a life, because no table with subjects can be rewritten. */
+  ERASE_SUBJECT(0, Removals::eraseSubject),
 
   RECOVER(3, Blocks::recover),
   WRITE_IN_WITH(2, Blocks::writeInWith),
@@ -54,6 +58,8 @@ enum Step {
   REPLACE_VIEW(2, Migrations::replaceView),
   MATERIALIZE(2, Migrations::materialize),
   SPREAD(2, Spreading::spread),
+  RESIDE(1, Spreading::reside),
+  RELOCATE(1, Spreading::relocate),
 
   BACK_UP(1, Recoveries::backUp),
   RESTORE_COPY(2, Recoveries::restoreCopy),
@@ -83,9 +89,10 @@ enum Step {
    * others meet more often, and one fault does not hide all others. {@code
    * -Dapplication.steps=REGEX} chooses them instead.
    */
-  static List<Step> repertoire(Choices choose) {
+  static List<Step> repertoire(Choices choose, Set<Step> lacking) {
     String only = System.getProperty("application.steps");
     return Stream.of(values())
+        .filter(step -> !lacking.contains(step))
         .filter(
             step ->
                 step == CREATE_TABLE

@@ -111,67 +111,6 @@ final class Writes {
         () -> life.grpc(table).delete(id));
   }
 
-  /** Gives a table a ttl until its expired rows are gone. */
-  static void expire(Life life) throws SQLException {
-    Relation table = life.table(any -> life.operator.areAllServing());
-    Relation.Column column =
-        life.pick(table.fields(), each -> each.type() == ColumnType.TIMESTAMPTZ);
-    String alter = "table alter " + life.qualified(table.name()) + " --ttl ";
-    if (isDoneUnlessLinked(life, table, alter + column.name())) {
-      String expired = "FROM %s WHERE %s < now()".formatted(table.name(), column.name());
-      life.model.sql.run("DELETE " + expired);
-      Cluster.patiently()
-          .alias("expiry")
-          .until(() -> life.sql().rows("SELECT * " + expired), List::isEmpty);
-      life.command(alter + "none").requireDone();
-    }
-  }
-
-  static void erase(Life life) throws SQLException {
-    eraseIn(life, life.table(each -> each.hasKey() && life.operator.areAllServing()));
-  }
-
-  /**
-   * Drops the indexes, foreign keys and views that prevent an erasure. The backup still has them.
-   */
-  static void unlinkAndErase(Life life) throws SQLException, RefusedException {
-    Snapshot present = life.present();
-    Relation table =
-        life.table(
-            each -> each.hasKey() && present.isLinked(each) && life.operator.areAllServing());
-    life.remember();
-    life.require("DROP MATERIALIZED VIEW IF EXISTS m");
-    for (Relation each : present.tables()) {
-      for (String rule : each.rules().keySet()) {
-        if (each.equals(table)
-            ? !rule.equals(Relation.KEY)
-            : rule.contains("REFERENCES " + table.name())) {
-          Migrations.dropRuleOf(life, each, rule);
-        }
-      }
-    }
-    life.compare();
-    eraseIn(life, life.present().get(table.name()));
-  }
-
-  static void eraseIn(Life life, Relation table) throws SQLException {
-    int id = life.choose.below(ColumnType.IDS);
-    if (isDoneUnlessLinked(
-        life, table, "erase %s %s --yes".formatted(life.qualified(table.name()), id))) {
-      life.model.erase(life.step(), table, id);
-    }
-  }
-
-  private static boolean isDoneUnlessLinked(Life life, Relation table, String command) {
-    Cluster.Result result = life.command(command);
-    if (life.present().isLinked(table)) {
-      result.requireRefused("foreign key");
-    } else {
-      result.requireDone();
-    }
-    return result.isDone();
-  }
-
   /** The call must be refused exactly if the statement violates a constraint of the model. */
   private static void overGrpc(Life life, String statement, Callable<?> call) throws Exception {
     life.note("over gRPC: " + statement);
