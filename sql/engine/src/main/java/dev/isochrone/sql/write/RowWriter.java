@@ -154,7 +154,7 @@ public final class RowWriter {
       new Duplicates(context.transaction(), table)
           .prefetch(
               rows.stream().map(row -> prepare(table, row)).toList(),
-              arbiters,
+              indexesOf(table, arbiters),
               context::checkCancelled);
     }
   }
@@ -164,8 +164,9 @@ public final class RowWriter {
    * none, the values stay locked for the insert. The home of the new row must be set.
    */
   public Optional<@Nullable Object[]> findConflict(
-      Table planned, @Nullable Object[] row, List<Index> arbiters, RowLockMode mode) {
+      Table planned, @Nullable Object[] row, List<Index> indexes, RowLockMode mode) {
     Table table = writable(planned);
+    List<Index> arbiters = indexesOf(table, indexes);
     @Nullable Object[] keyed = prepare(table, row);
     Duplicates duplicates = new Duplicates(context.transaction(), table);
     if (!table.isGlobal()) {
@@ -415,6 +416,18 @@ public final class RowWriter {
       checkNoView(table);
     }
     return table;
+  }
+
+  /** The indexes of a plan in the newer schema. An index equals only itself. */
+  private static List<Index> indexesOf(Table table, List<Index> planned) {
+    return planned.stream()
+        .map(
+            index ->
+                table.allIndexes().stream()
+                    .filter(own -> own.definition().equals(index.definition()))
+                    .findFirst()
+                    .orElse(index))
+        .toList();
   }
 
   public static void checkNoView(Table table) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.error.SqlException;
@@ -117,6 +118,21 @@ class RowWriterTest {
             });
 
     assertThat(error.state().code()).isEqualTo(state);
+  }
+
+  @Test
+  void findConflict_planOlderThanTheSchema_findsTheRow() {
+    first.run("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)");
+    Table planned = engine.schemaOf(store.tables()).table(TableName.parse("t")).orElseThrow();
+    second.run("CREATE TABLE other ()");
+    RowWriter writer =
+        new RowWriter(
+            engine.library(),
+            engine.context(store, SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {})));
+
+    assertThat(
+            writer.findConflict(planned, new Object[] {1L}, planned.indexes(), RowLockMode.WRITE))
+        .isPresent();
   }
 
   @Test
