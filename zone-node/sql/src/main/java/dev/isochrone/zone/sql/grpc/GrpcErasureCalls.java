@@ -225,7 +225,7 @@ final class GrpcErasureCalls implements ErasureCalls {
         table.placement().locality().isHomed() ? regions : Iterables.concat(regions, regions)) {
       do {
         EraseAnswer answer = ask(home, ErasureStepsGrpc.getErasePrefixMethod(), request.build());
-        if (answer.getHomeVersion() != homes.homeVersion()) {
+        if (mayHaveMoved(table, answer.getHomeVersion())) {
           throw SqlState.SERIALIZATION_FAILURE.error("rows may have moved; erase again");
         }
         rows += answer.getRows();
@@ -234,6 +234,16 @@ final class GrpcErasureCalls implements ErasureCalls {
       } while (!request.getResumeToken().isEmpty());
     }
     return rows;
+  }
+
+  /**
+   * DDL on any table raises the home version, too. This node can judge only the versions that it
+   * knows.
+   */
+  private boolean mayHaveMoved(TableSpec table, int leaderVersion) {
+    Routes routes = new Routes(directory());
+    boolean isKnown = homes.homeVersion() <= leaderVersion && leaderVersion <= routes.homeVersion();
+    return routes.hasMoved(table, homes) || (!isKnown && !table.isMultiMaster());
   }
 
   @Override
