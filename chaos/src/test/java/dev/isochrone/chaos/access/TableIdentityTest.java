@@ -126,7 +126,7 @@ class TableIdentityTest {
     int predecessor = idOf("copied");
     sql.run("ALTER TABLE copied ALTER id TYPE text");
 
-    assertThat(cluster.administer("erase scratch 7 --yes")).contains("table default.copied");
+    assertThat(cluster.administer("erase scratch 7 --yes")).contains("table copied");
     assertThat(restoreCopy("copied")).containsExactlyInAnyOrder("7", "8");
     sql.run("DROP TABLE copied");
     cluster.administer("table undrop copied --id " + predecessor);

@@ -114,14 +114,7 @@ final class NodeFeatures {
     var feeds = new FeedsFeature(node, localNode, gateway, replicas, historyReads, requestIds);
     var parts =
         new SqlLayer.Parts(
-            node,
-            gateway,
-            replicas::all,
-            transactions,
-            scans,
-            feeds.feeds(),
-            security.access(),
-            security.subjectCalls());
+            node, gateway, replicas::all, transactions, scans, feeds.feeds(), security);
     this.sql = sqlFactory.create(parts);
     DataFeature data = new DataFeature(node, gateway, scans, sql.writes(), requestIds);
     LinksFeature links = new LinksFeature(node, localNode, gateway, replicas);

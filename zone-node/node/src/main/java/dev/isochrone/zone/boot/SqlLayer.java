@@ -14,6 +14,7 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.gateway.grpc.DefinedWrites;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.scan.ScanManager;
+import dev.isochrone.zone.security.grpc.SecurityFeature;
 import dev.isochrone.zone.security.grpc.SubjectsService;
 import dev.isochrone.zone.transaction.Transactions;
 import dev.isochrone.zone.transaction.grpc.DefinedStatements;
@@ -35,8 +36,15 @@ public interface SqlLayer {
       Transactions transactions,
       ScanManager scans,
       Feeds feeds,
-      AccessControl access,
-      SubjectsService subjects) {}
+      SecurityFeature security) {
+    public AccessControl access() {
+      return security.access();
+    }
+
+    public SubjectsService subjects() {
+      return security.subjectCalls();
+    }
+  }
 
   /** Creates the layer while its node starts, before the ports open. */
   @FunctionalInterface
