@@ -5,6 +5,8 @@ import static dev.isochrone.cli.region.Outcomes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.cli.Command;
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.server.encryption.WrappingKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +58,7 @@ class ResidentSchemaTest {
   @BeforeAll
   void start(@TempDir Path temporary) throws Exception {
     dir = temporary;
+    var unused = WrappingKeys.createFile(dir.resolve("backup.key"));
     cluster = new SmallRegions(dir, WEST, NORTH, US);
     for (String region : ALL) {
       taps.put(region, cluster.tap(region));
@@ -99,6 +103,7 @@ class ResidentSchemaTest {
         INSERT INTO products VALUES (1, 'tea'), (2, 'pot'), (3, 'cup')""");
     signUp(WEST, "early-eu");
     signUp(US, "early-us");
+    backUp(WEST, "all");
     String convert = "ALTER TABLE tenants SET (residency = 'by-home:eu,us')";
     String inherit = "ALTER TABLE lines SET (home_of = 'of');";
     refuse(WEST, convert, "42P16", "\"lines\" lacks");
@@ -143,7 +148,9 @@ class ResidentSchemaTest {
     refuse(WEST, "INSERT INTO tenants (name) VALUES ('%s')".formatted(nameIn(NORTH)), "23505", "");
     expect(US, "SELECT count(*) FROM lines JOIN products p ON p.id = product", "2");
     expect(WEST, "SELECT name FROM tenants ORDER BY name DESC LIMIT 1", "early-eu");
-    run(WEST, "UPDATE products SET name = 'mug' WHERE id = 3; UPDATE users SET email = email");
+    for (String region : ALL) {
+      run(region, "UPDATE products SET name = name || '!'; UPDATE users SET email = email");
+    }
     for (String level : List.of("snapshot", "eventual")) {
       String weak = "SET isochrone.consistency = " + level;
       eventually(() -> assertThat(sql(WEST, weak, login)).isEqualTo("1"));
@@ -235,6 +242,14 @@ class ResidentSchemaTest {
     refuse(NORTH, "INSERT INTO visits (region, n) VALUES ('eu-north', 2)", "23505", "");
     run(US, "TRUNCATE visits");
     expect(WEST, "SELECT count(*) FROM visits", "0");
+
+    // A large load replaces a table that is empty, but not one that only looks so.
+    run(WEST, "INSERT INTO visits (region) VALUES ('eu-west')");
+    run(US, "INSERT INTO visits (region, n) SELECT 'us-east', generate_series(1, 12000)");
+    run(WEST, "ALTER TABLE visits ALTER n TYPE numeric");
+    expect(WEST, "SELECT count(*) FROM visits", "1");
+    expect(US, "SELECT count(*) FROM visits", "12000");
+    run(US, "DROP TABLE visits");
   }
 
   @Test
@@ -269,6 +284,48 @@ class ResidentSchemaTest {
     cluster.startNodes(WEST);
     eventually(() -> done(command(US, "region failback eu-west")));
     expectWhole(WEST, nameIn(WEST));
+  }
+
+  @Test
+  @Order(9)
+  void erasedTenant_isInNoQueryAndNoRestore() throws Exception {
+    String erased = nameIn(NORTH);
+    backUpAll();
+    String before = Instant.ofEpochMilli(PhysicalClock.system().millis()).toString();
+    String past = "BEGIN AS OF SYSTEM TIME '%s'".formatted(before);
+    softly.assertThat(sql(WEST, past, countsOf(erased))).isEqualTo("1|1|1|1|1");
+    String id = sql(WEST, "SELECT id FROM tenants WHERE name = '%s'".formatted(erased));
+
+    softly
+        .assertThat(sql(WEST, "SELECT * FROM erase('tenants', %s)".formatted(id)))
+        .contains("addresses", "lines");
+
+    expect(NORTH, countsOf(erased), "0|0|0|0|0");
+    softly.assertThat(sql(NORTH, past, countsOf(erased))).isEqualTo("0|0|0|0|0");
+    backUpAll();
+    try (var next = new BackedUpCluster(dir, WEST, NORTH, US)) {
+      next.runAll(
+          "restore --from DIR/all --from DIR/eu --from DIR/us KEY --waive transit --at " + before);
+      softly.assertThat(sql(next.regions, WEST, countsOf(erased))).isEqualTo("0|0|0|0|0");
+      for (String region : List.of(WEST, US)) {
+        softly
+            .assertThat(sql(next.regions, region, countsOf(nameIn(region))))
+            .isEqualTo("1|1|1|1|1");
+      }
+    }
+  }
+
+  private void backUpAll() {
+    backUp(WEST, "all");
+    backUp(WEST, "eu");
+    backUp(US, "us");
+  }
+
+  private void backUp(String region, String domain) {
+    String line =
+        "backup run --once --to %s --key file:%s"
+            .formatted(dir.resolve(domain), dir.resolve("backup.key"));
+    done(command(region, domain.equals("all") ? line : line + " --domain " + domain));
   }
 
   @Test
