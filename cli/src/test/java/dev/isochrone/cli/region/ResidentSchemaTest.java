@@ -218,6 +218,7 @@ class ResidentSchemaTest {
     refuse(US, "DELETE FROM products WHERE id = 2", "23503", "domain of eu-");
     refuse(US, "UPDATE products SET id = 9 WHERE id = 2", "23503", "domain of eu-");
     softly.assertThat(command(US, "delete products us-east/2").code()).isNotZero();
+    refuse(US, "ALTER TABLE products SET (ttl = '1 day')", "0A000", "several residency domains");
     run(US, "DELETE FROM products WHERE id = 3");
     refuse(WEST, "UPDATE lines SET product = 3", "23503", "");
   }
@@ -243,12 +244,14 @@ class ResidentSchemaTest {
     run(US, "TRUNCATE visits");
     expect(WEST, "SELECT count(*) FROM visits", "0");
 
-    // A large load replaces a table that is empty, but not one that only looks so.
+    // The deletion closes the table, which looks empty in this domain.
+    run(US, "INSERT INTO products VALUES (4); ALTER TABLE visits ADD p int REFERENCES products");
     run(WEST, "INSERT INTO visits (region) VALUES ('eu-west')");
-    run(US, "INSERT INTO visits (region, n) SELECT 'us-east', generate_series(1, 12000)");
+    run(US, "DELETE FROM products WHERE id = 4");
+    run(US, "INSERT INTO visits (region, n) SELECT 'us-east', generate_series(1, 3000)");
     run(WEST, "ALTER TABLE visits ALTER n TYPE numeric");
     expect(WEST, "SELECT count(*) FROM visits", "1");
-    expect(US, "SELECT count(*) FROM visits", "12000");
+    expect(US, "SELECT count(*) FROM visits", "3000");
     run(US, "DROP TABLE visits");
   }
 

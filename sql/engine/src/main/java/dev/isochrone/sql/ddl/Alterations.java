@@ -304,7 +304,6 @@ final class Alterations {
   }
 
   private List<Consumer<Edit>> setOptions(Edit view, Table now, TableOptions options) {
-
     Localities localities = new Localities(options);
     List<Consumer<Edit>> steps =
         new ArrayList<>(

@@ -224,6 +224,13 @@ final class Residencies {
               reference.key().name())
           .withHint(
               "Give both tables the same residency, or give the parent locality = 'global' and no residency.");
+    } else if (reference.parent().isGlobal()
+        && Border.divides(reference.child().spec())
+        && !reference.parent().spec().attributes().ttl().isNone()) {
+      throw SqlException.notSupported(
+              "a ttl on a global table with children in several residency domains")
+          .withHint(
+              "Each deletion makes the writers of the children wait, so run DELETE at a time that suits you.");
     }
   }
 
