@@ -335,6 +335,7 @@ class ResidentSchemaTest {
   @Order(10)
   void marks_areOnTheDisksAndWiresOfTheirDomainOnly() throws IOException {
     eventually(() -> done(command(US, "residency check")));
+    eventually(() -> done(command(US, "verify")));
     for (String region : ALL) {
       softly
           .assertThat(marksIn(cluster.files("data-" + region)))

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.ddl;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import dev.isochrone.sql.bind.Expressions;
 import dev.isochrone.sql.error.SqlState;
@@ -181,7 +180,11 @@ public final class DomainTasks {
   }
 
   private void checkRows(Table table, Task task, TableReader reader) {
-    Part part = Iterables.find(table.definition().parts(), each -> each.number() == task.number(0));
+    Part part =
+        table.definition().parts().stream()
+            .filter(each -> each.number() == task.number(0))
+            .findAny()
+            .orElseThrow();
     boolean hasPrivateParents = task.argument(2);
     if (!hasPrivateParents) {
       boolean isEdited = context.workspace().definitions().isEdited(table.spec());
@@ -197,7 +200,9 @@ public final class DomainTasks {
 
   private ReferenceReader references(Table child, Task task) {
     return new ReferenceReader(
-        Iterables.find(
-            context.schema().referencesFrom(child), each -> each.key().number() == task.number(0)));
+        context.schema().referencesFrom(child).stream()
+            .filter(each -> each.key().number() == task.number(0))
+            .findAny()
+            .orElseThrow());
   }
 }

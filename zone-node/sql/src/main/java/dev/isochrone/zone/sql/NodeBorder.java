@@ -13,8 +13,8 @@ import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.sql.operator.PathBound.Side;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.zone.routing.ScannedHomes;
+import java.util.Collections;
 import java.util.Optional;
-import java.util.SortedSet;
 
 /** The border around a region, by one version of the directory. Pure. */
 record NodeBorder(Directory directory, Region here) implements Border {
@@ -34,7 +34,7 @@ record NodeBorder(Directory directory, Region here) implements Border {
         keepsMoves ? planned : planned.as(Integer.MAX_VALUE, planned.name(), LoadState.NONE);
     Outcome<Region> home =
         key.parts().size() < table.key().size()
-            ? ScannedHomes.ofRange(directory, table, ScanRange.of(key)).map(SortedSet::first)
+            ? ScannedHomes.ofRange(directory, table, ScanRange.of(key)).map(Collections::min)
             : Placement.place(directory, table, key).map(place -> place.home().region());
     return home.toOptional()
         .filter(region -> directory.mayHold(table, region))
