@@ -11,6 +11,7 @@ import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.DomainWork;
 import dev.isochrone.sql.store.DomainWork.Kind;
@@ -83,7 +84,7 @@ public final class DomainTasks {
     Context context = editor.context();
     Workspace workspace = context.workspace();
     Table table = work.table();
-    boolean isDivided = Border.divides(table.spec());
+    boolean isDivided = Border.divides(table.spec()) && !Temporary.has(table.spec());
     List<?> arguments =
         List.of(
             (long) work.part().number(),

@@ -21,6 +21,7 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.syntax.Option;
 import dev.isochrone.sql.workspace.DomainLog;
@@ -167,6 +168,7 @@ final class Residencies {
   static Iterator<@Nullable Object[]> share(
       Table before, Table after, Iterator<@Nullable Object[]> rows) {
     if (after.isGlobal()
+        || Temporary.has(after.spec())
         || before.spec().placement().domains().equals(after.spec().placement().domains())) {
       return rows;
     }

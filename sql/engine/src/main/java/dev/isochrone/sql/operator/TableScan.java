@@ -18,6 +18,7 @@ import dev.isochrone.sql.read.LookupRanges;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
@@ -174,7 +175,7 @@ public record TableScan(
 
   /** Keeps a session from taking the rows of one residency domain for the whole table. */
   void checkDomain(Context context) {
-    if (!Border.divides(table.spec())) {
+    if (!Border.divides(table.spec()) || Temporary.has(table.spec())) {
       return;
     }
     String chosen = context.setting(Border.SETTING).orElse("");

@@ -3,7 +3,6 @@ package dev.isochrone.sql.store;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.sql.schema.Temporary;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,9 +24,9 @@ public interface Border {
     NO_DOMAIN
   }
 
-  /** Whether no single node can read all rows of a table. */
+  /** Whether no single node can read all stored rows of a table. */
   static boolean divides(TableSpec table) {
-    return table.placement().homeDomains().size() > 1 && !Temporary.has(table);
+    return table.placement().homeDomains().size() > 1;
   }
 
   /** For a table with a residency. The key may be just the first column, if that names the home. */

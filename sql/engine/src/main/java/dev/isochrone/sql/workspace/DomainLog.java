@@ -5,6 +5,7 @@ import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.DomainWork;
 import dev.isochrone.sql.store.DomainWork.Kind;
@@ -82,7 +83,7 @@ public final class DomainLog {
   public void onWrite(TableSpec table) {
     if (!isInTask) {
       writtenIds.add(table.id());
-      hasWrittenDivided |= Border.divides(table);
+      hasWrittenDivided |= Border.divides(table) && !Temporary.has(table);
     }
   }
 

@@ -322,7 +322,10 @@ public final class Workspace {
   /** Removes all rows of a table that is closed or new. Scans that have begun still find them. */
   public void clear(Table table) {
     Preconditions.checkState(
-        !Border.divides(table.spec()) || domainLog.isInTask() || isDelegate,
+        !Border.divides(table.spec())
+            || isPrivate(table.spec())
+            || domainLog.isInTask()
+            || isDelegate,
         "the other domains would lose their rows");
     overlay(table.specs(), /* isWhole= */ true);
   }
