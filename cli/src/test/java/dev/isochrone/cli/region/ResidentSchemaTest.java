@@ -172,7 +172,7 @@ class ResidentSchemaTest {
         ALTER TABLE orders ALTER cents TYPE numeric USING cents * 100, ALTER note SET NOT NULL,
           ADD CHECK (cents > 50), ADD token uuid UNIQUE DEFAULT gen_random_uuid(), ADD day date DEFAULT '1970-01-02';
         ALTER TABLE orders ALTER day TYPE timestamptz;
-        ALTER TABLE lines ADD FOREIGN KEY (note) REFERENCES orders (note);
+        ALTER TABLE lines ALTER note SET NOT NULL, ADD FOREIGN KEY (note) REFERENCES orders (note);
         REINDEX TABLE users;
         COMMIT""");
     run(US, "CREATE UNIQUE INDEX CONCURRENTLY ON addresses (street)");
@@ -198,7 +198,7 @@ class ResidentSchemaTest {
         "domain of eu-");
     refuse(
         US,
-        "ALTER TABLE lines ADD remark text; UPDATE lines SET remark = note; ALTER TABLE lines DROP note",
+        "ALTER TABLE lines ADD remark text; UPDATE lines SET remark = note WHERE note LIKE 'Eu%'; ALTER TABLE lines DROP note",
         "55000",
         "in each domain");
     refuse(US, "ALTER TABLE lines ADD n serial", "55000", "sequence");

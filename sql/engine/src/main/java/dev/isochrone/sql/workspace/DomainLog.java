@@ -1,11 +1,11 @@
 package dev.isochrone.sql.workspace;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.DomainWork;
 import dev.isochrone.sql.store.DomainWork.Kind;
@@ -27,7 +27,14 @@ import java.util.Set;
  */
 public final class DomainLog {
   /** A step, with the domains that divide its table at that time. */
-  private record Entry(Step step, Set<DomainName> domains) {}
+  private record Entry(Step step, Set<DomainName> domains) {
+    boolean changesDividedTable() {
+      return step instanceof DomainWork.Edited edit
+          ? Iterables.any(
+              Iterables.concat(edit.created(), edit.changed(), edit.dropped()), Border::divides)
+          : (((Task) step).kind() == Kind.TRUNCATE && !domains.isEmpty());
+    }
+  }
 
   private final Store store;
   private final Workspace workspace;
@@ -36,7 +43,6 @@ public final class DomainLog {
   // What statements have done besides the tasks. No other domain repeats that.
   private final Set<Integer> writtenIds = new HashSet<>();
   private final Map<Integer, Entry> scannedByOid = new HashMap<>();
-  private boolean hasWrittenDivided;
 
   private boolean isInTask;
 
@@ -83,7 +89,6 @@ public final class DomainLog {
   public void onWrite(TableSpec table) {
     if (!isInTask) {
       writtenIds.add(table.id());
-      hasWrittenDivided |= Border.divides(table) && !Temporary.has(table);
     }
   }
 
@@ -111,13 +116,8 @@ public final class DomainLog {
    * domain, and its DDL could then destroy the sources in the others. So those must have none.
    */
   List<DomainWork> toWork() {
-    boolean isMigration =
-        workspace.definitions().hasPermanentEdits()
-            || entries.stream()
-                .anyMatch(
-                    entry -> entry.step() instanceof Task task && task.kind() == Kind.TRUNCATE);
-    List<Entry> all =
-        new ArrayList<>((isMigration && hasWrittenDivided) ? scannedByOid.values() : List.of());
+    boolean isMigration = entries.stream().anyMatch(Entry::changesDividedTable);
+    List<Entry> all = new ArrayList<>(isMigration ? scannedByOid.values() : List.of());
     all.addAll(entries);
     Map<Integer, Set<DomainName>> lastDomains = new HashMap<>();
     for (Entry entry : all) {
@@ -157,6 +157,5 @@ public final class DomainLog {
     entries.clear();
     writtenIds.clear();
     scannedByOid.clear();
-    hasWrittenDivided = false;
   }
 }
