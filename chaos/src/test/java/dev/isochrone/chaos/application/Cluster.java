@@ -26,6 +26,7 @@ import dev.isochrone.wire.cluster.PartitionSplit;
 import dev.isochrone.zone.boot.ZoneNode;
 import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.grpc.ControllerLink;
+import dev.isochrone.zone.sql.grpc.NodeSql;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -281,6 +282,12 @@ final class Cluster implements AutoCloseable {
 
   InProcessCluster servers() {
     return servers;
+  }
+
+  /** Waits until a region's replicas have filled the indexes of their multi-master tables. */
+  void awaitIndexes(Region region) {
+    ZoneNode node = servers.node(node(region).id()).orElseThrow();
+    eagerly().until(() -> NodeSql.of(node.frontEnd()).unfilledIndexes() == 0);
   }
 
   NodeEntry node(Region region) {

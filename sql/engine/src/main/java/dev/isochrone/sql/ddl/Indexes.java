@@ -185,14 +185,11 @@ final class Indexes {
 
   /** Adds an index with its hidden table, in the newest format that all nodes know. */
   static void add(Edit edit, Table before, Part.Indexed part, boolean allowsPlainKeys) {
-    if (before.spec().isMultiMaster()) {
-      MultiMasterTables.checkNotUnique(part);
-    }
     List<Integer> positions = before.positions(part.columns());
     before
         .positions(part.shape().plainKeys())
         .forEach(at -> checkIndexable(before.columns().get(at).type()));
-    if (!before.spec().placement().locality().isHomed()) {
+    if (before.spec().isMultiMaster()) {
       putPerCopy(edit, before, part);
       return;
     }
@@ -211,13 +208,6 @@ final class Indexes {
    * until they have filled it.
    */
   static void putPerCopy(Edit edit, Table table, Part.Indexed part) {
-    if (part.kind() != Index.Kind.PLAIN) {
-      throw SqlException.notSupported(
-              "unique index \"%s\" on multi-master table \"%s\""
-                  .formatted(part.name(), table.name()))
-          .withHint(
-              "Regions write without asking each other, so two could accept the same value. Use an index that is not unique, or a table with homes.");
-    }
     Part renewed = part.withEntries(edit.context().random() | 1, Optional.of(part.shape()));
     edit.change(edit.adopt(table), each -> each.with(renewed));
   }

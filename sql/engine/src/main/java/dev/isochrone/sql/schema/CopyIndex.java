@@ -8,6 +8,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.EntryCodec.Bound;
 import dev.isochrone.sql.store.IndexFilter;
@@ -36,7 +37,7 @@ public final class CopyIndex {
     this.inputs = index.inputs().stream().distinct().toList();
     List<ColumnReader.Source> sources = inputs.stream().map(index.table().codec()::source).toList();
     this.reader = new ColumnReader(sources);
-    ByteWriter meaning = new ByteWriter().u32(tableId()).u64(index.definition().entries());
+    ByteWriter meaning = new ByteWriter().u32(index.spec().id()).u64(index.definition().entries());
     index.shape().texts().forEach(meaning::string);
     sources.forEach(each -> meaning.u32(each.type().oid()).u32(each.type().modifier()));
     this.id = Murmur3.of(meaning.toBytes()).low();
@@ -49,8 +50,8 @@ public final class CopyIndex {
     return id;
   }
 
-  public int tableId() {
-    return index.spec().id();
+  public TableSpec table() {
+    return index.spec();
   }
 
   public String name() {

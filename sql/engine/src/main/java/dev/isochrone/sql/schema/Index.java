@@ -261,7 +261,7 @@ public final class Index implements Relation {
 
   /** Whether each replica derives the entries from its own rows, as in multi-master tables. */
   public boolean isPerCopy() {
-    return !isKey() && !spec().placement().locality().isHomed();
+    return !isKey() && spec().isMultiMaster();
   }
 
   /** Whether it has a hidden table, which writers maintain. */

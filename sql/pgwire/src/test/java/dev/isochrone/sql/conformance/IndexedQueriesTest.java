@@ -26,11 +26,23 @@ class IndexedQueriesTest {
     random.setSeed(seed * 7_919);
     MemoryStore store = new MemoryStore();
     TestSession session = new TestSession(store, TestSession.node(seed));
-    createTables(session);
+    createTables(session, "");
     store.setFormatLevel(3);
     session.run("CREATE INDEX ON indexed (b, a)");
     indexes.add(List.of("b", "a"));
     store.setFormatLevel(4);
+    compare(session, " FOR UPDATE");
+  }
+
+  @ForSeeds(4)
+  void query_withIndexesPerCopy_answersAsWithout(long seed) {
+    random.setSeed(seed * 7_919);
+    TestSession session = new TestSession(new MemoryStore(), TestSession.node(seed));
+    createTables(session, " WITH (policy = 'lww')");
+    compare(session, "");
+  }
+
+  private void compare(TestSession session, String locking) {
     for (int i = 0; i < 4; i++) {
       List<String> keys =
           Stream.generate(() -> pick(COLUMNS)).distinct().limit(1 + random.nextInt(3)).toList();
@@ -42,14 +54,14 @@ class IndexedQueriesTest {
               + any("", "", " INCLUDE (a, s)", " WHERE f", " WHERE a IS NULL"));
     }
     for (int i = 0; i < Integer.getInteger("statements", 100); i++) {
-      String query = query();
+      String query = query(locking);
       assertThat(session.run(query.replace("$t", "indexed")))
           .as(query)
           .isEqualTo(session.run(query.replace("$t", "plain")));
     }
   }
 
-  private void createTables(TestSession session) {
+  private void createTables(TestSession session, String options) {
     List<String> key = pick(List.of(List.of("id"), List.of("k", "id")));
     indexes.add(key);
     String columns = "id int, k int, a int, b numeric, s varchar(9), f bool, c char(3), m mood";
@@ -63,12 +75,17 @@ class IndexedQueriesTest {
     session.run(
         "CREATE TYPE mood AS ENUM ('sad', 'fine', 'glad'); CREATE TABLE plain (" + columns + ")");
     session.run(
-        "CREATE TABLE indexed (" + columns + ", PRIMARY KEY (" + String.join(", ", key) + "))");
+        "CREATE TABLE indexed ("
+            + columns
+            + ", PRIMARY KEY ("
+            + String.join(", ", key)
+            + "))"
+            + options);
     session.run("INSERT INTO plain VALUES " + rows + "; INSERT INTO indexed TABLE plain");
   }
 
   /** Most conditions and keys follow one index. */
-  private String query() {
+  private String query(String locking) {
     List<String> keys = Stream.concat(pick(indexes).stream(), Stream.of("id")).toList();
     int equal = random.nextInt(keys.size());
     List<String> rest = keys.subList(equal, keys.size());
@@ -87,7 +104,7 @@ class IndexedQueriesTest {
     String extreme = rest.get(0).equals("f") ? "id" : rest.get(0);
     return any(
         "SELECT id, a" + from + top,
-        "SELECT *" + from + top + " FOR UPDATE",
+        "SELECT *" + from + top + locking,
         "SELECT id, j"
             + from.toString()
                 .replace("$t", "(SELECT id AS j, k AS l FROM $t) p JOIN $t ON j = a AND l = k")

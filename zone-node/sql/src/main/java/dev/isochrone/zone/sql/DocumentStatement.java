@@ -194,6 +194,11 @@ final class DocumentStatement {
    * a get.
    */
   List<Transaction.Row> lookUp(TableSpec table, String index, Key values, int limit) {
+    if (table.isMultiMaster()) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "a lookup runs in a transaction, which can't read the multi-master table %s; query it with SQL",
+          table.label());
+    }
     int rowsMax =
         limit < 1 || limit > TransactionLimits.ROWS_PER_STATEMENT_MAX
             ? TransactionLimits.ROWS_PER_STATEMENT_MAX + 1

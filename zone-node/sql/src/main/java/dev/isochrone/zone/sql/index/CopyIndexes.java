@@ -80,7 +80,7 @@ public final class CopyIndexes implements ScanFilters, AutoCloseable {
   private static Map<Long, RowPositions> findAll(
       StoredTables tables, Engine engine, RowSealer sealer) {
     return tables.all().stream()
-        .filter(spec -> !spec.placement().locality().isHomed() && spec.attributes().hasDefinition())
+        .filter(spec -> spec.isMultiMaster() && spec.attributes().hasDefinition())
         .flatMap(spec -> engine.schemaOf(tables).around(spec.name()).table(spec.name()).stream())
         .flatMap(table -> table.indexes().stream())
         .filter(Index::isPerCopy)
@@ -104,7 +104,7 @@ public final class CopyIndexes implements ScanFilters, AutoCloseable {
       return NONE.select(store, range, encoded);
     }
     RowPositions positions = definitions.get().get(filter.index());
-    if (positions == null || positions.index().tableId() != range.tableId()) {
+    if (positions == null || positions.index().table().id() != range.tableId()) {
       return NONE.select(store, range, encoded); // The gateway has another version of the schema.
     }
     RowTest test =

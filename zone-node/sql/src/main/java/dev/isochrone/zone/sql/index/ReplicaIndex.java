@@ -54,6 +54,7 @@ final class ReplicaIndex {
   static final Duration ERASURE_DELAY = Duration.ofHours(1);
 
   private static final int STEP_ROWS = 2_000;
+  private static final int STEP_BYTES = 4 << 20;
   private static final long LOCK_WAIT_MILLIS = 1_000;
 
   /** A lookup whose keys need more memory scans. That is about 20,000 rows. */
@@ -73,7 +74,7 @@ final class ReplicaIndex {
     final PrivateRows sorted = scratch.newRows();
     final TimeLimit erasuresDue = TimeLimit.in(ERASURE_DELAY, resources.ticker());
     final long erasedSubjects = positions.erasedSubjects();
-    StoredKeyRange unfilled = StoredKeyRange.ofTable(positions.index().tableId());
+    StoredKeyRange unfilled = StoredKeyRange.ofTable(positions.index().table().id());
     long filledRows;
     boolean hasErasedRows;
 
@@ -91,8 +92,8 @@ final class ReplicaIndex {
 
     boolean isWornOut() {
       return waste > ROW_COST * (filledRows + STEP_ROWS)
-          || (erasuresDue.isExpired()
-              && (hasErasedRows || erasedSubjects != positions.erasedSubjects()));
+          || (hasErasedRows && erasuresDue.isExpired())
+          || erasedSubjects != positions.erasedSubjects();
     }
 
     void free() {
@@ -133,7 +134,7 @@ final class ReplicaIndex {
     try {
       positions = newest;
       if (changes == null) {
-        changes = store.subscribe(positions.index().tableId(), resources.queueBytes());
+        changes = store.subscribe(positions.index().table().id(), resources.queueBytes());
       }
       if (filling == null && (served == null || served.isWornOut())) {
         filling = new Entries();
@@ -164,8 +165,9 @@ final class ReplicaIndex {
   private void fill(Entries entries, StoreSnapshot snapshot)
       throws FormatException, RefusedException {
     Iterator<KeyedRow> rows = snapshot.rows(entries.unfilled);
-    for (int i = 0; i < STEP_ROWS && rows.hasNext(); i++) {
+    for (int i = 0, bytes = 0; i < STEP_ROWS && bytes < STEP_BYTES && rows.hasNext(); i++) {
       KeyedRow row = rows.next();
+      bytes += row.row().record().length();
       entries.replace(row.key(), Set.of(), positions.of(row.key(), row.row()));
       entries.unfilled = entries.unfilled.after(row.key());
       entries.filledRows++;

@@ -10,6 +10,7 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingCodec;
 import dev.isochrone.model.row.SiblingSet;
 import dev.isochrone.model.subject.Subject;
+import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.sql.schema.CopyIndex;
 import dev.isochrone.zone.routing.RowSealer;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -45,6 +46,9 @@ record RowPositions(CopyIndex index, RowSealer sealer) {
 
   /** The erasure of a subject takes positions away without changing a row. */
   long erasedSubjects() {
-    return sealer.keys().subjects().all().stream().filter(Subject::isErased).count();
+    Subjects subjects = sealer.keys().subjects();
+    return subjects.covers(index.table())
+        ? subjects.all().stream().filter(Subject::isErased).count()
+        : 0;
   }
 }

@@ -234,7 +234,7 @@ class ReplicaIndexTest {
   }
 
   private StoredKeyRange all() {
-    return StoredKeyRange.ofTable(positions.index().tableId());
+    return StoredKeyRange.ofTable(positions.index().table().id());
   }
 
   private void fill() throws Exception {
@@ -254,7 +254,7 @@ class ReplicaIndexTest {
   /** Removes the row if there is no value. */
   private void put(long id, @Nullable String value) {
     Bytes tuple = KeyTuple.encode(Key.of(new KeyPart.Int64(id)));
-    StoredKey key = StoredKey.row(positions.index().tableId(), Slot.of(tuple), tuple);
+    StoredKey key = StoredKey.row(positions.index().table().id(), Slot.of(tuple), tuple);
     Optional<StoredRow> old = store.newest(key);
     if (value != null) {
       model.put(key, value);
