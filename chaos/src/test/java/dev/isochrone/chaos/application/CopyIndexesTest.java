@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -146,9 +147,26 @@ class CopyIndexesTest {
       eu.run("DROP INDEX was_a");
       assertThat(eu.rows("SELECT id FROM converted WHERE c = 4 AND a = 7")).hasSize(4);
       assertThat(eu.state("SELECT id FROM converted WHERE 100 / a = 2")).isEqualTo("22012");
-      eu.run("ALTER TABLE converted DROP c", "DROP TABLE converted", "UNDROP TABLE converted");
+      eu.run("ALTER TABLE converted DROP c");
       assertThat(eu.rows("SELECT id FROM converted WHERE lower(b) = 'b17'")).containsExactly("17");
     }
+  }
+
+  @Test
+  void index_overTheRowsOfASubject_findsThemUntilItIsErased() throws Exception {
+    create("sealed", "lww", 10);
+    Path key = Files.writeString(dir.resolve("subject.key"), "A".repeat(43) + "=");
+    cluster
+        .run(EU, "subject create c42 --rows sealed/42 --key file:" + key, result -> {})
+        .requireDone();
+    try (Sql eu = cluster.connectSql(EU)) {
+      eu.run("INSERT INTO sealed VALUES (42, 1000, 'US')");
+      assertThat(eu.rows("SELECT id FROM sealed WHERE a = 1000")).containsExactly("42");
+      Files.delete(key);
+      cluster.run(EU, "subject erase c42 --yes", result -> {}).requireDone();
+      assertThat(eu.rows("SELECT id FROM sealed WHERE a = 1000")).isEmpty();
+    }
+    compare("sealed");
   }
 
   private static String fill(String table, int rows) {

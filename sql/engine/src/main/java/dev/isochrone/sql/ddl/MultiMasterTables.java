@@ -61,7 +61,7 @@ final class MultiMasterTables {
     }
   }
 
-  static void checkNotUnique(Part.Indexed index) {
+  private static void checkNotUnique(Part.Indexed index) {
     if (index.kind() != Index.Kind.PLAIN) {
       throw refused(
           index.name(),
