@@ -3,10 +3,12 @@
 #
 #   measure-locality.sh DIR rate   local transactions on both forms in turn, at a follower in a region of three nodes
 #   measure-locality.sh DIR size   converts ORDERS=1000000 rows, and moves tenants, from the second of two regions
+#   measure-locality.sh DIR operations     verifies, erases, expires, relocates and confines that many rows, from there
+#   measure-locality.sh DIR multi-master   fills, indexes and updates a merging table of that many rows
 #
 # DIR must not exist. ISOCHRONE is the command to measure; by default that of this checkout.
 set -euo pipefail
-[[ ${2:-} =~ ^(rate|size)$ ]] || { echo 'usage: measure-locality.sh DIR rate|size' >&2 && exit 2; }
+[[ ${2:-} =~ ^(rate|size|operations|multi-master)$ ]] || { echo 'usage: measure-locality.sh DIR rate|size|operations|multi-master' >&2 && exit 2; }
 chaos=$(cd "$(dirname "$0")/.." && pwd)
 isochrone=${ISOCHRONE:-$chaos/../isochrone}
 PATH=$(dirname "$(readlink -f "$("$chaos/tools/install-postgres.sh")")"):$PATH
@@ -94,6 +96,49 @@ size() {
     timed 'counting its orders locally' "SET isochrone.regions = 'local'; SELECT count(*) FROM orders WHERE tenant_id = $tenant"
   done
   [ "$(timed 'counting all orders' 'SELECT count(*) FROM orders')" = "$ORDERS" ]
+}
+
+# waited TITLE QUERY ANSWER
+waited() {
+  TIMEFORMAT="$1: %1R s"
+  time until [ "$(psql -XAtc "$2")" = "$3" ]; do sleep 2; done
+}
+
+# commanded ARGUMENT...
+commanded() {
+  TIMEFORMAT="$*: %1R s"
+  time "$isochrone" "$@" >>log 2>&1
+}
+
+operations() {
+  up --regions eu-west,us-east --zones 1
+  create shop "${ORDERS:=1000000}"
+  connect us-east-a
+  timed 'erasing a tenant' "SELECT * FROM erase('tenants', 2)"
+  commanded verify --table shop.orders --indexes --foreign-keys
+  psql -Xq -c 'ALTER TABLE orders ADD until timestamptz' -c 'UPDATE orders SET until = now() WHERE tenant_id BETWEEN 3 AND 10'
+  psql -Xqc "ALTER TABLE orders SET (ttl = 'until')"
+  waited 'expiring the orders of 8 tenants' 'SELECT EXISTS (SELECT FROM orders WHERE tenant_id = 10)' f
+  psql -Xqc "ALTER TABLE orders SET (ttl = 'none')"
+  commanded table relocate shop.orders --copies none
+  "$isochrone" residency create eu --regions eu-west >>log
+  connect eu-west-a
+  timed 'adding a residency' "ALTER TABLE tenants SET (residency = 'eu')"
+  timed 'counting all orders' 'SELECT count(*) FROM orders'
+}
+
+multi-master() {
+  up --regions eu-west,us-east --zones 1
+  psql -Xqc "CREATE TABLE pages (id bigserial PRIMARY KEY, title text NOT NULL, views bigint) WITH (policy = 'merge', counters = 'views')"
+  connect us-east-a
+  timed filling "INSERT INTO pages (title) SELECT g FROM generate_series(1, ${ORDERS:=1000000}) g"
+  timed indexing 'CREATE INDEX ON pages (title)'
+  connect eu-west-a
+  waited 'counting the other copy' 'SELECT count(*) FROM pages' "$ORDERS"
+  printf '%s\n' "\\set n random(1, $ORDERS)" 'UPDATE pages SET views = views + 1 WHERE title = :n' >view.sql
+  pgbench -n -M prepared -c 8 -t 1000 -f view.sql | grep ^tps
+  connect us-east-a
+  waited 'summing the other copy' 'SELECT sum(views) FROM pages' 8000
 }
 
 "$2"

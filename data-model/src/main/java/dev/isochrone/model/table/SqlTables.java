@@ -112,8 +112,8 @@ public record SqlTables(Collection<TableSpec> all) {
                     DefinitionHead.of(owned).filter(DefinitionHead::isStateOfView).isPresent());
   }
 
-  /** Whether the table is an index, has one, or takes part in a foreign key. */
-  public boolean isLinked(TableSpec table) {
+  /** Whether its rows must agree with another table, by an index, a foreign key or a view. */
+  public boolean mustAgreeWithOthers(TableSpec table) {
     Links links = table.attributes().links();
     return links.kind() == Links.Kind.INDEX
         || !links.parents().isEmpty()
@@ -122,19 +122,24 @@ public record SqlTables(Collection<TableSpec> all) {
   }
 
   /**
-   * Refuses an operation that would take rows from a table behind the back of its indexes and
-   * foreign keys.
+   * Refuses a ttl or a subject for a derived table.
    *
-   * @param operation for the message, such as "a ttl"
+   * @param what for the message, such as "a ttl"
+   * @param keepsConstraints false during an upgrade from 0.3.0, whose nodes would remove rows
+   *     without their index entries and children
    */
-  public Optional<Refusal> checkUnlinked(TableSpec table, String operation) {
-    return isLinked(table) || table.attributes().links().isInternal()
-        ? Optional.of(
-            Refusal.of(
-                RefusalCode.NOT_SUPPORTED,
-                "%s does not go together with the indexes, unique constraints, foreign keys and materialized views of %s, nor with sequences; see docs/sql.md"
-                    .formatted(operation, table.visibleName())))
-        : Optional.empty();
+  public Optional<Refusal> checkRowsCanEnd(TableSpec table, String what, boolean keepsConstraints) {
+    if (!table.attributes().links().isInternal() && !mustAgreeWithOthers(table)) {
+      return Optional.empty();
+    }
+    String message =
+        isDerived(table)
+            ? "%2$s can't have %1$s, because its rows follow from other tables; set it on those"
+            : "%s on %s, which has indexes, foreign keys or views, needs the end of the upgrade: run 'isochrone upgrade finalize'";
+    return keepsConstraints && !isDerived(table)
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.of(RefusalCode.NOT_SUPPORTED, message.formatted(what, table.label())));
   }
 
   /**

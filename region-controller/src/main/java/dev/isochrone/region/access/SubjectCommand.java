@@ -60,10 +60,10 @@ public sealed interface SubjectCommand extends GlobalDirectoryCommand.Feature {
 
   /** Refuses subjects in derived tables, and during an upgrade wherever 0.3.0 does. */
   static Optional<Refusal> checkTable(GlobalDirectoryState state, TableSpec table) {
-    return FormatFeature.CASCADING_ERASURES.isOn(state.formatLevel())
-            && !state.sqlTables().isDerived(table)
-        ? Optional.empty()
-        : state.sqlTables().checkUnlinked(table, "a subject");
+    return state
+        .sqlTables()
+        .checkRowsCanEnd(
+            table, "a subject", FormatFeature.CASCADING_ERASURES.isOn(state.formatLevel()));
   }
 
   private static boolean isCopy(TableSpec other, TableSpec table) {

@@ -213,21 +213,21 @@ final class DefinitionChanges {
         if (other == null && (isTouched || state.tables().containsKey(name))) {
           throw invalid(table.label() + " needs the table " + name);
         } else if (other != null && isTouched && links.follows(name)) {
-          require(checkLinkable(next, other));
+          require(checkTtlAndSubjects(next, other));
         }
       }
       if (isTouched) {
-        require(checkLinkable(next, table));
+        require(checkTtlAndSubjects(next, table));
       }
     }
   }
 
-  /** Refuses a table that has links, although its rows expire or belong to subjects. */
-  static Optional<Refusal> checkLinkable(GlobalDirectoryState state, TableSpec table) {
-    if (!table.attributes().ttl().isNone()
-        && (!FormatFeature.EXPIRY_WITH_CONSTRAINTS.isOn(state.formatLevel())
-            || state.sqlTables().isDerived(table))) {
-      return state.sqlTables().checkUnlinked(table, "a ttl");
+  static Optional<Refusal> checkTtlAndSubjects(GlobalDirectoryState state, TableSpec table) {
+    if (!table.attributes().ttl().isNone()) {
+      return state
+          .sqlTables()
+          .checkRowsCanEnd(
+              table, "a ttl", FormatFeature.EXPIRY_WITH_CONSTRAINTS.isOn(state.formatLevel()));
     }
     return state.subjects().covers(table)
         ? SubjectCommand.checkTable(state, table)

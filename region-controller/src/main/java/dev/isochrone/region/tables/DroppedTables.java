@@ -103,7 +103,7 @@ public record DroppedTables(GlobalDirectoryState state) {
 
   /** The same version without the tables that a statement drops. */
   GlobalDirectoryState dropTogether(List<TableSpec> dropped, HlcTimestamp now) {
-    return (keepsAll() ? keepAll(dropped, now) : keepUnlinked(dropped, now))
+    return (keepsAll() ? keepAll(dropped, now) : keepWithoutForeignKeys(dropped, now))
         .copy(
             draft -> {
               dropped.forEach(table -> draft.tables.remove(table.name()));
@@ -122,7 +122,7 @@ public record DroppedTables(GlobalDirectoryState state) {
   }
 
   /** Format level 3 keeps only groups that have no part in a foreign key. */
-  private GlobalDirectoryState keepUnlinked(List<TableSpec> dropped, HlcTimestamp now) {
+  private GlobalDirectoryState keepWithoutForeignKeys(List<TableSpec> dropped, HlcTimestamp now) {
     GlobalDirectoryState next = state;
     for (TableSpec table : dropped) {
       List<TableSpec> group =

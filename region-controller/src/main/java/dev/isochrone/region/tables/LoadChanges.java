@@ -129,7 +129,7 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
     return command.successors().isEmpty()
         ? SqlTables.checkNoDefinition(old, "TRUNCATE and COPY")
         : DefinitionChanges.checkBasis(state, command.successors().get().basis())
-            .or(() -> DefinitionChanges.checkLinkable(state, successor(old)));
+            .or(() -> DefinitionChanges.checkTtlAndSubjects(state, successor(old)));
   }
 
   private TableSpec successor(TableSpec old) {

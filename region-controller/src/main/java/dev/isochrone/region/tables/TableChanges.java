@@ -158,7 +158,7 @@ record TableChanges(GlobalDirectoryState state) {
               : table.with(attributes);
       Optional<Refusal> refusal =
           checkSameDefinition(table, attributes)
-              .or(() -> DefinitionChanges.checkLinkable(state, next));
+              .or(() -> DefinitionChanges.checkTtlAndSubjects(state, next));
       return refusal.isPresent()
           ? new CommandResult<>(state, refusal)
           : withTable(next, state.numbers());

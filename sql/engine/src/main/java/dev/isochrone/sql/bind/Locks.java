@@ -79,7 +79,7 @@ public final class Locks {
         if (each instanceof TableScan scan && (named.isEmpty() || named.contains(scan))) {
           if (scan.table().spec().isMultiMaster()) {
             throw SqlException.notSupported("locking rows of a multi-master table")
-                .withDetail("Other regions would write them without waiting.");
+                .withDetail("Other regions would write the locked rows without waiting.");
           }
           chosen.merge(scan, clause, Query.Locking::and);
           context.needLock(scan.table(), LockMode.ROW_SHARE);

@@ -301,7 +301,7 @@ public final class Workspace {
     return SqlState.FEATURE_NOT_SUPPORTED
         .error("cannot check or rewrite all rows of multi-master table \"%s\"", table.name())
         .withDetail(
-            "Every region writes it without asking the others, so none is sure to have all rows.")
+            "Every region writes the table without asking the others, so none is sure to have all rows.")
         .withHint(
             "Add a check as NOT VALID, or a column with a constant default. Otherwise copy the rows into a new table.");
   }

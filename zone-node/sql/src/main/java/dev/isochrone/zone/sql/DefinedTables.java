@@ -348,10 +348,11 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
         statements,
         () -> {
           checkWritable(table);
-          if (transaction.waivesStandbys() && context.directory().sqlTables().isLinked(table)) {
+          if (transaction.waivesStandbys()
+              && context.directory().sqlTables().mustAgreeWithOthers(table)) {
             throw Refusal.of(
                     RefusalCode.NOT_SUPPORTED,
-                    table.name()
+                    table.label()
                         + " has indexes or foreign keys, which a failover could tear; don't waive the standbys")
                 .asException();
           }
