@@ -34,7 +34,7 @@ public final class HomePrefixes {
           || directory
               .domain(table, client.region())
               .map(ResidencyDomain::name)
-              .filter(new ScopePaths(directory, table).findDomains(prefix)::contains)
+              .filter(own -> new ScopePaths(directory, table).findDomains(prefix).contains(own))
               .isPresent()) {
         prefixes.add(prefix);
       }

@@ -90,7 +90,9 @@ final class Erasures {
       var time = new HlcTimestamp(row.getLong(ErasureScope.TIME));
       if (!row.fields().containsKey("table")) {
         Optional<String> homes =
-            Optional.of(ErasureScope.HOMES).filter(row.fields()::containsKey).map(row::getString);
+            Optional.of(ErasureScope.HOMES)
+                .filter(name -> row.fields().containsKey(name))
+                .map(row::getString);
         byScope
             .computeIfAbsent(new Kind(row.as(ErasureScope.class), homes), Kind::newPrefixes)
             .add(digest, time);
