@@ -423,7 +423,7 @@ public final class RowWriter {
     return planned.stream()
         .map(
             index ->
-                table.allIndexes().stream()
+                table.indexes().stream()
                     .filter(own -> own.definition().equals(index.definition()))
                     .findFirst()
                     .orElse(index))
