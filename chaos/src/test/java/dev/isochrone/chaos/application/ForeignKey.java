@@ -25,6 +25,11 @@ record ForeignKey(Relation child, String rule) {
     return rule.contains("SET NULL");
   }
 
+  /** Before it gets its comment, a key to its own table detaches rows, too. */
+  boolean mayDetach() {
+    return setsNull() || (!hasAction() && parent().equals(child.name()));
+  }
+
   /** The statement that gives the key another definition. */
   String replace(String other) {
     return "%s, ADD CONSTRAINT %s %s".formatted(child.drop(rule), name(), other);

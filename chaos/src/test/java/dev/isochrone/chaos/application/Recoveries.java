@@ -66,14 +66,15 @@ final class Recoveries {
   private static Relation readRestored(Life life, Model.Moment moment, Relation table, String name)
       throws SQLException {
     List<Row> rows = Row.query(life.sql(), "TABLE " + name);
-    List<Row> spared = life.model.spared(moment).get(table.name()).rows();
+    Snapshot left = life.model.spared(moment);
+    List<Row> spared = left.detach(table, left.get(table.name()).rows());
     List<String> erased = life.model.erasedSince(moment, table);
-    assertThat(rows)
+    assertThat(left.detach(table, rows))
         .as("the restored rows of %s", table.name())
-        .isSubsetOf(table.rows())
+        .isSubsetOf(left.detach(table, table.rows()))
         .noneMatch(row -> erased.contains(row.id()))
         .filteredOn(spared::contains)
-        .isEqualTo(spared);
+        .containsExactlyInAnyOrderElementsOf(spared);
     return table.with(rows);
   }
 

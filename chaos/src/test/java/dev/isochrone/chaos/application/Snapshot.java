@@ -151,6 +151,19 @@ record Snapshot(List<Relation> relations) {
     return left.equals(this) ? this : left.withoutOrphans();
   }
 
+  /** Sets the references to missing parents to null, where a restore may do so. */
+  List<Row> detach(Relation table, List<Row> rows) {
+    List<Row> detached = new ArrayList<>();
+    for (Row row : rows) {
+      SortedMap<String, String> values = new TreeMap<>(row.values());
+      table.foreignKeys().stream()
+          .filter(key -> key.mayDetach() && lacksParent(key, row))
+          .forEach(key -> values.remove(key.column()));
+      detached.add(new Row(values));
+    }
+    return detached;
+  }
+
   boolean lacksParent(ForeignKey key, Row child) {
     String id = child.get(key.column());
     return !id.isEmpty() && !get(key.parent()).ids().contains(id);

@@ -20,7 +20,7 @@ enum Step {
 
   EXPIRE(3, Removals::expire),
   ERASE(4, Removals::erase),
-  /** Only at the end of a life, because no table with subjects can be rewritten. */
+  /** Only at the end of a life, because a table with subjects keeps its key and locality. */
   ERASE_SUBJECT(0, Removals::eraseSubject),
 
   RECOVER(3, Blocks::recover),
