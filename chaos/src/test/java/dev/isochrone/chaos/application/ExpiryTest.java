@@ -84,6 +84,20 @@ class ExpiryTest {
   }
 
   @Test
+  void expiry_ofALockedChild_takesTheOtherParents() throws Exception {
+    sql.run(
+        "CREATE TABLE carts (id int PRIMARY KEY, until timestamp) WITH (ttl = 'until')",
+        "CREATE TABLE items (cart int PRIMARY KEY REFERENCES carts ON DELETE CASCADE)",
+        "INSERT INTO carts SELECT n, now() + interval '5 s' FROM generate_series(1, 16) n",
+        "INSERT INTO items VALUES (1)",
+        "BEGIN; SELECT * FROM items FOR UPDATE");
+
+    awaitRows("SELECT id FROM carts", "1");
+    sql.run("COMMIT");
+    awaitRows("SELECT count(*) FROM carts", "0");
+  }
+
+  @Test
   void ttl_thatCouldDeleteTooEarly_isRefused() throws Exception {
     sql.run("CREATE TABLE notes (id int PRIMARY KEY, at timestamptz) WITH (ttl = 'at+90d')");
     for (String ttl : List.of("1 year", "0 s", "30", "id", "at + 1 day ago")) {

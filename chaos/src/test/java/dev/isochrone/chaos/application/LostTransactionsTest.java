@@ -11,6 +11,7 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.conflict.LostTransaction;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -232,9 +233,10 @@ class LostTransactionsTest {
     assertThat(run("conflicts replay tags " + id).output()).contains("replayed");
     assertThat(sql.rows("SELECT id FROM tags WHERE name IN ('a', 'b')")).hasSize(1);
 
-    // A crash leaves the same: all rows are written, and one record is settled.
+    // One replayed record does not prove that equal values in other rows come from a replay.
     sql.run("INSERT INTO tags VALUES (1, 'a'), (2, 'b') ON CONFLICT DO NOTHING");
-    replayAll("tags");
+    assertThat(run("lost replay " + ids("tags").get(0)).output()).contains("lost values already");
+    run("lost replay --overwrite " + ids("tags").get(0)).requireDone();
   }
 
   @Test
@@ -258,6 +260,13 @@ class LostTransactionsTest {
             sql.rows("SELECT name || ' ' || s.sql_home FROM sales s JOIN shops ON shops.id = shop"))
         .containsExactlyInAnyOrder("moved eu-west", "new us-east");
     assertThat(run("get plain a").output()).contains("{\"n\":1}");
+    for (TableSpec kept : client.schema().droppedTables()) {
+      if (kept.undropped().label().equals("prices")) {
+        client.schema().purgeTable(kept);
+      }
+    }
+    patiently().until(() -> run("lost list").output().contains("records of prices may have gone"));
+
     assertThat(run("lost drop --all").output()).containsPattern("dropped +1");
     assertThat(client.lostTransactions().list("", false)).isEmpty();
     for (TableName table : client.directory().tables().keySet()) {

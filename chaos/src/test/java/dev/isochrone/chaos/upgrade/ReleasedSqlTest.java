@@ -1,6 +1,7 @@
 package dev.isochrone.chaos.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,6 +11,7 @@ import dev.isochrone.server.encryption.WrappingKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +122,19 @@ class ReleasedSqlTest {
     assertThat(released("get large 340")).contains("aaa");
     assertThat(released("get small 1")).isNotEmpty();
     shop.run("DROP TABLE small, large");
+  }
+
+  @Order(1)
+  @Test
+  @Tag("full")
+  void expiry_beforeFinalize_deletesRowsOfSqlTables() throws Exception {
+    shop.run("CREATE TABLE brief (id int PRIMARY KEY, state text)");
+    shop.run("INSERT INTO brief VALUES (1, 'old')");
+
+    released("table alter brief --ttl 1s");
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> states("brief").isEmpty());
+    shop.run("DROP TABLE brief");
   }
 
   @Order(2)

@@ -55,18 +55,11 @@ public final class RowReplay {
   /**
    * A lost version of a stored row or chunk. An empty document stands for no row.
    *
-   * @param base what the row must be before the replay, unless it {@code isChanged} anyway
+   * @param base what the row must be before the replay
+   * @param isChanged whether the row is known to have changed; it then has no base
    */
   public record Write(
       Key key, Optional<Document> document, Optional<Document> base, boolean isChanged) {}
-
-  /** Which rows a replay accepts, besides those that equal their bases. */
-  public enum Tolerance {
-    NONE,
-    /** Rows that have their lost values. */
-    REPLAYED,
-    ANY
-  }
 
   private static final String CHANGED =
       "has a row that has changed since, or that lacks an earlier lost transaction; replay that first, add --overwrite, or drop this one";
@@ -76,18 +69,18 @@ public final class RowReplay {
   private final Library library;
   private final Context context;
   private final RowWriter writer;
-  private final Tolerance tolerance;
+  private final boolean overwrites;
 
-  /** A table in which a row has changed to its lost values, which is not tolerated. */
+  /** A table with a row that has its lost values: from a replay, or from another n = n + 1. */
   private @Nullable OfTable changed;
 
   private boolean areAllWritten = true;
 
-  public RowReplay(Library library, Context context, Tolerance tolerance) {
+  public RowReplay(Library library, Context context, boolean overwrites) {
     this.library = library;
     this.context = context;
     this.writer = new RowWriter(library, context);
-    this.tolerance = tolerance;
+    this.overwrites = overwrites;
   }
 
   /** The table in use that is, or has replaced, a stored table. */
@@ -100,7 +93,7 @@ public final class RowReplay {
             .flatMap(live -> schema.table(live.name()));
   }
 
-  /** Takes the writes by the tables that they were written to. After an exception, roll back. */
+  /** Takes the writes, grouped by their original tables. After an exception, roll back. */
   public void run(Map<TableSpec, List<Write>> writes) {
     writes.entrySet().stream()
         .map(each -> new OfTable(each.getKey(), each.getValue()))
@@ -208,13 +201,11 @@ public final class RowReplay {
       writer.reinsert(table, inserted);
     }
 
-    /** Follows rows to other homes, unless all are new, or the transaction has moved one itself. */
+    /** Follows rows to other homes, unless the transaction has moved one itself. */
     private List<Optional<@Nullable Object[]>> lock(List<Key> keys) {
       TableReader reader = new TableReader(transaction, context);
       boolean mayHaveMoved =
           table.isByRow()
-              && (tolerance != Tolerance.NONE
-                  || writes.stream().anyMatch(it -> it.base().isPresent()))
               && keys.stream().map(HomeKeys::withoutHome).distinct().count() == keys.size();
       return mayHaveMoved
           ? HomeKeys.findInAnyHome(table, keys, some -> reader.get(table, some, Guard.LOCK))
@@ -224,9 +215,9 @@ public final class RowReplay {
     private void checkUnchanged(Write write, Predicate<Optional<Document>> isPresent) {
       boolean isWritten = isPresent.test(write.document());
       areAllWritten &= isWritten;
-      if (tolerance != Tolerance.ANY && (write.isChanged() || !isPresent.test(write.base()))) {
+      if (!overwrites && (write.isChanged() || !isPresent.test(write.base()))) {
         require(isWritten, CHANGED);
-        changed = tolerance == Tolerance.NONE ? this : null;
+        changed = this;
       }
     }
 

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks one table at one snapshot, in batches and without locks. Not thread-safe. */
 public final class Verification {
-  /** The rows of so many entries are in memory together. */
+  /** Bounds the entries whose rows are in memory at once. */
   private static final int ENTRIES_MAX = 500;
 
   private final Context context;
@@ -52,7 +52,7 @@ public final class Verification {
   private final StoreTransaction snapshot;
   private final Map<List<Object>, Finding> findings = new LinkedHashMap<>();
 
-  /** By the ids of their hidden tables, the entries that agree with a row. */
+  /** The number of entries that agree with a row, by the id of the index's table. */
   private final Map<Integer, Long> matched = new HashMap<>();
 
   private Verification(Context context, Table table, boolean repairs) {

@@ -2,6 +2,7 @@ package dev.isochrone.sql.write;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.LockWait;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rows that background work can delete without a wait for their writers.
  *
- * @param locked of a global table only keys in its first home, so that one region does the work
+ * @param locked their keys. A global row counts only in its first home, so one region deletes it
  * @param referenced how many rows are left out, because a foreign key forbids their deletion
  */
 public record Deletable(List<Key> locked, int referenced) {
@@ -45,9 +46,11 @@ public record Deletable(List<Key> locked, int referenced) {
       }
     }
     List<Key> keys = Lists.transform(rows, RowCodec::keyOf);
+    // Servers of 0.3.0 can't skip locked rows.
+    LockWait onLocked =
+        context.store().isOn(FormatFeature.LOCK_MODES) ? LockWait.SKIP_LOCKED : LockWait.WAIT;
     List<LockedRow> tried =
-        new RowLocker(context.transaction(), table)
-            .lock(keys, RowLockMode.KEY_WRITE, LockWait.SKIP_LOCKED);
+        new RowLocker(context.transaction(), table).lock(keys, RowLockMode.KEY_WRITE, onLocked);
     List<Key> locked =
         IntStream.range(0, keys.size())
             .filter(i -> !tried.get(i).isSkipped())

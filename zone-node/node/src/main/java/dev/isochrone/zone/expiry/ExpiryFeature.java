@@ -63,6 +63,9 @@ public final class ExpiryFeature implements NodeFeature {
   /** After a pass, the thread rests this many pauses for each slice that had nothing to delete. */
   private static final int REST_FACTOR = 4;
 
+  /** Enough to halve a slice down to one slow row. After more, the other tables get their turn. */
+  private static final int TIMEOUTS_MAX = 12;
+
   private final Gateway gateway;
   private final Supplier<List<PartitionReplica>> replicas;
   private final ExpiredRows expired;
@@ -74,6 +77,9 @@ public final class ExpiryFeature implements NodeFeature {
 
   /** Why expired rows of the present table stay. Only the thread uses it. */
   private Optional<Stalls.Cause> obstacle = Optional.empty();
+
+  /** How many transactions in a row have timed out. Only the thread uses it. */
+  private int timeouts;
 
   public ExpiryFeature(
       LocalNode node,
@@ -116,6 +122,7 @@ public final class ExpiryFeature implements NodeFeature {
   private long sweep(TableSpec table) {
     long emptySlices = 0;
     Exception failure = null;
+    timeouts = 0;
     obstacle = Optional.empty();
     for (PartitionReplica replica : replicas.get()) {
       try {
@@ -175,7 +182,7 @@ public final class ExpiryFeature implements NodeFeature {
     }
   }
 
-  /** Halves a transaction that its rows make fail, so that one row does not keep the others. */
+  /** Retries a failed transaction in halves, so that one row does not hold up the others. */
   private void expire(TableSpec table, Map<Key, Version> rows) throws RefusedException {
     var outcome = defined.expire(table, rows, TimeLimit.in(TRANSACTION_TIMEOUT, gateway.ticker()));
     await(CompletableFuture.anyOf(outcome, stopped), TRANSACTION_TIMEOUT.multipliedBy(2));
@@ -185,6 +192,7 @@ public final class ExpiryFeature implements NodeFeature {
     try {
       DefinedWrites.Expired result = outcome.join().orThrow();
       deleted.add(result.deleted());
+      timeouts = 0;
       if (result.referenced() > 0) {
         onKept(
             "other rows refer to expired rows",
@@ -192,7 +200,9 @@ public final class ExpiryFeature implements NodeFeature {
       }
     } catch (RefusedException e) {
       Refusal refusal = e.refusal();
-      if (refusal.kind() != RefusalKind.NEVER && refusal.code() != RefusalCode.DEADLINE_PASSED) {
+      boolean isTimeout = refusal.code() == RefusalCode.DEADLINE_PASSED;
+      timeouts = isTimeout ? timeouts + 1 : 0;
+      if (isTimeout ? timeouts >= TIMEOUTS_MAX : refusal.kind() != RefusalKind.NEVER) {
         obstacle = Optional.of(Stalls.Cause.waiting(refusal.message()));
         throw e;
       } else if (rows.size() == 1) {
@@ -200,7 +210,10 @@ public final class ExpiryFeature implements NodeFeature {
         return;
       }
       for (var half : Iterables.partition(rows.entrySet(), (rows.size() + 1) / 2)) {
-        expire(table, ImmutableMap.copyOf(half));
+        // Retries can take minutes, in which the ttl may change.
+        if (gateway.directory().table(table.id()).equals(Optional.of(table)) && !stopped.isDone()) {
+          expire(table, ImmutableMap.copyOf(half));
+        }
       }
     }
   }

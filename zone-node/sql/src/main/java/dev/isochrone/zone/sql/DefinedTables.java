@@ -105,7 +105,8 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
             checkPlain(table, request);
           }
           while (true) {
-            Transaction transaction = begin(request.header().callerRegion());
+            Transaction transaction =
+                DocumentStatement.begin(context, request.header().callerRegion()).orThrow();
             try {
               var statement =
                   new DocumentStatement(
@@ -130,18 +131,6 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
         });
   }
 
-  private Transaction begin(Optional<Region> callerRegion) throws RefusedException {
-    return context
-        .coordinator()
-        .begin(
-            new Transaction.Options(
-                callerRegion,
-                /* locksAll= */ false,
-                /* waivesStandbys= */ false,
-                /* isReadCommitted= */ true))
-        .orThrow();
-  }
-
   @Override
   public CompletableFuture<Outcome<Expired>> expire(
       TableSpec table, Map<Key, Version> rows, TimeLimit deadline) {
@@ -149,7 +138,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
     return on(
         plainWrites,
         () -> {
-          Transaction transaction = begin(Optional.empty());
+          Transaction transaction = DocumentStatement.begin(context, Optional.empty()).orThrow();
           try {
             return new DocumentStatement(
                     engine, stores.storeOf(grants), table.name(), transaction, deadline)

@@ -2,6 +2,7 @@ package dev.isochrone.zone.sql;
 
 import com.google.common.collect.Streams;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.document.Document;
@@ -30,6 +31,7 @@ import dev.isochrone.zone.gateway.grpc.DefinedWrites;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Step;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,9 @@ import java.util.concurrent.CompletableFuture;
  */
 final class DocumentStatement {
   private static final String SAVEPOINT = "write with constraints";
+
+  /** While expiry waits for a child's lock, the writers of all its parents wait, too. */
+  private static final Duration EXPIRY_LOCK_WAIT_MAX = Duration.ofSeconds(2);
 
   private final StoreContext context;
   private final TableGrants grants;
@@ -91,6 +96,18 @@ final class DocumentStatement {
     this.writer = new DocumentWriter(engine.library(), session);
   }
 
+  /** Begins a transaction for a single statement. */
+  static Outcome<Transaction> begin(StoreContext context, Optional<Region> callerRegion) {
+    return context
+        .coordinator()
+        .begin(
+            new Transaction.Options(
+                callerRegion,
+                /* locksAll= */ false,
+                /* waivesStandbys= */ false,
+                /* isReadCommitted= */ true));
+  }
+
   Document complete(TableSpec table, Key key, Document row) {
     return writer.complete(table, key, row);
   }
@@ -131,6 +148,7 @@ final class DocumentStatement {
     if (!locks.lockForTransaction(tableLock, /* waits= */ false)) {
       throw SqlErrors.of(Refusal.of(RefusalCode.LOCKED, "a session has locked the table"));
     }
+    session.transaction().setLockTimeout(EXPIRY_LOCK_WAIT_MAX);
     Deletable candidates = writer.lockDeletable(table, versions.keySet());
     if (candidates.locked().isEmpty()) {
       return new DefinedWrites.Expired(0, candidates.referenced());

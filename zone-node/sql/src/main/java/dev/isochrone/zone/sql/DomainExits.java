@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The reasons against a relocation to another domain that only definitions show, which the
- * controllers can't read: docs/adr/0170.
+ * Checks whether the definitions of tables allow a relocation to another domain. A node does this,
+ * because the controllers can't read definitions: docs/adr/0170.
  */
 public final class DomainExits {
   private DomainExits() {}

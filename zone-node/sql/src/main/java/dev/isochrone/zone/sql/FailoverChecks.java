@@ -51,8 +51,8 @@ import org.slf4j.LoggerFactory;
  * Verifies and repairs tables after each event that may have torn transactions: docs/adr/0171.
  * Thread-safe; never blocks.
  *
- * <p>Each node has a file with the last events, and the tables that it has not found clean since.
- * It checks those for which it is responsible, so a restart or an election only repeats work.
+ * <p>Each node keeps a file with the last events and the tables that it has not found clean since.
+ * So a restart or an election can repeat a check, but never skips one.
  */
 public final class FailoverChecks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverChecks.class);
@@ -60,7 +60,7 @@ public final class FailoverChecks implements AutoCloseable {
   private static final String FILE = "unverified-tables";
   private static final Duration PAUSE_MIN = Duration.ofSeconds(5);
 
-  // A table that is not clean rests so many times as long as its check took.
+  // The pause between two checks of a table, as a multiple of the last one's duration.
   private static final int PAUSE_FACTOR_MIN = 10;
   private static final int PAUSE_FACTOR_MAX = 1_000;
 
@@ -71,10 +71,10 @@ public final class FailoverChecks implements AutoCloseable {
   private final ExecutorService thread;
   private final AtomicBoolean isRunning = new AtomicBoolean();
 
-  /** By the first ids of tables, what a repair has left. */
+  /** What repairs could not correct, by the table's first id. */
   private final Map<Integer, Damage> damages = new ConcurrentHashMap<>();
 
-  // Only the thread uses these. The tables are listed by their first ids, each with its next turn.
+  // Only the thread uses these. The map has each table's next check, by its first id.
   private final Map<Integer, TimeLimit> unverified = new TreeMap<>();
   private String knownEvents = "";
 

@@ -47,12 +47,15 @@ public interface LostRecords {
   }
 
   /**
-   * The records of the transactions whose ids follow one id and have a prefix, in the order of
-   * these ids.
+   * The records in the order of their transactions, whose ids must be greater than {@code after}
+   * and begin with {@code prefix}.
    */
   Iterator<Entry> find(Directory directory, String after, String prefix);
 
-  /** The versions of records, except for erasures and erased rows. */
+  /**
+   * The versions of records, except for erasures and erased rows. Fails if a record was settled
+   * since it was found.
+   */
   Map<Entry, RowReplay.Write> read(List<Entry> entries);
 
   /** Settles records, and writes no row. */

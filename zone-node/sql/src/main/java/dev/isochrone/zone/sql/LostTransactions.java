@@ -1,5 +1,7 @@
 package dev.isochrone.zone.sql;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
@@ -77,9 +79,10 @@ public final class LostTransactions {
   private final StoreContext context;
   private final Engine engine;
   private final LostRecords records;
+  private final Cursors cursors;
   private final TableGrants grants;
 
-  /** It is older than the records, so a failover that has ended in it has left them all. */
+  /** Taken before the records are read, so they are complete if it shows an ended failover. */
   private final Directory directory;
 
   private final Schema schema;
@@ -92,11 +95,22 @@ public final class LostTransactions {
     }
   }
 
-  public LostTransactions(NodeStores stores, Engine engine, LostRecords records, Caller caller) {
+  /** Where a request has stopped reading. */
+  private record Position(String call, String after, long directoryVersion) {}
+
+  /** Lets a request continue the last one's search, which has read all records. Thread-safe. */
+  public static final class Cursors {
+    private final Cache<Position, PeekingIterator<Entry>> unread =
+        CacheBuilder.newBuilder().maximumSize(2).expireAfterWrite(Duration.ofSeconds(10)).build();
+  }
+
+  public LostTransactions(
+      NodeStores stores, Engine engine, LostRecords records, Cursors cursors, Caller caller) {
     this.stores = stores;
     this.context = stores.context();
     this.engine = engine;
     this.records = records;
+    this.cursors = cursors;
     this.grants = new TableGrants(context, caller, Optional.empty(), "replay");
     this.directory = context.directory();
     this.schema = engine.schemaOf(stores.tables());
@@ -110,14 +124,19 @@ public final class LostTransactions {
   }
 
   public LostTransaction.Page list(String after, boolean withSettled) {
-    return new LostTransaction.Page(
-        find(after, "")
+    String call = withSettled ? "list all" : "list";
+    PeekingIterator<Entry> entries = resume(call, after);
+    List<LostTransaction> page =
+        groups(entries)
             .filter(
                 group -> withSettled ? !group.rows().isEmpty() : has(group.rows(), State.RECORDED))
             .limit(PAGE_MAX)
             .map(this::describe)
-            .toList(),
-        List.of());
+            .toList();
+    if (!page.isEmpty()) {
+      suspend(call, page.get(page.size() - 1).id(), entries);
+    }
+    return new LostTransaction.Page(page, List.of());
   }
 
   public LostTransaction.Page show(String id, long skip) {
@@ -163,7 +182,8 @@ public final class LostTransactions {
 
   /** Settles the next transactions. Those without rows, such as a sequence's, are dropped. */
   public LostTransaction.Settled settleAll(String after, Settlement how, boolean isPartial) {
-    Iterator<Group> open = find(after, "").filter(it -> has(it.all(), State.RECORDED)).iterator();
+    PeekingIterator<Entry> entries = resume("settle", after);
+    Iterator<Group> open = groups(entries).filter(it -> has(it.all(), State.RECORDED)).iterator();
     TimeLimit slice = TimeLimit.in(SLICE, context.node().ticker());
     SortedMap<String, String> skipped = new TreeMap<>();
     int count = 0;
@@ -183,11 +203,13 @@ public final class LostTransactions {
         } else if (last.isEmpty() || refusal.kind() == RefusalKind.UNKNOWN) {
           throw e;
         } else {
-          break; // The next request begins with this transaction, perhaps in another region.
+          // The next request begins with this transaction, perhaps in another region.
+          return new LostTransaction.Settled(count, skipped, last);
         }
       }
       last = group.id();
     }
+    suspend("settle", last, entries);
     return new LostTransaction.Settled(count, skipped, last);
   }
 
@@ -208,9 +230,9 @@ public final class LostTransactions {
     }
   }
 
-  /** Replays one row. The last open row takes the records of the index entries along. */
+  /** Replays one row. With the last open row, it also settles the records of index entries. */
   public boolean replayRow(ConflictId id, HlcTimestamp committedAt, Settlement how) {
-    for (Group group : find("", HexFormat.of().toHexDigits(committedAt.packed())).toList()) {
+    for (Group group : withPrefix(HexFormat.of().toHexDigits(committedAt.packed())).toList()) {
       List<Entry> row = group.all().stream().filter(it -> it.id().equals(Optional.of(id))).toList();
       if (!row.isEmpty()) {
         if (!isRow(row.get(0))) {
@@ -234,14 +256,7 @@ public final class LostTransactions {
     checkRegion(chosen);
     admit("Settle", rows, AuditLevel.ADMIN, Action.READ, Action.WRITE, Action.DELETE);
     if (how != Settlement.DROP) {
-      // Only a replayed record proves that equal values come from a replay, and not from n = n + 1.
-      RowReplay.Tolerance unforced =
-          has(group.all(), State.REPLAYED)
-              ? RowReplay.Tolerance.REPLAYED
-              : RowReplay.Tolerance.NONE;
-      commit(
-          read(group, rows, isPartial),
-          how == Settlement.OVERWRITE ? RowReplay.Tolerance.ANY : unforced);
+      commit(read(group, rows, isPartial), how == Settlement.OVERWRITE);
     }
     try {
       records.mark(open(chosen), how);
@@ -250,7 +265,7 @@ public final class LostTransactions {
           ? e
           : refused(
               RefusalCode.OUTCOME_UNKNOWN,
-              "the rows of %s are written, but not all its records are settled; repeat the command. %s"
+              "the rows of %s are written, but not all its records are settled; repeat the command, which says how to finish. %s"
                   .formatted(group.id(), e.getMessage()));
     }
   }
@@ -282,22 +297,17 @@ public final class LostTransactions {
     return writes;
   }
 
-  private void commit(Map<TableSpec, List<RowReplay.Write>> writes, RowReplay.Tolerance tolerance) {
-    var options =
-        new Transaction.Options(
-            Optional.empty(),
-            /* locksAll= */ false,
-            /* waivesStandbys= */ false,
-            /* isReadCommitted= */ true);
+  private void commit(Map<TableSpec, List<RowReplay.Write>> writes, boolean overwrites) {
     for (int attempt = 1; !writes.isEmpty(); attempt++) {
       TableName any = writes.keySet().iterator().next().undropped().name();
       long rows = writes.values().stream().mapToLong(List::size).sum();
       TimeLimit deadline = new Waiter(context.node().ticker(), () -> {}).deadline(10 * rows);
-      Transaction transaction = SqlErrors.valueOf(context.coordinator().begin(options));
+      Transaction transaction =
+          SqlErrors.valueOf(DocumentStatement.begin(context, Optional.empty()));
       try {
         var statement =
             new DocumentStatement(engine, stores.storeOf(grants), any, transaction, deadline);
-        new RowReplay(engine.library(), statement.session(), tolerance).run(writes);
+        new RowReplay(engine.library(), statement.session(), overwrites).run(writes);
         var unused = statement.commit(WriteConcern.HOME);
         return;
       } catch (SqlException e) {
@@ -315,11 +325,23 @@ public final class LostTransactions {
   }
 
   private Optional<Group> find(String id) {
-    return find("", id + "/").filter(group -> !group.rows().isEmpty()).findAny();
+    return withPrefix(id + "/").filter(group -> !group.rows().isEmpty()).findAny();
   }
 
-  private Stream<Group> find(String after, String prefix) {
-    var entries = Iterators.peekingIterator(records.find(directory, after, prefix));
+  private Stream<Group> withPrefix(String prefix) {
+    return groups(Iterators.peekingIterator(records.find(directory, "", prefix)));
+  }
+
+  private PeekingIterator<Entry> resume(String call, String after) {
+    var unread = cursors.unread.asMap().remove(new Position(call, after, directory.version()));
+    return unread != null ? unread : Iterators.peekingIterator(records.find(directory, after, ""));
+  }
+
+  private void suspend(String call, String last, PeekingIterator<Entry> unread) {
+    cursors.unread.put(new Position(call, last, directory.version()), unread);
+  }
+
+  private Stream<Group> groups(PeekingIterator<Entry> entries) {
     return Stream.generate(() -> entries).takeWhile(Iterator::hasNext).map(this::takeGroup);
   }
 
@@ -348,9 +370,11 @@ public final class LostTransactions {
   private Optional<String> findDoubt(Group group) {
     Origin origin = group.all().get(0).origin();
     String region = directory.regionName(origin).map(Region::name).orElse("its region");
+    var config = context.node().config();
     Duration kept =
         Comparators.min(
-            OutboxLimits.DEFAULT.ageMax(), context.node().config().retention().conflicts());
+            config.disk().outbox().orElse(OutboxLimits.DEFAULT).ageMax(),
+            config.retention().conflicts());
     if (new Routes(directory).isFailedOver(origin)) {
       return Optional.of(region + " has not sent its last writes yet");
     } else if (directory
@@ -369,22 +393,37 @@ public final class LostTransactions {
     return directory
         .sqlTables()
         .inUse()
-        .filter(table -> hasLostPredecessor(table, group.time()))
+        .filter(table -> lacksFormAt(table, group.time()) && mayHaveExisted(table, group))
         .findAny()
         .map(table -> "the records of " + table.label() + " may have gone with its predecessor");
   }
 
-  /** Whether a table was replaced after a time, and its form of that time has expired. */
-  private boolean hasLostPredecessor(TableSpec table, HlcTimestamp time) {
-    HlcTimestamp loaded = table.load().loadedAt();
+  /** Whether a table was loaded after a time, and no predecessor from that time is kept. */
+  private boolean lacksFormAt(TableSpec table, HlcTimestamp time) {
     return table.attributes().isTransactional()
         && !table.attributes().links().isInternal()
         && table.firstId() != table.id()
-        && loaded.isAfter(time)
-        && isOlder(time, table.attributes().history())
+        && table.load().loadedAt().isAfter(time)
         && directory.sqlTables().kept().stream()
+            .filter(kept -> kept.firstId() == table.firstId())
             .noneMatch(
-                kept -> kept.firstId() == table.firstId() && time.isAfter(kept.load().loadedAt()));
+                kept ->
+                    time.isAfter(kept.load().loadedAt())
+                        && kept.dropped().orElseThrow().at().isAfter(time));
+  }
+
+  /**
+   * A new table lacks predecessors, too, and the directory has no times of creation. So this looks
+   * for signs that the table is older than the transaction.
+   */
+  private boolean mayHaveExisted(TableSpec table, Group group) {
+    var parents = table.attributes().links().parents();
+    return isOlder(group.time(), table.attributes().history())
+        || group.all().stream()
+            .map(Entry::table)
+            .anyMatch(
+                written ->
+                    written.id() > table.firstId() || parents.contains(written.undropped().name()));
   }
 
   private static boolean keepsParts(Cut cut, HlcTimestamp time) {

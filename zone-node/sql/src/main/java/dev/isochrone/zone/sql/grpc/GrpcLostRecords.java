@@ -130,11 +130,16 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
     callAll(LostRecordsGrpc.getReadMethod(), entries, /* isReplayed= */ false)
         .forEach(
             (entry, record) ->
-                unchecked(() -> open(entry.key(), record)).ifPresent(it -> writes.put(entry, it)));
+                unchecked(() -> open(entry, record)).ifPresent(it -> writes.put(entry, it)));
     return writes;
   }
 
-  private Optional<RowReplay.Write> open(StoredKey key, LostRecord record) throws RefusedException {
+  private Optional<RowReplay.Write> open(Entry entry, LostRecord record) throws RefusedException {
+    if (!record.getState().equals(entry.state().name())) {
+      throw Refusal.of(RefusalCode.NOT_READY, "another call has just settled a lost row")
+          .asException();
+    }
+    StoredKey key = entry.key();
     try {
       var write =
           new RowReplay.Write(

@@ -44,9 +44,10 @@ final class LostFeature implements DefinedReplays {
 
   private final SqlLayer.Parts parts;
   private final StoreFeature stores;
+  private final LostTransactions.Cursors cursors = new LostTransactions.Cursors();
   private final ExecutorService calls;
 
-  /** Calls wait for leaders, so these have threads of their own. */
+  /** A leader's reads have their own threads, because the calls wait for them. */
   private final ExecutorService reads;
 
   LostFeature(SqlLayer.Parts parts, StoreFeature stores) {
@@ -114,7 +115,8 @@ final class LostFeature implements DefinedReplays {
         calls,
         () ->
             call.apply(
-                new LostTransactions(stores.nodeStores(), stores.engine(), records, caller)));
+                new LostTransactions(
+                    stores.nodeStores(), stores.engine(), records, cursors, caller)));
   }
 
   private Step<LostRecordsAnswer> read(DefinedTables.Work<LostRecordsAnswer> work) {

@@ -162,7 +162,7 @@ record LostRecordServer(
         throw Refusal.of(RefusalCode.NOT_READY, "a lost row has just moved or gone").asException();
       }
       Optional<RowVersion> row = leader.records().row(id.key()).orThrow();
-      LostRecord.Builder versions = answer.addRecordBuilder();
+      LostRecord.Builder versions = answer.addRecordBuilder().setState(record.state().name());
       if (!table.attributes().ancestry().hasErasedRows()
           && Stream.concat(Stream.of(record.loser()), row.stream())
               .noneMatch(version -> version.cause().cause() == Cause.ERASURE)) {
