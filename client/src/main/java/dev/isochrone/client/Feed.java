@@ -18,6 +18,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.FeedWire;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
@@ -220,11 +221,7 @@ public final class Feed {
     RoutingTable routes = dispatcher.directories().routingTable();
     boolean continuesSnapshotOfCopy =
         start instanceof FeedStart.Moment
-            && routes
-                .directory()
-                .table(table)
-                .filter(it -> !it.placement().locality().isHomed())
-                .isPresent();
+            && routes.directory().table(table).filter(TableSpec::isMultiMaster).isPresent();
     return ScanRoute.find(
             routes,
             table,

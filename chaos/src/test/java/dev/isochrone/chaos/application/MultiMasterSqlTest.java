@@ -28,6 +28,7 @@ import dev.isochrone.model.request.ContextToken;
 import dev.isochrone.model.request.Patch;
 import java.io.StringReader;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -223,7 +224,10 @@ class MultiMasterSqlTest {
           CREATE TEMP TABLE t (a int) WITH (policy = 'lww') | temporary
           ALTER TABLE fixed ADD n int DEFAULT 1, SET (counters = 'n') | values already
           ALTER TABLE fixed ADD n int NOT NULL | all rows
-          ALTER TABLE fixed ALTER views TYPE text | all rows
+          ALTER TABLE fixed ADD s serial | all rows
+          BEGIN; CREATE TABLE t (a int) WITH (policy = 'merge', counters = 'a'); ALTER TABLE t ALTER a TYPE text | of a counter
+          BEGIN; CREATE TABLE t (a int); CREATE MATERIALIZED VIEW v WITH (refresh = 'continuous') AS SELECT count(*) FROM t WITH NO DATA; ALTER TABLE t SET (policy = 'lww') | can't follow
+          BEGIN; DELETE FROM fixed; INSERT INTO fixed VALUES (1, 'a') | by replacing a row
           ALTER TABLE fixed SET (policy = 'lww') | all its rows
           SELECT * FROM fixed FOR UPDATE | locking rows
           UPDATE fixed SET views = 0 | can't be set
@@ -237,6 +241,41 @@ class MultiMasterSqlTest {
           """)
   void statement_thatCannotHold_isRefusedWithItsReason(String statement, String reason) {
     assertThatThrownBy(() -> eu.run(statement)).hasMessageContaining(reason);
+  }
+
+  @Test
+  void statements_onTableWithoutDefinition_keepTheirMeaning() throws Exception {
+    cluster
+        .run(
+            EU,
+            "table create cli --key id --policy merge --columns n:counter,tags:set,v:int64",
+            any -> {})
+        .requireDone();
+    patiently().until(() -> other.state("TABLE cli") + eu.state("TABLE cli"), "0000000000"::equals);
+    eu.run("INSERT INTO cli (id, v) VALUES ('a', 0)");
+
+    assertThat(eu.rows("SELECT n FROM cli WHERE id = 'a' FOR UPDATE")).containsExactly("null");
+    String update = "UPDATE cli SET v = v + 1, tags = '[1]' WHERE id = 'a'";
+    assertThat(overlap(update, update)).isEqualTo("40001");
+    assertThat(other.state("BEGIN; SELECT n FROM cli FOR UPDATE")).isEqualTo("0A000");
+  }
+
+  @Test
+  void template_isCopiedWithCountersAndIndexes() throws Exception {
+    String url =
+        "jdbc:postgresql://" + cluster.servers().sqlAddress(nodes(EU).get(0)) + "/%s?user=postgres";
+    eu.run("CREATE DATABASE original");
+    try (Sql sql = new Sql(DriverManager.getConnection(url.formatted("original")))) {
+      sql.run(
+          "CREATE TABLE pages"
+              + PAGES
+              + "; CREATE INDEX ON pages (title); INSERT INTO pages (title, views) VALUES ('a', 4)");
+    }
+    eu.run("CREATE DATABASE twin TEMPLATE original");
+    try (Sql sql = new Sql(DriverManager.getConnection(url.formatted("twin")))) {
+      sql.run("INSERT INTO pages (title, views) VALUES ('a', 5)");
+      assertThat(sql.rows("SELECT sum(views) FROM pages WHERE title = 'a'")).containsExactly("9");
+    }
   }
 
   @Test

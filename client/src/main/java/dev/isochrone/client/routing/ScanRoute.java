@@ -74,7 +74,7 @@ public record ScanRoute(
                       ? forTable(routes, table.get(), level, domain, next, rotation)
                       : forPartitionKey(
                           routes, table.get(), rangeLocation.partitionKey().get(), level, rotation);
-              return level.isPast() && !table.get().placement().locality().isHomed()
+              return level.isPast() && table.get().isMultiMaster()
                   ? route.within(routes.servingNodes(table.get(), 0))
                   : route;
             });

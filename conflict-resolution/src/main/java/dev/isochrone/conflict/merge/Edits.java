@@ -30,7 +30,7 @@ public record Edits(TableSpec table) {
 
   /** The edit that creates a row with this document, including its counters. */
   public Outcome<Edit> ofNewRow(Document document) {
-    Document counters = document.filter(name -> field(name).is(MergeType.COUNTER));
+    Document counters = document.filter(table::isCounter);
     return ofPatch(
         new Patch(
             document.filter(name -> !counters.fields().containsKey(name)),

@@ -607,6 +607,11 @@ public record TableSpec(
         .flatMap(Column::merge);
   }
 
+  /** Whether concurrent additions to a field add up. */
+  public boolean isCounter(String field) {
+    return mergeTypeOf(field).equals(Optional.of(MergeType.COUNTER));
+  }
+
   /** The columns of the partition key. */
   public List<KeyColumn> partitionKey() {
     return key.subList(0, partitionKeyColumns);

@@ -101,9 +101,7 @@ public record Chain(
 
   /** Whether its base is complete, and is a scan of the present that no feed continues. */
   public boolean isScanOf(TableSpec table) {
-    return hasBase()
-        && !table.placement().locality().isHomed()
-        && lastChange.equals(HlcTimestamp.MIN);
+    return hasBase() && table.isMultiMaster() && lastChange.equals(HlcTimestamp.MIN);
   }
 
   public boolean hasBase() {

@@ -77,10 +77,6 @@ public final class Locks {
       List<Node> named = clause.tables().stream().map(name -> find(name, ranges)).toList();
       for (Node each : inputs) {
         if (each instanceof TableScan scan && (named.isEmpty() || named.contains(scan))) {
-          if (scan.table().spec().isMultiMaster()) {
-            throw SqlException.notSupported("locking rows of a multi-master table")
-                .withDetail("Other regions would write the locked rows without waiting.");
-          }
           chosen.merge(scan, clause, Query.Locking::and);
           context.needLock(scan.table(), LockMode.ROW_SHARE);
         } else if (named.isEmpty() && !(each instanceof Values)) {

@@ -332,6 +332,8 @@ final class Columns {
           .withHint("Drop the foreign key, change the types, and add it again.");
     } else if (!isKept && table.locality().filter(own -> own.column() == number).isPresent()) {
       throw SqlException.notSupported("converting the values of a home column");
+    } else if (!isKept && table.spec().mergeTypeOf(column.field()).isPresent()) {
+      throw SqlException.notSupported("converting the values of a counter or set");
     } else if (column.field().isEmpty()) {
       throw SqlException.notSupported("changing the type of a whole document");
     } else if (column.identity() != SqlColumn.Identity.NONE) {

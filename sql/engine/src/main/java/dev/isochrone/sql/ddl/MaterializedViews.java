@@ -117,12 +117,8 @@ final class MaterializedViews {
       store.recordDenial(source);
       throw SqlState.INSUFFICIENT_PRIVILEGE.error(
           "a continuous view needs the right to read all rows of \"%s\"", query.source().name());
-    } else if (!source.placement().locality().isHomed()) {
-      throw SqlState.FEATURE_NOT_SUPPORTED
-          .error("a continuous view can't follow a multi-master table")
-          .withDetail(
-              "Each region's copy has its own sequence of changes, so after a failover the view could not count each change once.")
-          .withHint("Use a view, or consume the table's feed.");
+    } else if (source.isMultiMaster()) {
+      throw MultiMasterTables.continuousView();
     } else if (!source.attributes().isTransactional() || source.attributes().history().isZero()) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
           "the source of a continuous view must be transactional, and have history");

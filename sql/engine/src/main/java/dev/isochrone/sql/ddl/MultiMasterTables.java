@@ -9,12 +9,14 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
@@ -55,6 +57,16 @@ final class MultiMasterTables {
     if (!children.isEmpty()) {
       throw foreignKey(children.get(0).key().name());
     }
+    for (View view : edit.schema().dependencies().viewsOn(before.oid())) {
+      if (edit.schema()
+          .table(view.spec().name())
+          .flatMap(Table::materialization)
+          .filter(Materialization::isContinuous)
+          .isPresent()) {
+        throw continuousView()
+            .withHint("Drop materialized view \"%s\" first.".formatted(view.name()));
+      }
+    }
     for (Index index : Iterables.filter(before.allIndexes(), Index::hasEntries)) {
       edit.draft().drop(index.entries().spec());
       Indexes.putPerCopy(edit, edit.current(before), index.definition());
@@ -67,6 +79,14 @@ final class MultiMasterTables {
           index.name(),
           "Two regions could each insert the same value. Only rows with the same stored key become one row, and a type such as numeric can't be in that key.");
     }
+  }
+
+  static SqlException continuousView() {
+    return SqlState.FEATURE_NOT_SUPPORTED
+        .error("a continuous view can't follow a multi-master table")
+        .withDetail(
+            "Each region's copy has its own sequence of changes, so after a failover the view could not count each change once.")
+        .withHint("Use a view, or consume the table's feed.");
   }
 
   static SqlException foreignKey(String name) {

@@ -73,12 +73,12 @@ final class TemplateCopy {
    * domain.
    */
   private static void checkCopyable(TableSpec table, Store store) {
-    if (!table.attributes().isTransactional()
+    if (!(table.attributes().isTransactional() || table.isMultiMaster())
         || store.hasSubjects(table)
         || table.placement().isResidentByHome()) {
       throw SqlException.notSupported("a template with the table " + table.label())
           .withDetail(
-              "Its tables must be transactional, and have neither subjects nor residency by home.");
+              "Its tables must be transactional or multi-master, and have neither subjects nor residency by home.");
     }
   }
 

@@ -9,6 +9,7 @@ import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,11 +57,11 @@ record CounterAssignment(String column, Scalar counter, Scalar value, boolean is
   @Override
   public @Nullable Object evaluate(Execution run) {
     Object next = value.evaluate(run);
-    if (next == null || !(isAddition || next.equals(counter.evaluate(run)))) {
+    if (isAddition ? next == null : !Objects.equals(next, counter.evaluate(run))) {
       throw SqlState.FEATURE_NOT_SUPPORTED
           .error("counter \"%s\" can't be set, because all regions add to it", column)
           .withHint(
-              "Write %1$s = %1$s + amount, or leave the column out."
+              "Write %1$s = COALESCE(%1$s, 0) + amount, or leave the column out."
                   .formatted(Names.quote(column)));
     }
     return next;

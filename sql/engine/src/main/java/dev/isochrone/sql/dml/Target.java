@@ -1,7 +1,6 @@
 package dev.isochrone.sql.dml;
 
 import com.google.common.collect.Iterables;
-import dev.isochrone.model.table.MergeType;
 import dev.isochrone.sql.bind.Binding;
 import dev.isochrone.sql.bind.ExprBinder;
 import dev.isochrone.sql.bind.FromBinder;
@@ -22,7 +21,6 @@ import dev.isochrone.sql.write.RowWriter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** The table of a write, and the rules for the values of its columns. */
@@ -101,11 +99,7 @@ record Target(Binding binding, FromBinder.Source source) {
               .at(column.at());
         }
         Scalar value = value(position, values.get(i), exprs, /* isOverriding= */ false);
-        boolean isCounter =
-            table()
-                .spec()
-                .mergeTypeOf(table().columns().get(position).field())
-                .equals(Optional.of(MergeType.COUNTER));
+        boolean isCounter = table().spec().isCounter(table().columns().get(position).field());
         row.set(
             position,
             isCounter

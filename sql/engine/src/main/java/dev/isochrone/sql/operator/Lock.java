@@ -3,6 +3,7 @@ package dev.isochrone.sql.operator;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
@@ -63,6 +64,10 @@ public record Lock(
 
   @Override
   public Cursor open(Execution run) {
+    TableSpec table = scan.table().spec();
+    if (!isTarget && table.isMultiMaster()) {
+      run.context().transaction().multiMaster().ifPresent(store -> store.admitLock(table));
+    }
     Iterator<Key> keys =
         lockingGet()
             .map(

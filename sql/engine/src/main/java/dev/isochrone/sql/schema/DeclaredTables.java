@@ -1,16 +1,13 @@
 package dev.isochrone.sql.schema;
 
-import dev.isochrone.model.document.Value;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.table.KeyColumn;
-import dev.isochrone.model.table.MergeType;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -43,9 +40,7 @@ final class DeclaredTables {
     TableDefinition table = known;
     for (int i = known.knownFields(); i < spec.columns().size(); i++) {
       String field = spec.columns().get(i).name();
-      SqlColumn column = next(table, field, sqlType(spec.columns().get(i).type()), field);
-      boolean isCounter = spec.columns().get(i).merge().equals(Optional.of(MergeType.COUNTER));
-      table = table.with(isCounter ? column.withMissing(new Value.Int64(0)) : column);
+      table = table.with(next(table, field, sqlType(spec.columns().get(i).type()), field));
     }
     return table.withKnownFields(spec.columns().size());
   }

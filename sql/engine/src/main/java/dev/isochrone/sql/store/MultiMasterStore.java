@@ -20,6 +20,11 @@ public interface MultiMasterStore {
   /** The rows that have concurrent versions. */
   Iterator<ScannedRow> scanSiblings(TableSpec table);
 
+  /**
+   * Refuses {@code FOR UPDATE}, except where 0.3.0 took it: alone, on a table without a definition.
+   */
+  void admitLock(TableSpec table);
+
   /** Checks grants and limits, so that these writes don't fail the commit half-way. */
   void admit(TableSpec table, List<StoreTransaction.Write> writes);
 

@@ -144,7 +144,41 @@ final class UnsentRows {
 
   void write(TableSpec table, List<Write> writes) {
     store.admit(table, writes);
+    if (table.placement().isMerging()) {
+      writes.forEach(write -> checkNoReset(table, write));
+    }
     written.write(writes);
+  }
+
+  /**
+   * A row that is deleted and inserted again commits as a difference. Two such resets of 100 would
+   * give -100.
+   */
+  private void checkNoReset(TableSpec table, Write write) {
+    boolean isDeleted =
+        written
+            .find(write.key(), Scratch.NEWEST)
+            .filter(own -> own.document().isEmpty())
+            .isPresent();
+    if (!isDeleted || write.document().isEmpty()) {
+      return;
+    }
+    Map<String, Value> next = write.document().get().fields();
+    if (counters(table, before(write.key()).orElse(Document.EMPTY)).entrySet().stream()
+        .anyMatch(
+            old ->
+                !old.getValue().equals(new Value.Int64(0))
+                    && !old.getValue().equals(next.get(old.getKey())))) {
+      throw SqlState.FEATURE_NOT_SUPPORTED
+          .error(
+              "the counters of %s can't be set by replacing a row, because all regions add to them",
+              table.label())
+          .withHint("Commit the deletion before you insert its key again.");
+    }
+  }
+
+  private static Map<String, Value> counters(TableSpec table, Document row) {
+    return row.filter(table::isCounter).fields();
   }
 
   /**
@@ -246,7 +280,8 @@ final class UnsentRows {
     // A version would let the writers of a busy counter fail each other.
     boolean isAddition =
         patch
-            .filter(own -> own.assigned().fields().isEmpty() || !own.added().fields().isEmpty())
+            .filter(
+                own -> own.assigned().fields().isEmpty() || !counters(spec, own.added()).isEmpty())
             .isPresent();
     Optional<Basis> basis = basis(row.key());
     Condition condition =

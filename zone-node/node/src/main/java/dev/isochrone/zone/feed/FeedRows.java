@@ -152,7 +152,7 @@ record FeedRows(
   }
 
   boolean isMultiMaster() {
-    return !table.placement().locality().isHomed();
+    return table.isMultiMaster();
   }
 
   Origin origin() {

@@ -28,7 +28,7 @@ record SafeTime(RowRouter router, ReplicaStaleness staleness) {
         || rows.homes().stream()
             .anyMatch(home -> ownership.mayHaveLostVersions(rows.table(), home))) {
       return HlcTimestamp.MIN;
-    } else if (!rows.table().placement().locality().isHomed()) {
+    } else if (rows.table().isMultiMaster()) {
       return staleness.hasCopy(staleness.writersOf(rows.table()), replica)
           ? metadata.time().closed()
           : HlcTimestamp.MIN;

@@ -107,8 +107,7 @@ record MultiMasterRequest(
   /** A put leaves counters alone, so they get no default. */
   private Document toPut(Key key, Document named) {
     Set<String> given = view().toStored(named).fields().keySet();
-    return complete(key, named)
-        .filter(field -> given.contains(field) || !is(field, MergeType.COUNTER));
+    return complete(key, named).filter(field -> given.contains(field) || !table.isCounter(field));
   }
 
   /** The plain columns that it does not set become fallbacks, which a new row shows. */
@@ -130,7 +129,7 @@ record MultiMasterRequest(
       // The members of a set must fit the column's type.
       added.put(
           field,
-          is(field, MergeType.SET)
+          table.mergeTypeOf(field).equals(Optional.of(MergeType.SET))
               ? complete(key, row.with(Document.of(Map.of(each.getKey(), values))))
                   .fields()
                   .getOrDefault(field, values)
@@ -162,7 +161,7 @@ record MultiMasterRequest(
   /** Without the counters, whose sums may not fit their columns. */
   private Document shown(ReadAnswer row) {
     return row.document()
-        .map(stored -> view().show(stored.filter(field -> !is(field, MergeType.COUNTER))))
+        .map(stored -> view().show(stored.filter(field -> !table.isCounter(field))))
         .orElse(Document.EMPTY);
   }
 
@@ -174,10 +173,6 @@ record MultiMasterRequest(
             new KeyForm.Typed(key),
             Optional.of(ReadLevel.of(Consistency.REGION_STRONG)));
     return SqlErrors.valueOf(context.gateway().read(request, deadline).join());
-  }
-
-  private boolean is(String field, MergeType type) {
-    return table.mergeTypeOf(field).equals(Optional.of(type));
   }
 
   private ColumnView view() {

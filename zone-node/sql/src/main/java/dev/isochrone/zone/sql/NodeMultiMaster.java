@@ -19,6 +19,7 @@ import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.MultiMasterStore;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -42,6 +43,7 @@ record NodeMultiMaster(
     TableGrants grants,
     PlainRows plain,
     StoreTransaction.Options options,
+    Runnable requireStrong,
     Waiter waiter,
     AtomicReference<SessionToken> seen)
     implements MultiMasterStore {
@@ -87,7 +89,16 @@ record NodeMultiMaster(
   }
 
   @Override
+  public void admitLock(TableSpec table) {
+    if (table.attributes().hasDefinition() || !options.isSingleStatement()) {
+      throw SqlException.notSupported("locking rows of a multi-master table")
+          .withDetail("Other regions would write the locked rows without waiting.");
+    }
+  }
+
+  @Override
   public void admit(TableSpec planned, List<Write> writes) {
+    requireStrong.run();
     StoreContext context = grants.context();
     TableSpec table = context.current(planned);
     if (!options.isReadCommitted() && !options.isSingleStatement()) {

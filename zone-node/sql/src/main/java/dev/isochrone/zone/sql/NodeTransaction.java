@@ -777,13 +777,18 @@ final class NodeTransaction implements StoreTransaction {
     return Optional.of(SqlErrors.valueOf(context.place(table, write.key())));
   }
 
-  private boolean isPlainWrite(TableSpec table) {
-    boolean isTransactional = table.attributes().isTransactional();
+  private void requireStrong() {
     if (!isStrong()) {
       throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
           "a transaction that reads with consistency %s can't write or lock rows",
           options.level().label());
-    } else if (!isTransactional && !options.isSingleStatement()) {
+    }
+  }
+
+  private boolean isPlainWrite(TableSpec table) {
+    requireStrong();
+    boolean isTransactional = table.attributes().isTransactional();
+    if (!isTransactional && !options.isSingleStatement()) {
       throw PlainRows.notTransactional(table, "writing in a transaction of several statements");
     } else if (isTransactional
         ? plain.hasWrites()
@@ -796,7 +801,8 @@ final class NodeTransaction implements StoreTransaction {
   @Override
   public Optional<MultiMasterStore> multiMaster() {
     return FormatFeature.MULTI_MASTER_SQL.isOn(context.node().formatLevel())
-        ? Optional.of(new NodeMultiMaster(grants, plain, options, waiter, seen))
+        ? Optional.of(
+            new NodeMultiMaster(grants, plain, options, this::requireStrong, waiter, seen))
         : Optional.empty();
   }
 

@@ -278,7 +278,10 @@ final class PlainRows {
       UnaryOperator<ScanRequest> complete) {
     boolean isInPartitionKey =
         range.prefix().filter(key -> key.parts().size() >= table.partitionKeyColumns()).isPresent();
-    ReadLevel byDefault = ReadLevel.ofScan(table, isInPartitionKey || table.isMultiMaster());
+    ReadLevel byDefault =
+        ReadLevel.ofScan(
+            table,
+            isInPartitionKey || (table.isMultiMaster() && table.attributes().hasDefinition()));
     boolean hasWritten = !Objects.requireNonNull(seen.get()).seen().equals(CausalContext.EMPTY);
     ReadLevel level =
         wanted
