@@ -247,6 +247,24 @@ class TableIdentityTest {
   }
 
   @Test
+  void erase_viewThatCallsAFunction_refreshesWithTheCallersRights() throws Exception {
+    sql.run(
+        "CREATE TABLE guests (id int PRIMARY KEY)",
+        "INSERT INTO guests VALUES (7), (8)",
+        "CREATE SEQUENCE tickets",
+        "CREATE MATERIALIZED VIEW seats AS SELECT id, setval('tickets', id) FROM guests");
+    var unused = cluster.issue("host", Optional.empty());
+    cluster.administer("grant admin on guests to cert:host");
+    cluster.administer("grant admin on seats to cert:host");
+
+    assertThat(cluster.runAs("host", "erase guests 7 --yes").output())
+        .contains("unfinished", "tickets");
+    cluster.administer("grant admin on tickets to cert:host");
+    assertThat(cluster.runAs("host", "erase guests 7 --yes").output()).contains("erased rows");
+    assertThat(sql.rows("SELECT id FROM seats")).containsExactly("8");
+  }
+
+  @Test
   void undrop_afterErasureInSuccessor_needsWaiverOfAdministrator() throws Exception {
     createWithRows("migrated");
     int id = idOf("migrated");

@@ -142,6 +142,49 @@ class ErasureTest {
     assertRestoresOthers(after);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void restore_detachedChildren_hasNullsInRowsAndIndexes(boolean isSpread) throws Exception {
+    sql.run(
+        "ALTER TABLE lines ADD packer int UNIQUE REFERENCES customers ON DELETE SET NULL, ADD checker int REFERENCES customers ON DELETE SET NULL",
+        "CREATE INDEX ON lines (packer, checker)");
+    if (isSpread) {
+      spread();
+    }
+    fill();
+    HlcTimestamp unused = backUp();
+    sql.run(
+        "UPDATE customers SET friend = 1", "UPDATE lines SET packer = 1, checker = 1 WHERE id = 2");
+    HlcTimestamp before = backUp();
+    sql.run("SELECT erase('customers', 1)");
+
+    assertRestoresOthers(before);
+    assertThat(sql.rows("SELECT item FROM lines WHERE packer IS NULL AND checker IS NULL"))
+        .containsExactly("bob-line");
+    run("verify --indexes --foreign-keys").requireDone();
+  }
+
+  @Test
+  void restore_peerWithAMandatoryKey_isNotLeftOut() throws Exception {
+    sql.run(
+        "CREATE TABLE staff (id int PRIMARY KEY, name text UNIQUE, boss int NOT NULL REFERENCES staff)",
+        "INSERT INTO staff VALUES (1, 'secret', 1), (2, 'bob', 1)");
+    HlcTimestamp before = backUp();
+    sql.run("UPDATE staff SET boss = 2", "SELECT erase('staff', 1)", "DROP TABLE staff");
+    run("restore --table %s.staff --at " + before + " --from " + operator.backupPlace)
+        .requireRefused("--waive foreign-keys");
+  }
+
+  @Test
+  void erase_keyWithATenant_detachesWithinTheTenant() throws Exception {
+    sql.run(
+        "CREATE TABLE users (tenant int, id int, friend int, PRIMARY KEY (tenant, id), FOREIGN KEY (tenant, friend) REFERENCES users)",
+        "INSERT INTO users VALUES (5, 1, NULL), (5, 2, 1)",
+        "SELECT erase('users', 5, 1)");
+    assertThat(sql.rows("SELECT concat_ws(' ', tenant, id, friend) FROM users"))
+        .containsExactly("5 2");
+  }
+
   @Test
   void erase_movedTenant_coversAllHomesButNoRowThatLeftIt() throws Exception {
     spread();
@@ -225,6 +268,10 @@ class ErasureTest {
         .isInstanceOf(SQLException.class);
     assertThatThrownBy(() -> sql.run("SELECT erase('customers', 1, 2)"))
         .hasMessageContaining("primary key");
+    assertThat(sql.state("CREATE VIEW trap AS SELECT * FROM erase('customers', 1)"))
+        .isEqualTo("0A000");
+    assertThat(sql.state("CREATE TABLE trap (a text DEFAULT erase_subject('a'))"))
+        .isEqualTo("0A000");
     assertThat(sql.rows(VALUES)).hasSize(8);
   }
 
@@ -281,6 +328,13 @@ class ErasureTest {
             attempt -> {})
         .requireDone();
     assertThat(sql.rows("SELECT item FROM copy")).containsExactly("secret", "secret");
+
+    run("table create %s.visits --key id:int64,region --residency by-home:eu,us").requireDone();
+    assertThatThrownBy(() -> sql.run("SELECT erase('visits', 1)"))
+        .hasMessageContaining("another residency domain");
+    assertThatThrownBy(() -> sql.run("SELECT erase('visits', 1, 'us-east')"))
+        .hasMessageContaining("another residency domain");
+    sql.run("SELECT erase('visits', 1, 'eu-west')");
   }
 
   @Test
@@ -327,9 +381,16 @@ class ErasureTest {
       run("subject create %s --rows %s.customers/1 --key file:" + key).requireDone();
     }
     sql.run("SELECT create_subject('%s', 'file:%s', 'customers/1')".formatted(schema, key));
-    HlcTimestamp start = Cluster.now();
     fill();
+    sql.run("ALTER TABLE customers ADD token uuid DEFAULT gen_random_uuid()");
+    if (!isSpread) {
+      assertThatThrownBy(this::spread).hasMessageContaining("has subjects");
+    }
+    HlcTimestamp start = Cluster.now();
     sql.run(
+        "UPDATE customers SET token = NULL",
+        "UPDATE orders SET note = note",
+        "UPDATE lines SET item = item",
         "CREATE MATERIALIZED VIEW names AS SELECT email FROM customers",
         "CREATE INDEX ON customers (friend)");
     HlcTimestamp before = backUp();

@@ -174,7 +174,7 @@ enum Feature {
             .doesNotContain("Ada");
       }),
   SUBJECT(
-      "[subjects](operating/erasure.md#erase-a-subject)",
+      "[subjects](operating/subjects.md)",
       cell -> {
         cell.run(
             "SELECT create_subject('%s', '%s', 'people/3')".formatted(cell.schema(), cell.newKey()),

@@ -68,8 +68,8 @@ final class ErasedRows {
     hasAll = true;
   }
 
-  /** Finds the entries of an index whose rows are erased. */
-  void addEntries(PartReader reader, Selection.Part index, ErasedRows rows)
+  /** Finds the entries of an index that belong to some versions of rows. */
+  void addEntries(PartReader reader, Selection.Part index, BiPredicate<Key, HlcTimestamp> rows)
       throws IOException, FormatException {
     reader.forEach(
         index,
@@ -79,7 +79,7 @@ final class ErasedRows {
                 version
                     .document()
                     .map(entry -> EntryCodec.rowOf(new StoreTransaction.Row(version.key(), entry)))
-                    .filter(row -> rows.contains(row, version.time()))
+                    .filter(row -> rows.test(row, version.time()))
                     .isPresent()));
   }
 

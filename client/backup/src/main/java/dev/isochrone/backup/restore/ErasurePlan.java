@@ -40,8 +40,8 @@ import java.util.Set;
 /**
  * What erasures change in a restore: docs/adr/0114. Erased rows and their index entries stay away,
  * and materialized views of their tables come without rows. An erasure that has followed foreign
- * keys also takes the children that were deleted before it. Any other child that would lose its
- * parent stops the restore. Used by one thread.
+ * keys also takes the children that were deleted before it. Other children are detached if their
+ * foreign key says so; otherwise they stop the restore. Used by one thread.
  */
 final class ErasurePlan {
   private final Erasures erasures;
@@ -52,12 +52,13 @@ final class ErasurePlan {
   private final PartReader reader;
   private final RestoreOrder order;
   private final Draft definitions;
+  private final DetachedRows detached = new DetachedRows();
   private final Map<Integer, ErasedRows> rows = new HashMap<>();
 
   /** The tables whose erased rows take their children along. */
   private final Set<Table> cascading = new HashSet<>();
 
-  /** The tables that lose rows of the moment which no record names. */
+  /** The tables in which the plan removes or changes rows that no erasure record names. */
   private final Set<Table> shortened = new HashSet<>();
 
   private final Set<String> notes = new LinkedHashSet<>();
@@ -103,6 +104,11 @@ final class ErasurePlan {
       }
     }
     followForeignKeys(withAncestors);
+    for (Table table : schema.tables()) {
+      for (Reference reference : schema.referencesFrom(table)) {
+        checkParents(reference);
+      }
+    }
     for (Table table : restored) {
       if (table.materialization().isPresent() && showsErasedRows(table)) {
         emptyView(table);
@@ -110,15 +116,17 @@ final class ErasurePlan {
         findEntries(table);
       }
     }
-    for (Table table : schema.tables()) {
-      for (Reference reference : schema.referencesFrom(table)) {
-        checkParents(reference);
-      }
-    }
+  }
+
+  /** Reads a file without its erased rows, and with the changes of detached rows. */
+  PartReader.Batch read(Selection.Part part, String file) throws IOException, FormatException {
+    PartReader.Batch batch = reader.read(part, file, rowsOf(part.table().spec()));
+    detached.apply(part, file, batch.rows());
+    return batch;
   }
 
   /** What to leave out of a table of the backup. */
-  ErasedRows rowsOf(TableSpec table) {
+  private ErasedRows rowsOf(TableSpec table) {
     return rows.computeIfAbsent(
         table.id(),
         any ->
@@ -216,12 +224,18 @@ final class ErasurePlan {
   private void findEntries(Table table) throws IOException, FormatException {
     ErasedRows erased = rowsOf(table.spec());
     for (Index index : table.allIndexes()) {
-      if (!erased.isEmpty() && index.hasEntries()) {
+      Set<Key> changed = detached.changedIn(index);
+      if (index.hasEntries() && !(erased.isEmpty() && changed.isEmpty())) {
         TableSpec entries = index.entries().spec();
         for (Selection.Part part : partsOf(entries)) {
-          rowsOf(entries).addEntries(reader, part, erased);
+          rowsOf(entries)
+              .addEntries(
+                  reader, part, (row, time) -> changed.contains(row) || erased.contains(row, time));
         }
       }
+    }
+    for (Selection.Part part : partsOf(table.spec())) {
+      detached.computeEntries(reader, table, part);
     }
   }
 
@@ -245,12 +259,20 @@ final class ErasurePlan {
       due.remove(parent);
       for (Reference reference : schema.referencesTo(parent)) {
         if (tables.contains(reference.child())
-            && reference.onErase() == Action.CASCADE
+            && actionOf(reference) == Action.CASCADE
             && eraseChildren(reference)) {
           due.add(reference.child());
         }
       }
     }
+  }
+
+  /**
+   * The records don't tell which table an erasure has named, so any row that refers to its own
+   * table counts as another person.
+   */
+  private static Action actionOf(Reference reference) {
+    return reference.onErase(/* isPeer= */ reference.child().oid() == reference.parent().oid());
   }
 
   /** Returns whether it has found further rows. */
@@ -261,7 +283,7 @@ final class ErasurePlan {
       Orphans orphans = orphansIn(part, reference);
       orphans.removeAdopted();
       hasFound |= rowsOf(child.spec()).addRows(orphans.keys());
-      if (orphans.living() > 0) {
+      if (!orphans.living().isEmpty()) {
         shortened.add(child);
         notes.add(
             "rows of %s are left out, because they referred to erased rows of %s"
@@ -309,19 +331,29 @@ final class ErasurePlan {
   }
 
   private void checkParents(Reference reference) throws IOException, FormatException {
-    long orphans = countOrphans(reference);
-    if (orphans == 0) {
+    Set<Key> orphans = findOrphans(reference);
+    if (orphans.isEmpty()) {
       return;
     }
     Part.ForeignKey key = reference.key();
     TableName name = reference.child().spec().name();
     String cause =
         "the foreign key %s of %s refers to erased rows of %s in %s of its rows"
-            .formatted(key.name(), name, reference.parent().spec().name(), orphans);
-    if (!order.waives(Waiver.FOREIGN_KEYS)) {
+            .formatted(key.name(), name, reference.parent().spec().name(), orphans.size());
+    Optional<String> obstacle =
+        actionOf(reference) == Action.SET_NULL
+            ? DetachedRows.findObstacle(schema, reference)
+            : Optional.of("the key of that moment does not say to set them to null");
+    if (obstacle.isEmpty()) {
+      detached.add(reference, orphans);
+      shortened.add(reference.child());
+      notes.add(cause + ", so it is null there");
+      return;
+    } else if (!order.waives(Waiver.FOREIGN_KEYS)) {
       throw new BackupException(
           cause
-              + "; add --waive foreign-keys to restore these rows without their parents, or restore to a later moment");
+              + "; add --waive foreign-keys to restore these rows without their parents, or restore to a later moment. The restore can't detach them, because "
+              + obstacle.get());
     }
     Table child = definitions.schema().table(name).orElseThrow();
     definitions.put(
@@ -331,18 +363,18 @@ final class ErasurePlan {
             + ", so it is not valid; delete or change these rows, then run ALTER TABLE with VALIDATE CONSTRAINT");
   }
 
-  private long countOrphans(Reference reference) throws IOException, FormatException {
+  private Set<Key> findOrphans(Reference reference) throws IOException, FormatException {
     Table parent = reference.parent();
     Table child = reference.child();
     if (partsOf(child.spec()).stream().allMatch(Selection.Part::isCopy)
         || partsOf(parent.spec()).isEmpty()
         || (erasedLater(parent.spec()).isEmpty() && !shortened.contains(parent))) {
-      return 0;
+      return Set.of();
     }
-    long count = 0;
+    Set<Key> orphans = new HashSet<>();
     for (Selection.Part part : partsOf(child.spec())) {
-      count += orphansIn(part, reference).living();
+      orphans.addAll(orphansIn(part, reference).living());
     }
-    return count;
+    return orphans;
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.backup.restore;
 
+import com.google.common.collect.Maps;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Key;
@@ -8,7 +9,6 @@ import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.write.ReferenceReader;
 import java.io.IOException;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -73,7 +73,7 @@ final class Orphans {
    * Forgets the rows that got another parent after the moment, because no erasure has taken them.
    */
   void removeAdopted() throws IOException, FormatException {
-    if (living() == 0) {
+    if (living().isEmpty()) {
       return;
     }
     Table child = reference.child();
@@ -102,8 +102,8 @@ final class Orphans {
     return found.keySet();
   }
 
-  /** How many exist at the moment. */
-  long living() {
-    return Collections.frequency(found.values(), true);
+  /** The orphans that exist at the moment. */
+  Set<Key> living() {
+    return Maps.filterValues(found, exists -> exists).keySet();
   }
 }

@@ -84,7 +84,6 @@ public final class Restore {
   private final SavedSubjects subjects;
   private final Erasures erasures;
   private final ErasurePlan erasurePlan;
-  private final PartReader reader;
   private final List<String> notes = new ArrayList<>();
   private final Map<Key, Long> writes = new HashMap<>();
   private int checkedFiles;
@@ -112,7 +111,7 @@ public final class Restore {
             .orElseThrow();
     this.subjects =
         new SavedSubjects(newest.subjects(), cluster.subjects(), order.erasedSubjects());
-    this.reader = new PartReader(selection.moment(), subjects, cipher);
+    PartReader reader = new PartReader(selection.moment(), subjects, cipher);
     this.erasures = new Erasures(backups, cluster.directory());
     this.erasurePlan = new ErasurePlan(erasures, backups, selection, reader, order);
   }
@@ -255,7 +254,7 @@ public final class Restore {
     List<String> files = new ArrayList<>();
     long erased = 0;
     for (String file : part.chain().fileNames()) {
-      PartReader.Batch batch = read(part, file);
+      PartReader.Batch batch = erasurePlan.read(part, file);
       for (Key key : batch.rows().keySet()) {
         destination.checkHome(key, domain);
       }
@@ -268,11 +267,6 @@ public final class Restore {
       }
     }
     return new Job(part, destination, files, erased);
-  }
-
-  private PartReader.Batch read(Selection.Part part, String file)
-      throws IOException, FormatException {
-    return reader.read(part, file, erasurePlan.rowsOf(part.table().spec()));
   }
 
   /** Users and grants come before the first table, so a restore that continues has them. */
@@ -346,7 +340,8 @@ public final class Restore {
       for (RestoreMark mark = markOf(job);
           !mark.isDone() && mark.files() < job.files.size();
           mark = markOf(job)) {
-        Map<Key, List<Document>> batch = read(job.part, job.files.get((int) mark.files())).rows();
+        Map<Key, List<Document>> batch =
+            erasurePlan.read(job.part, job.files.get((int) mark.files())).rows();
         requireCreated(job, client.directory());
         table.write(batch);
         writes.merge(mark.key(), (long) batch.size(), Long::sum);

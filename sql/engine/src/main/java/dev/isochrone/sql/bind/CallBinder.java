@@ -49,6 +49,12 @@ record CallBinder(ExprBinder exprs) {
               Types.JSONB)
           .collect(Collectors.toUnmodifiableMap(Type::name, type -> type));
 
+  /**
+   * In a view, a default or a check, these would destroy rows with the rights of an unaware caller.
+   */
+  private static final Set<String> NEVER_STORED =
+      Set.of("erase", "erase_subject", "create_subject");
+
   Scalar bind(Expr.Call call) {
     String name = call.name().name();
     if (!call.name().schema().stream().allMatch(SCHEMAS::contains)) {
@@ -123,6 +129,10 @@ record CallBinder(ExprBinder exprs) {
       return new Scalar.Constant(Types.REGTYPE, (long) arguments.get(0).type().oid());
     } else if (cast != null && arguments.size() == 1) {
       return exprs.coercions().explicit(arguments.get(0), cast);
+    } else if (NEVER_STORED.contains(name)
+        && (exprs.scope().view().isPresent()
+            || exprs.binding().resolver().context().isForDefinitions())) {
+      throw SqlException.notSupported("calling " + name + " in a view or another definition");
     }
     Scalar.Call call = resolve(name, arguments);
     Residency.addReads(exprs.binding(), call);

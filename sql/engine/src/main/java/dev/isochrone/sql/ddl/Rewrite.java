@@ -78,6 +78,7 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
       int position,
       Conversion conversion) {
     layOut(edit, table, definition, table.spec().placement(), table.spec().partitionKeyColumns());
+    checkSubjects(edit, table, computed);
     noteComputed(edit, table, computed);
     edit.then(new Rewrite(table, Map.of(position, conversion)));
   }
@@ -90,8 +91,27 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
       Placement placement,
       int partitionKeyColumns) {
     layOut(edit, table, definition, placement, partitionKeyColumns);
+    checkSubjects(edit, table, Set.of());
     noteComputed(edit, table, Set.of());
     edit.then(new Rewrite(table, Map.of()));
+  }
+
+  private static void checkSubjects(Edit edit, Table before, Set<String> computed) {
+    Table after = edit.current(before);
+    List<KeyColumn> key = before.spec().key();
+    boolean keepsKeys =
+        after.spec().key().equals(key)
+            && key.stream().noneMatch(column -> computed.contains(column.name()))
+            && after.spec().partitionKeyColumns() == before.spec().partitionKeyColumns()
+            && after.spec().placement().equals(before.spec().placement())
+            && after.locality().equals(before.locality());
+    if (!keepsKeys && edit.store().hasSubjects(before.spec())) {
+      throw SqlException.notSupported(
+              "changing the key, locality or residency of a table that has subjects")
+          .withDetail(
+              "A subject knows its rows only by digests of their stored keys and homes, and its wrapping key may be missing in other regions.")
+          .withHint("Create a new table with new subjects, and copy the rows.");
+    }
   }
 
   /**
@@ -119,9 +139,7 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
       TableDefinition definition,
       Placement placement,
       int partitionKeyColumns) {
-    if (edit.store().hasSubjects(table.spec())) {
-      throw SqlException.notSupported("rewriting a table that has subjects");
-    }
+
     boolean hasLocality = table.locality().isPresent() || definition.locality().isPresent();
     Layouts.apply(
         edit,

@@ -32,6 +32,11 @@ public interface Context extends Environment {
 
   List<String> searchPath();
 
+  /** Whether it binds texts that definitions store, such as defaults. */
+  default boolean isForDefinitions() {
+    return false;
+  }
+
   /** The search path without {@code pg_temp}, unless the setting names that. */
   default List<String> explicitSearchPath() {
     return searchPath();

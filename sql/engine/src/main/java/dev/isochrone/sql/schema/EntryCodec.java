@@ -151,6 +151,11 @@ public final class EntryCodec {
     return spec;
   }
 
+  /** Whether its keys begin with the name of a residency domain. */
+  public boolean isByDomain() {
+    return domain.isPresent();
+  }
+
   int prefixMin() {
     return homes.stream().mapToInt(position -> position + 1).max().orElse(0);
   }

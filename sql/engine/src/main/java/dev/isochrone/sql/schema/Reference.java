@@ -20,29 +20,34 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
   }
 
   /**
-   * What an erasure of the parent does to a child, if the key's comment or its action says so. ORMs
-   * declare no actions, and so must use the comment.
+   * What an erasure of the parent does to a child. The key's comment decides first, because ORMs
+   * declare no actions. NO_ACTION stops the erasure.
+   *
+   * @param isPeer whether the child is in the table that the erasure names, and so is another
+   *     person
    */
-  public Optional<Action> declaredOnErase() {
+  public Action onErase(boolean isPeer) {
     String comment = child.comment(key).orElse("");
     if (comment.contains("@erase cascade")) {
-      return Optional.of(Action.CASCADE);
+      return Action.CASCADE;
+    } else if (comment.contains("@erase set null")) {
+      return Action.SET_NULL;
+    } else if (key.onDelete() != Action.NO_ACTION && key.onDelete() != Action.RESTRICT) {
+      return key.onDelete();
+    } else if (isPeer) {
+      return isMandatory() ? Action.NO_ACTION : Action.SET_NULL;
     }
-    return Optional.of(comment.contains("@erase set null") ? Action.SET_NULL : key.onDelete())
-        .filter(action -> action != Action.NO_ACTION && action != Action.RESTRICT);
+    return isMandatory() ? Action.CASCADE : Action.NO_ACTION;
   }
 
-  /**
-   * The same for any key. NO_ACTION if a child can do without a parent, and so may be another's.
-   */
-  public Action onErase() {
-    return declaredOnErase().orElse(isMandatory() ? Action.CASCADE : Action.NO_ACTION);
+  /** The child columns that can be null. Of a key (tenant, author), that is usually the author. */
+  public List<Integer> nullableColumns() {
+    return childColumns().stream().filter(at -> !child.columns().get(at).isNotNull()).toList();
   }
 
   /** Whether each child belongs to a parent. */
   public boolean isMandatory() {
-    return givesHome()
-        || childColumns().stream().allMatch(at -> child.columns().get(at).isNotNull());
+    return givesHome() || nullableColumns().isEmpty();
   }
 
   /** Whether a child must have the home of its parent. */

@@ -402,7 +402,11 @@ final class ForeignKeys {
       return;
     }
     @Nullable Object[] changed = child.clone();
-    List<Integer> columns = reference.childColumns();
+    boolean isErasure = parent == null && action != reference.key().onDelete();
+    List<Integer> columns =
+        (isErasure && !reference.isMandatory())
+            ? reference.nullableColumns()
+            : reference.childColumns();
     for (int i = 0; i < columns.size(); i++) {
       int at = columns.get(i);
       changed[at] =

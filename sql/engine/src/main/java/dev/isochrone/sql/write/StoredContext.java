@@ -46,6 +46,11 @@ public class StoredContext implements Context {
   }
 
   @Override
+  public boolean isForDefinitions() {
+    return true;
+  }
+
+  @Override
   public Schema schema() {
     return schema;
   }

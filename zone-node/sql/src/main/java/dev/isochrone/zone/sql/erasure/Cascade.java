@@ -39,9 +39,17 @@ import java.util.function.BiConsumer;
  * One erasure: it deletes rows in a transaction, replaces the views, and then hides the past by a
  * {@link Sweep}. The views come first, because a continuous view needs the past rows. It stores no
  * progress; each step finds what is left to do.
+ *
+ * @param store has the node's rights
+ * @param viewStore has the caller's rights, because a view's query can call any function
  */
 public record Cascade(
-    Engine engine, Store store, ErasureCalls calls, Reach reach, Runnable checkCancelled) {
+    Engine engine,
+    Store store,
+    Store viewStore,
+    ErasureCalls calls,
+    Reach reach,
+    Runnable checkCancelled) {
   private static final int ATTEMPTS_MAX = 10;
 
   /** A restore asks only when a view was erased, so its record needs no real key. */
@@ -54,6 +62,9 @@ public record Cascade(
     reach.checkDecided();
     Iterables.concat(reach.specs(), Lists.transform(reach.views(), Table::spec))
         .forEach(calls::checkErasable);
+    if (root.locality().isEmpty()) {
+      rows.prefix().ifPresent(prefix -> calls.checkInDomain(root.spec(), prefix));
+    }
     boolean isTransactional = root.spec().attributes().isTransactional();
     List<ErasureEffect> effects =
         new ArrayList<>(
@@ -132,13 +143,11 @@ public record Cascade(
     return new ErasureEffect(nameOf(rows.table()), ErasureEffect.ERASE, count.get());
   }
 
-  /**
-   * A refresh of a closed view gives it a new table, and readers can't reach the past of the old
-   * one.
-   */
+  /** Gives each view a new table, which has no past. */
   public void replaceViews() {
     for (Table planned : reach.views()) {
       transact(
+          viewStore,
           (context, transaction) -> {
             context.locks().lockTable(current(planned).spec(), LockMode.EXCLUSIVE);
             Table view = current(planned);
@@ -181,9 +190,13 @@ public record Cascade(
 
   /** Runs work in a transaction, and again after a conflict. */
   public void transact(BiConsumer<Context, SessionTransaction> work) {
+    transact(store, work);
+  }
+
+  private void transact(Store through, BiConsumer<Context, SessionTransaction> work) {
     for (int attempt = 1; ; attempt++) {
       try {
-        engine.transact(store, reach.root().spec().name(), checkCancelled, work);
+        engine.transact(through, reach.root().spec().name(), checkCancelled, work);
         return;
       } catch (SqlException e) {
         if (!(e.state() == SqlState.SERIALIZATION_FAILURE

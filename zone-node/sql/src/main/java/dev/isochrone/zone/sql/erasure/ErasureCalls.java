@@ -16,8 +16,17 @@ import java.util.Map;
  * Calls block, check no grants, and throw {@code SqlException}.
  */
 public interface ErasureCalls {
-  /** Refuses a table that is out of reach, or of whose rows copies may return. */
+  /**
+   * Refuses a table of another residency domain, or one whose rows a failover or move may bring
+   * back.
+   */
   void checkErasable(TableSpec table);
+
+  /**
+   * Refuses a stored prefix that can match rows of another domain, which restores would then leave
+   * out.
+   */
+  void checkInDomain(TableSpec table, Key prefix);
 
   /** Keeps the predecessors of a table and its dropped children from being undropped. */
   void markDropped(TableSpec table);
@@ -29,7 +38,7 @@ public interface ErasureCalls {
   Iterator<Map.Entry<Key, List<Document>>> listDeleted(
       TableSpec table, ScanRange range, int versionsMax, Collection<String> fields);
 
-  /** Erases those of these rows that are deleted. */
+  /** Erases these rows, except for those that exist. */
   void eraseDeleted(TableSpec table, Collection<Key> keys);
 
   /** Erases rows of a table that is not transactional, and returns their number. */

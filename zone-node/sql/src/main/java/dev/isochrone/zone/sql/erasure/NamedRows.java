@@ -27,11 +27,15 @@ import org.jspecify.annotations.Nullable;
  * @param filter reads only the stored key and the primary key
  */
 public record NamedRows(Table table, Optional<Key> prefix, Predicate<@Nullable Object[]> filter) {
-  /** The rows whose stored keys begin alike, in any home of a locality. */
+  /** The rows with a stored prefix. With a locality, it matches in each home of this domain. */
   public static NamedRows ofPrefix(Table table, Key stored) {
     if (table.locality().isPresent() && stored.parts().size() == 1) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
           "the prefix names only a home of \"%s\"; add the key of the rows", table.name());
+    } else if (table.locality().isPresent() && !table.homes().contains(HomeKeys.homeOf(stored))) {
+      throw SqlState.INSUFFICIENT_PRIVILEGE.error(
+          "in this residency domain, \"%s\" has only the homes %s; erase the rows in a region of their domain",
+          table.name(), table.homes());
     }
     Key prefix = identity(table, stored);
     return new NamedRows(
@@ -75,7 +79,7 @@ public record NamedRows(Table table, Optional<Key> prefix, Predicate<@Nullable O
         .orElseGet(() -> TableReader.homeRanges(table, homes));
   }
 
-  /** Reads those that exist. */
+  /** Reads the named rows that exist. */
   public Iterator<@Nullable Object[]> find(Context context) {
     List<ScanRange> ranges = ranges(table.homesScannedBy(context.store().region()));
     return Iterators.filter(

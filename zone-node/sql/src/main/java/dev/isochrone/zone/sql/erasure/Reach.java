@@ -25,13 +25,8 @@ import java.util.function.Predicate;
  * @param isInDomain whether this region may hold rows of a table
  */
 public record Reach(Schema schema, Table root, Predicate<TableSpec> isInDomain) {
-  /** A row of the named table is another customer, so only an explicit cascade takes it along. */
   Action actionOf(Reference reference) {
-    return reference.child().oid() != root.oid()
-        ? reference.onErase()
-        : reference
-            .declaredOnErase()
-            .orElse(reference.isMandatory() ? Action.NO_ACTION : Action.SET_NULL);
+    return reference.onErase(/* isPeer= */ reference.child().oid() == root.oid());
   }
 
   List<Reference> followedFrom(Table parent) {
@@ -40,7 +35,7 @@ public record Reach(Schema schema, Table root, Predicate<TableSpec> isInDomain) 
         .toList();
   }
 
-  /** Refuses to guess whether rows belong to a parent that they can do without. */
+  /** Refuses nullable keys without an action, because their rows may belong to other people. */
   void checkDecided() {
     List<String> keys =
         erased().stream()
@@ -66,14 +61,14 @@ public record Reach(Schema schema, Table root, Predicate<TableSpec> isInDomain) 
             .breadthFirst(root));
   }
 
-  /** Also those whose rows are only detached. */
+  /** The tables whose rows can be erased or detached. */
   public Set<Table> changed() {
     Set<Table> all = new LinkedHashSet<>(erased());
     erased().forEach(parent -> schema.referencesTo(parent).forEach(each -> all.add(each.child())));
     return all;
   }
 
-  /** The materialized views that have rows, each after the views that it reads. */
+  /** The populated materialized views over these tables, each after the views that it reads. */
   public List<Table> views() {
     Set<Table> stale = changed();
     List<Table> views = new ArrayList<>();

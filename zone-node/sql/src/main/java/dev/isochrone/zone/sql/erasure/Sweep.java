@@ -28,6 +28,7 @@ import dev.isochrone.sql.write.ReferenceReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
@@ -67,18 +68,32 @@ final class Sweep {
   }
 
   void run(NamedRows rows) {
-    rows.ranges(rows.table().homes()).forEach(range -> search(rows.table(), range, rows.filter()));
+    Table table = rows.table();
+    var deleted =
+        Iterators.concat(
+            Iterators.transform(
+                rows.ranges(table.homes()).iterator(), range -> listDeleted(table, range)));
+    // Leaders don't list a global row that another domain has erased, but it may have children
+    // here.
+    var named =
+        storedKeys(table, rows.prefix().stream().toList()).stream()
+            .filter(key -> table.isGlobal() && key.parts().size() == table.spec().key().size())
+            .map(table.codec()::decodeKey);
+    search(table, Iterators.concat(deleted, named.iterator()), rows.filter());
     while (!steps.isEmpty()) {
       steps.pop().run();
     }
   }
 
-  private void search(Table table, ScanRange range, Predicate<@Nullable Object[]> isWanted) {
-    var versions =
-        Iterators.concat(
-            Iterators.transform(
-                calls.listDeleted(table.spec(), range, 1, fieldsOf(table)),
-                row -> decode(table, row.getKey(), row.getValue()).iterator()));
+  private Iterator<@Nullable Object[]> listDeleted(Table table, ScanRange range) {
+    return Iterators.concat(
+        Iterators.transform(
+            calls.listDeleted(table.spec(), range, 1, fieldsOf(table)),
+            row -> decode(table, row.getKey(), row.getValue()).iterator()));
+  }
+
+  private void search(
+      Table table, Iterator<@Nullable Object[]> versions, Predicate<@Nullable Object[]> isWanted) {
     steps.push(
         () ->
             nextBatch(
@@ -99,7 +114,7 @@ final class Sweep {
         .collect(Collectors.toSet());
   }
 
-  /** Of a row without known versions, only the key counts. */
+  /** A row without known versions has nulls outside its key. */
   private static List<@Nullable Object[]> decode(Table table, Key key, List<Document> versions) {
     return versions.isEmpty()
         ? Collections.singletonList(table.codec().decodeKey(key))
@@ -128,7 +143,10 @@ final class Sweep {
                 .map(values::ofParent)
                 .filter(each -> !each.isEmpty())
                 .collect(Collectors.toSet());
-        search(reference.child(), ScanRange.ALL, child -> parents.contains(values.ofChild(child)));
+        search(
+            reference.child(),
+            listDeleted(reference.child(), ScanRange.ALL),
+            child -> parents.contains(values.ofChild(child)));
       }
     }
   }
@@ -196,7 +214,7 @@ final class Sweep {
         .forEachRemaining(keys -> calls.eraseDeleted(spec, keys));
   }
 
-  /** Reads of the past still need a unique entry that an unerased row has had, too. */
+  /** Whether only erased rows have had an entry. Otherwise reads of the past still need it. */
   private boolean isOnlyOf(Table table, Set<Key> rows, Key entry, List<Document> versions) {
     List<Key> others =
         new ArrayList<>(
@@ -217,7 +235,7 @@ final class Sweep {
     return NamedRows.identity(table, RowCodec.keyOf(row));
   }
 
-  private static List<Key> storedKeys(Table table, Set<Key> rows) {
+  private static List<Key> storedKeys(Table table, Collection<Key> rows) {
     return rows.stream().flatMap(row -> HomeKeys.underEach(table.homes(), row).stream()).toList();
   }
 }

@@ -46,10 +46,12 @@ import dev.isochrone.placement.Placement;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Border;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.cluster.TableWire;
 import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.wire.home.ScopePaths;
 import dev.isochrone.zone.erasure.grpc.ErasureFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.sql.SqlErrors;
@@ -105,6 +107,21 @@ final class GrpcErasureCalls implements ErasureCalls {
               RefusalCode.NOT_RESIDENT,
               "the erasure reaches %s, whose rows must not pass through this region; run it in one of %s"
                   .formatted(table.label(), directory().homes(table))));
+    }
+  }
+
+  @Override
+  public void checkInDomain(TableSpec table, Key prefix) {
+    if (!Border.divides(table)) {
+      return;
+    }
+    boolean isInOneDomain =
+        prefix.parts().size() >= table.partitionKeyColumns()
+            || new ScopePaths(directory(), table).findDomains(prefix).size() == 1;
+    if (!isInOneDomain || homesOf(table, ScanRange.of(prefix)).isEmpty()) {
+      throw SqlState.INSUFFICIENT_PRIVILEGE.error(
+          "these rows of %s can be in another residency domain; give their whole partition key, and erase them in a region of their domain",
+          table.label());
     }
   }
 
@@ -219,8 +236,7 @@ final class GrpcErasureCalls implements ErasureCalls {
           "no home of this residency domain can have these rows; erase them in their own");
     }
     long rows = 0;
-    // Backups date multi-master versions by their arrival, which only a second pass is sure to
-    // follow.
+    // Backups date a multi-master version by its arrival, which can be after the first pass.
     for (Region home :
         table.placement().locality().isHomed() ? regions : Iterables.concat(regions, regions)) {
       do {

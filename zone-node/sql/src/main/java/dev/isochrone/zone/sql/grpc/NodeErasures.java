@@ -51,9 +51,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs erasures for callers of SQL and gRPC. It checks all grants first, and then works with the
- * node's rights, so no erasure ends halfway for lack of one, and the audit log gets no keys.
- * Thread-safe.
+ * Runs erasures for callers of SQL and gRPC. It checks all grants first. It then deletes with the
+ * node's rights, so that the audit log gets no keys. Thread-safe.
  */
 final class NodeErasures implements AutoCloseable {
   private static final int THREADS_MAX = 16;
@@ -169,6 +168,7 @@ final class NodeErasures implements AutoCloseable {
       List<ErasureEffect> effects = new ArrayList<>();
       withCascade(
           table,
+          caller,
           waiter,
           cascade ->
               stores.audited(
@@ -186,10 +186,10 @@ final class NodeErasures implements AutoCloseable {
       SetMultimap<Table, Action> actions = LinkedHashMultimap.create();
       Iterables.concat(reach.changed(), reach.views())
           .forEach(table -> actions.putAll(table, List.of(Action.SCHEMA, Action.DELETE)));
-      reach
-          .views()
-          .forEach(
-              view -> reach.sourcesOf(view).forEach(source -> actions.put(source, Action.READ)));
+      for (Table view : reach.views()) {
+        actions.putAll(view, List.of(Action.READ, Action.WRITE));
+        reach.sourcesOf(view).forEach(source -> actions.put(source, Action.READ));
+      }
       return actions.entries().stream()
           .map(
               each ->
@@ -199,9 +199,15 @@ final class NodeErasures implements AutoCloseable {
     }
   }
 
-  /** Passes on an erasure in a table, which has the node's rights. */
+  /** Prepares an erasure for an administrator. */
   void withCascade(TableSpec table, Waiter waiter, Consumer<Cascade> action) {
+    withCascade(table, ofNode, waiter, action);
+  }
+
+  private void withCascade(
+      TableSpec table, Caller caller, Waiter waiter, Consumer<Cascade> action) {
     Store store = stores.storeOf(ofNode.copy());
+    Store viewStore = stores.storeOf(caller.copy());
     try {
       if (!store.isOn(FormatFeature.CASCADING_ERASURES)) {
         throw SqlException.notSupported(
@@ -220,6 +226,7 @@ final class NodeErasures implements AutoCloseable {
           new Cascade(
               engine,
               store,
+              viewStore,
               new GrpcErasureCalls(context, waiter),
               new Reach(
                   schema,
@@ -228,6 +235,7 @@ final class NodeErasures implements AutoCloseable {
               waiter.checkCancelled()));
     } finally {
       store.locks().close();
+      viewStore.locks().close();
     }
   }
 

@@ -127,8 +127,8 @@ record SubjectErasures(
   }
 
   /**
-   * The tables with dependents in which a subject has rows. One that this node does not know may
-   * have any.
+   * The tables with dependents in which a subject has rows. If this node does not know the subject
+   * yet, it returns all tables with dependents.
    */
   private List<TableSpec> tablesOf(String name) {
     Optional<Subject> subject = service.subjects().named(name);

@@ -1,0 +1,154 @@
+package dev.isochrone.backup.restore;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Streams;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The rows in which a restore sets a foreign key to null, and their new index entries. Not
+ * thread-safe.
+ */
+final class DetachedRows {
+  /** The null fields of each row, by the id of its table. */
+  private final Map<Integer, Map<Key, Document>> nulls = new HashMap<>();
+
+  private final SetMultimap<Index, Key> changed = HashMultimap.create();
+  private final Map<IndexPart, Map<Key, List<Document>>> entries = new HashMap<>();
+
+  private record IndexPart(int tableId, Optional<DomainName> domain) {}
+
+  /**
+   * Says why a restore can't set a key to null. It has no node, so it can neither evaluate
+   * expressions nor choose homes.
+   */
+  static Optional<String> findObstacle(Schema schema, Reference reference) {
+    Table child = reference.child();
+    List<Integer> columns = reference.nullableColumns();
+    if (reference.isMandatory() || !columns.stream().allMatch(child.codec()::isPlainField)) {
+      return Optional.of("their columns can't be null");
+    }
+    Predicate<List<Integer>> isAffected = used -> !Collections.disjoint(used, columns);
+    return Streams.concat(
+            child.parts(Part.Check.class).stream()
+                .filter(check -> isAffected.test(child.positions(check.columns())))
+                .map(Part.Check::name),
+            schema.referencesTo(child).stream()
+                .filter(other -> isAffected.test(other.parentColumns()))
+                .map(other -> other.key().name()),
+            schema.referencesFrom(child).stream()
+                .filter(
+                    own ->
+                        own.key().isMatchFull()
+                            && isAffected.test(own.childColumns())
+                            && !columns.containsAll(own.childColumns()))
+                .map(own -> own.key().name()),
+            indexesOn(reference)
+                .filter(
+                    index ->
+                        !index.isPlain()
+                            || index.entries().isByDomain()
+                            || (index.isUnique() && !isAffected.test(index.columns())))
+                .map(Index::name))
+        .findFirst()
+        .map(name -> name + " depends on their columns");
+  }
+
+  private static Stream<Index> indexesOn(Reference reference) {
+    return reference.child().allIndexes().stream()
+        .filter(
+            index ->
+                index.hasEntries()
+                    && !Collections.disjoint(index.inputs(), reference.nullableColumns()));
+  }
+
+  void add(Reference reference, Set<Key> rows) {
+    Table child = reference.child();
+    Map<Key, Document> own = nulls.computeIfAbsent(child.spec().id(), any -> new HashMap<>());
+    for (int at : reference.nullableColumns()) {
+      Document field = Document.of(Map.of(child.columns().get(at).field(), Value.Null.NULL));
+      rows.forEach(row -> own.merge(row, field, Document::with));
+    }
+    indexesOn(reference).forEach(index -> changed.putAll(index, rows));
+  }
+
+  /** The rows whose saved entries in an index must be left out. */
+  Set<Key> changedIn(Index index) {
+    return changed.get(index);
+  }
+
+  /** Call it after the last {@link #add}, because an index can have the columns of two keys. */
+  void computeEntries(PartReader reader, Table table, Selection.Part part)
+      throws IOException, FormatException {
+    Map<Key, Document> own = nulls.get(table.spec().id());
+    if (own == null) {
+      return;
+    }
+    for (Index index : Iterables.filter(table.allIndexes(), changed::containsKey)) {
+      Map<Key, Optional<StoreTransaction.Row>> last = new HashMap<>();
+      reader.forEach(
+          part,
+          version -> {
+            Key key = version.key();
+            if (changed.containsEntry(index, key)) {
+              last.put(
+                  key,
+                  version
+                      .document()
+                      .map(
+                          row ->
+                              table
+                                  .codec()
+                                  .decode(key, row.with(own.getOrDefault(key, Document.EMPTY))))
+                      .flatMap(index::entry));
+            }
+          });
+      entries.put(
+          new IndexPart(index.entries().spec().id(), part.domain()),
+          last.values().stream()
+              .flatMap(Optional::stream)
+              .collect(
+                  Collectors.toMap(StoreTransaction.Row::key, entry -> List.of(entry.document()))));
+    }
+  }
+
+  /** Changes the rows of a file. New entries join the first file of their index. */
+  void apply(Selection.Part part, String file, Map<Key, List<Document>> rows) {
+    int id = part.table().spec().id();
+    Map<Key, Document> own = nulls.getOrDefault(id, Map.of());
+    rows.replaceAll(
+        (key, documents) -> {
+          Document fields = own.get(key);
+          return fields == null ? documents : Lists.transform(documents, row -> row.with(fields));
+        });
+    Map<Key, List<Document>> added = entries.get(new IndexPart(id, part.domain()));
+    if (added != null) {
+      rows.keySet().removeIf(added::containsKey);
+      if (file.equals(part.chain().fileNames().get(0))) {
+        rows.putAll(added);
+      }
+    }
+  }
+}
