@@ -19,6 +19,7 @@ import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.FeedWire;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
@@ -196,6 +197,11 @@ public final class Feed {
       throws RefusedException {
     var message = FeedWire.toProto(request).toBuilder();
     message.getHeaderBuilder().setSqlColumns(isByColumn);
+    for (RegionEntry region : client.directory().regions().values()) {
+      if (nodes.stream().allMatch(node -> region.nodes().containsKey(node.node()))) {
+        message.setCopyRegion(region.region().name());
+      }
+    }
     return IsochroneClient.join(
         client
             .failoverCall(FeedsGrpc.getReadMethod(), message.build(), FeedWire::fromProto, deadline)

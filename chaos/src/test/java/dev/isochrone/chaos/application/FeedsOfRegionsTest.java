@@ -6,6 +6,8 @@ import static dev.isochrone.chaos.application.Cluster.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.isochrone.api.v1.FeedsGrpc;
+import dev.isochrone.api.v1.ReadFeedRequest;
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.Feed;
 import dev.isochrone.client.IsochroneClient;
@@ -23,6 +25,8 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -82,6 +86,24 @@ class FeedsOfRegionsTest {
   void stop() {
     clients.values().forEach(IsochroneClient::close);
     cluster.close();
+  }
+
+  @Test
+  @Order(0)
+  void read_fromAMomentOfAnotherCopy_isRefused() {
+    ManagedChannel channel =
+        ManagedChannelBuilder.forTarget(cluster.node(EU).client().address()).usePlaintext().build();
+    var request = ReadFeedRequest.newBuilder().setTable("lww").setAfterHlc(Cluster.now().packed());
+    try {
+      for (String region : List.of("", "us-east")) {
+        assertThatThrownBy(
+                () ->
+                    FeedsGrpc.newBlockingStub(channel).read(request.setCopyRegion(region).build()))
+            .hasMessageContaining("copy_region");
+      }
+    } finally {
+      channel.shutdownNow();
+    }
   }
 
   @Test

@@ -252,7 +252,9 @@ class ResidentSchemaTest {
     run(WEST, "ALTER TABLE visits ALTER n TYPE numeric");
     expect(WEST, "SELECT count(*) FROM visits", "1");
     expect(US, "SELECT count(*) FROM visits", "3000");
-    run(US, "DROP TABLE visits");
+    refuse(US, "ALTER TABLE visits DROP n", "55000", "without isochrone.domain");
+    refuse(US, "DROP TABLE visits", "55000", "without isochrone.domain");
+    run(US, "RESET isochrone.domain; DROP TABLE visits");
   }
 
   @Test

@@ -138,7 +138,7 @@ public final class DomainTasks {
       case REQUIRE_EMPTY -> {
         if (mayHaveRows(table) && reader.scan(table, Guard.NONE).hasNext()) {
           throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
-              "the migration's queries and writes have missed rows of \"%s\"; run them in each domain, in transactions without DDL",
+              "the session can't see all rows of \"%s\"; run a migration's queries and writes in each domain, and its DDL apart from them, without isochrone.domain",
               table.name());
         }
       }

@@ -17,6 +17,7 @@ import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Definition.Kind;
 import dev.isochrone.sql.syntax.QualifiedName;
@@ -132,6 +133,7 @@ final class Removal {
       }
     }
     TableSpec dropped = edit.schema().objectWithOid(oid).orElseThrow().spec();
+    keepUnseenRows(dropped);
     edit.draft().drop(dropped);
     // A materialized view stays linked to its former sources as long as they exist.
     for (TableSpec linked : new SqlTables(edit.schema().stored().all()).linkedTo(dropped.name())) {
@@ -139,6 +141,15 @@ final class Removal {
           .table(linked.name())
           .filter(table -> !doomed.contains(table.oid()))
           .ifPresent(table -> edit.put(table.object(), table.definition()));
+    }
+  }
+
+  /**
+   * A session that sees one domain may have saved only that domain's values before it drops them.
+   */
+  private void keepUnseenRows(TableSpec table) {
+    if (Border.divides(table) && !edit.context().setting(Border.SETTING).orElse("").isEmpty()) {
+      edit.context().workspace().domainLog().onScan(table);
     }
   }
 
@@ -256,6 +267,7 @@ final class Removal {
 
   /** The stored field stays declared, so that no later column gets its name. */
   void dropColumn(Table before, String name) {
+    keepUnseenRows(before.spec());
     dropDependents(before, name);
     SqlColumn column = Columns.get(before, name);
     if (before.primary().definition().columns().contains(column.number())) {

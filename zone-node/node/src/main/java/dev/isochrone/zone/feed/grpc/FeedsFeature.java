@@ -127,6 +127,7 @@ public final class FeedsFeature implements NodeFeature {
   private CompletableFuture<Outcome<ReadFeedAnswer>> read(ReadFeedRequest message)
       throws RefusedException {
     FeedRequest request = FeedWire.fromProto(message, requestIds).orThrow();
+    checkCopy(message, request);
     boolean isByColumn = views.isByColumn(message.getHeader().getSqlColumns(), message.getPacked());
     ShownChanges changes = ShownChanges.open(views, request, isByColumn);
     if (!requests.tryAcquire()) {
@@ -143,6 +144,27 @@ public final class FeedsFeature implements NodeFeature {
                     page -> Outcome.done(FeedWire.toProto(page, message.getPacked())),
                     refusal ->
                         Outcome.refused(gateway.redirects().complete(refusal, request.header()))));
+  }
+
+  /** At the moment of a scan, another region's copy may have had changes that the scan lacks. */
+  private void checkCopy(ReadFeedRequest message, FeedRequest request) throws RefusedException {
+    if (message.hasAfterHlc()
+        && !message.getCopyRegion().equals(self.region().name())
+        && gateway
+            .directory()
+            .table(request.table())
+            .filter(
+                table ->
+                    table.isMultiMaster()
+                        && table.attributes().hasHistory()
+                        && table.dropped().isEmpty())
+            .isPresent()) {
+      throw Refusal.of(
+              RefusalCode.INVALID_REQUEST,
+              "copy_region: name the region in which you read the table at that moment, and ask a node there; this one is in "
+                  + self.region())
+          .asException();
+    }
   }
 
   private CompletableFuture<Outcome<FeedPart>> readPart(FeedPartRequest request)
