@@ -122,6 +122,22 @@ public record SqlTables(Collection<TableSpec> all) {
   }
 
   /**
+   * @deprecated use {@link #mustAgreeWithOthers}
+   */
+  @Deprecated
+  public boolean isLinked(TableSpec table) {
+    return mustAgreeWithOthers(table);
+  }
+
+  /**
+   * @deprecated use {@link #checkRowsCanEnd}
+   */
+  @Deprecated
+  public Optional<Refusal> checkUnlinked(TableSpec table, String operation) {
+    return checkRowsCanEnd(table, operation, /* keepsConstraints= */ false);
+  }
+
+  /**
    * Refuses a ttl or a subject for a derived table.
    *
    * @param what for the message, such as "a ttl"
