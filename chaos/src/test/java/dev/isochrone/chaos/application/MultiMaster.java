@@ -10,7 +10,6 @@ final class MultiMaster {
   /** They need transactions, homes, strong reads, or a rewrite or check of all rows. */
   static final Set<Step> LACKING =
       Set.of(
-          Step.WRITE_IN_WITH,
           Step.FOLLOW,
           Step.MIGRATE,
           Step.INTERRUPT,

@@ -267,7 +267,9 @@ final class Removal {
 
   /** The stored field stays declared, so that no later column gets its name. */
   void dropColumn(Table before, String name) {
-    keepUnseenRows(before.spec());
+    if (!before.isHidden(Columns.get(before, name))) {
+      keepUnseenRows(before.spec());
+    }
     dropDependents(before, name);
     SqlColumn column = Columns.get(before, name);
     if (before.primary().definition().columns().contains(column.number())) {

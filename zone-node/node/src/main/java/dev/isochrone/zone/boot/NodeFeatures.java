@@ -31,7 +31,6 @@ import dev.isochrone.zone.conflicts.ConflictSettler;
 import dev.isochrone.zone.conflicts.ConflictView;
 import dev.isochrone.zone.conflicts.grpc.ConflictsService;
 import dev.isochrone.zone.encryption.grpc.EncryptionFeature;
-import dev.isochrone.zone.erasure.DeletedRows;
 import dev.isochrone.zone.erasure.RowEraser;
 import dev.isochrone.zone.erasure.grpc.ErasureFeature;
 import dev.isochrone.zone.expiry.ExpiryFeature;
@@ -70,8 +69,10 @@ import dev.isochrone.zone.security.grpc.Delegations;
 import dev.isochrone.zone.security.grpc.SecurityFeature;
 import dev.isochrone.zone.transaction.TransactionMeters;
 import dev.isochrone.zone.transaction.Transactions;
+import dev.isochrone.zone.transaction.grpc.DeletedRowsFeature;
 import dev.isochrone.zone.transaction.grpc.TransactionsFeature;
 import dev.isochrone.zone.transaction.grpc.TransactionsService;
+import dev.isochrone.zone.transaction.participant.DeletedRows;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -125,8 +126,7 @@ final class NodeFeatures {
         new NodeMetrics(view::status, node.directory(), node.stats(), counts(links, replicas));
     TransactionMeters.bind(metrics.registry(), transactions);
     this.historyUpkeep = new HistoryUpkeep(node, replicas, gateway::directory);
-    var expiry = expiry(localNode, gateway, replicas);
-    expiry.bind(metrics.registry());
+    var eraser = new RowEraser(gateway, replicas, node.clock(), new HistoryThreads(historyReads));
     feeds.bind(metrics.registry());
     this.features =
         List.of(
@@ -140,7 +140,7 @@ final class NodeFeatures {
             new ReplicasFeature(node, replicas, gossip::takeAnswering),
             storeMonitor(node, replicas, metrics),
             historyUpkeep,
-            expiry,
+            expiry(localNode, gateway, replicas),
             new IdleFeature(
                 node, replicas::all, gossip::suspected, gateway.replicaStaleness()::onIdleNotice),
             links,
@@ -151,7 +151,8 @@ final class NodeFeatures {
             new ConflictsService(conflicts, sql.replays(), scans, requestIds, gateway.redirects()),
             new HistoryFeature(gateway, replicas, historyReads, requestIds, node.newRowViews()),
             feeds,
-            erasure(gateway, replicas, historyReads),
+            new ErasureFeature(node, eraser),
+            new DeletedRowsFeature(node, new DeletedRows(eraser, localNode.sealer())),
             new MembershipFeature(node, security.audit()),
             new ClusterService(
                 view, new LoadSamples(view, node.stats(), sql::requests), requestIds),
@@ -169,14 +170,17 @@ final class NodeFeatures {
   }
 
   private ExpiryFeature expiry(LocalNode local, Gateway gateway, ReplicaManager replicas) {
-    return new ExpiryFeature(
-        local,
-        gateway,
-        node.clock(),
-        replicas::all,
-        node.stalls(),
-        node::formatLevel,
-        sql.writes());
+    var expiry =
+        new ExpiryFeature(
+            local,
+            gateway,
+            node.clock(),
+            replicas::all,
+            node.stalls(),
+            node::formatLevel,
+            sql.writes());
+    expiry.bind(metrics.registry());
+    return expiry;
   }
 
   private ClusterView view(
@@ -227,12 +231,6 @@ final class NodeFeatures {
   private UsageMeter usageMeter(ReplicaManager replicas) {
     return new UsageMeter(
         replicas::byPartition, replicas.disk(), node.config().dataDir(), node.ticker());
-  }
-
-  private ErasureFeature erasure(Gateway gateway, ReplicaManager replicas, Executor historyReads) {
-    var eraser = new RowEraser(gateway, replicas, node.clock(), new HistoryThreads(historyReads));
-    return new ErasureFeature(
-        node, eraser, new DeletedRows(eraser, new RowSealer(security.subjects())));
   }
 
   private ConflictSettler conflictSettler(

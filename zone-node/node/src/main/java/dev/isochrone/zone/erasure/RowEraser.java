@@ -70,7 +70,7 @@ public record RowEraser(
   private static final int READ_MAX = 10_000;
 
   /** Bounds how long its log entry delays other writes. */
-  static final int ERASURES_MAX = 500;
+  public static final int ERASURES_MAX = 500;
 
   /**
    * The result of a slice.
@@ -82,9 +82,9 @@ public record RowEraser(
   public record Erased(int rows, HlcTimestamp at, int homeVersion, Optional<ResumeToken> next) {}
 
   /** A row to erase. */
-  record Trace(LocatedRow row, Mutation erasure, boolean isLive) {}
+  public record Trace(LocatedRow row, Mutation erasure, boolean isLive) {}
 
-  record Slice(PartitionReplica leader, List<Trace> traces, Optional<ResumeToken> next) {}
+  public record Slice(PartitionReplica leader, List<Trace> traces, Optional<ResumeToken> next) {}
 
   /** Erases a slice, and waits until all regions that hold its rows have done the same. */
   public CompletableFuture<Outcome<Erased>> erase(
@@ -103,7 +103,8 @@ public record RowEraser(
                     refusal -> completedFuture(Outcome.refused(refusal))));
   }
 
-  CompletableFuture<Outcome<Erased>> write(Slice slice, int homeVersion, TimeLimit deadline) {
+  public CompletableFuture<Outcome<Erased>> write(
+      Slice slice, int homeVersion, TimeLimit deadline) {
     if (slice.traces.isEmpty()) {
       return completedFuture(Outcome.done(new Erased(0, clock.now(), homeVersion, slice.next)));
     }
@@ -178,7 +179,7 @@ public record RowEraser(
     }
   }
 
-  PartitionReplica leaderOf(PartitionEntry partition) throws RefusedException {
+  public PartitionReplica leaderOf(PartitionEntry partition) throws RefusedException {
     return replicas
         .findLeader(partition.id())
         .orElseThrow(() -> gateway.notLeader(partition.id()).asException());
@@ -195,7 +196,7 @@ public record RowEraser(
   }
 
   /** A row that is still on its way here would be missed. */
-  void requireAllRows(
+  public void requireAllRows(
       Directory directory,
       TableSpec table,
       PartitionEntry partition,
@@ -222,7 +223,7 @@ public record RowEraser(
     }
   }
 
-  Trace trace(
+  public Trace trace(
       LocatedRow row, Optional<StoredRow> stored, PartitionReplica leader, Condition condition)
       throws RefusedException, FormatException {
     Optional<Refusal> refusal = gateway.writes().admission().checkAtHome(row, leader);

@@ -1,23 +1,16 @@
 package dev.isochrone.zone.erasure.grpc;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import dev.isochrone.api.internal.v1.EraseDeletedAnswer;
-import dev.isochrone.api.internal.v1.EraseDeletedRequest;
 import dev.isochrone.api.internal.v1.ErasureStepsGrpc;
-import dev.isochrone.api.internal.v1.ListDeletedAnswer;
-import dev.isochrone.api.internal.v1.ListDeletedRequest;
 import dev.isochrone.api.v1.EraseAnswer;
 import dev.isochrone.api.v1.EraseRequest;
 import dev.isochrone.api.v1.ErasureGrpc;
 import dev.isochrone.api.v1.TablesGrpc;
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
-import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -38,25 +31,20 @@ import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.RequestWire;
 import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.cluster.TableAttributesWire;
-import dev.isochrone.zone.erasure.DeletedRows;
 import dev.isochrone.zone.erasure.RowEraser;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.grpc.CallDeadlines;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.routing.TableLookup;
-import dev.isochrone.zone.transaction.protocol.HomesVersion;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** {@code isochrone.v1.Erasure/Erase}, and the steps of an erasure that leaders take. */
-public record ErasureFeature(NodeParts node, RowEraser eraser, DeletedRows deleted)
-    implements NodeFeature {
+/** {@code isochrone.v1.Erasure/Erase}, also as a step of a larger erasure. */
+public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFeature {
   @Override
   public void declare(Permissions permissions) {
     permissions.declareAll(
@@ -80,54 +68,6 @@ public record ErasureFeature(NodeParts node, RowEraser eraser, DeletedRows delet
         ErasureStepsGrpc.getErasePrefixMethod(),
         request -> erase(request, /* isStep= */ true),
         answer -> answer);
-    servers.add(
-        ErasureStepsGrpc.getListDeletedMethod(), this::listDeleted, ErasureFeature::toAnswer);
-    servers.add(
-        ErasureStepsGrpc.getEraseDeletedMethod(),
-        this::eraseDeleted,
-        count -> EraseDeletedAnswer.newBuilder().setKeys(count).build());
-  }
-
-  private CompletableFuture<Outcome<DeletedRows.Page>> listDeleted(ListDeletedRequest request)
-      throws RefusedException {
-    ScanRange range =
-        request.getPrefix().isEmpty()
-            ? ScanRange.ALL
-            : ScanRange.of(FieldPath.of("prefix").decode(request.getPrefix(), KeyTuple::decode));
-    var query =
-        new DeletedRows.Query(
-            request.getTableId(),
-            range,
-            new HlcTimestamp(request.getHlc()),
-            new HomesVersion(request.getHomeVersion(), request.getRemovals()),
-            request.getVersionsMax(),
-            Set.copyOf(request.getFieldList()));
-    return deleted.list(
-        query,
-        resumeToken(request.getResumeToken(), query.tableId(), range),
-        CallDeadlines.of(node.ticker()));
-  }
-
-  private static ListDeletedAnswer toAnswer(DeletedRows.Page page) {
-    ListDeletedAnswer.Builder answer = ListDeletedAnswer.newBuilder();
-    page.rows()
-        .forEach(
-            (key, documents) ->
-                answer
-                    .addRowBuilder()
-                    .setKey(ProtoBytes.toProto(key.tuple()))
-                    .addAllDocument(Iterables.transform(documents, ProtoBytes::toProto)));
-    page.next().ifPresent(next -> answer.setNext(ProtoBytes.toProto(next.encode())));
-    return answer.build();
-  }
-
-  private CompletableFuture<Outcome<Integer>> eraseDeleted(EraseDeletedRequest request)
-      throws RefusedException {
-    List<Key> keys = new ArrayList<>();
-    for (ByteString key : request.getKeyList()) {
-      keys.add(FieldPath.of("key").decode(key, KeyTuple::decode));
-    }
-    return deleted.erase(request.getTableId(), keys, CallDeadlines.of(node.ticker()));
   }
 
   private CompletableFuture<Outcome<EraseAnswer>> erase(EraseRequest request, boolean isStep)
@@ -176,7 +116,7 @@ public record ErasureFeature(NodeParts node, RowEraser eraser, DeletedRows delet
         .thenApply(outcome -> outcome.map(erased -> toProto(erased, spared)));
   }
 
-  private static Optional<ResumeToken> resumeToken(ByteString encoded, int tableId, ScanRange range)
+  public static Optional<ResumeToken> resumeToken(ByteString encoded, int tableId, ScanRange range)
       throws RefusedException {
     if (encoded.isEmpty()) {
       return Optional.empty();

@@ -1,4 +1,4 @@
-package dev.isochrone.zone.erasure;
+package dev.isochrone.zone.transaction.participant;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -32,6 +32,7 @@ import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.zone.erasure.RowEraser;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.rows.PartitionRows;

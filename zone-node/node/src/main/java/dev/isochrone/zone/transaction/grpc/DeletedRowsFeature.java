@@ -1,0 +1,83 @@
+package dev.isochrone.zone.transaction.grpc;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import dev.isochrone.api.internal.v1.EraseDeletedAnswer;
+import dev.isochrone.api.internal.v1.EraseDeletedRequest;
+import dev.isochrone.api.internal.v1.ErasureStepsGrpc;
+import dev.isochrone.api.internal.v1.ListDeletedAnswer;
+import dev.isochrone.api.internal.v1.ListDeletedRequest;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.server.Services;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.zone.erasure.grpc.ErasureFeature;
+import dev.isochrone.zone.feature.NodeFeature;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.grpc.CallDeadlines;
+import dev.isochrone.zone.transaction.participant.DeletedRows;
+import dev.isochrone.zone.transaction.protocol.HomesVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** The steps of an erasure that follow its transaction. Only servers call them. */
+public record DeletedRowsFeature(NodeParts node, DeletedRows deleted) implements NodeFeature {
+  @Override
+  public void serve(Services clients, Services servers) {
+    servers.add(
+        ErasureStepsGrpc.getListDeletedMethod(), this::listDeleted, DeletedRowsFeature::toAnswer);
+    servers.add(
+        ErasureStepsGrpc.getEraseDeletedMethod(),
+        this::eraseDeleted,
+        count -> EraseDeletedAnswer.newBuilder().setKeys(count).build());
+  }
+
+  private CompletableFuture<Outcome<DeletedRows.Page>> listDeleted(ListDeletedRequest request)
+      throws RefusedException {
+    ScanRange range =
+        request.getPrefix().isEmpty()
+            ? ScanRange.ALL
+            : ScanRange.of(FieldPath.of("prefix").decode(request.getPrefix(), KeyTuple::decode));
+    var query =
+        new DeletedRows.Query(
+            request.getTableId(),
+            range,
+            new HlcTimestamp(request.getHlc()),
+            new HomesVersion(request.getHomeVersion(), request.getRemovals()),
+            request.getVersionsMax(),
+            Set.copyOf(request.getFieldList()));
+    return deleted.list(
+        query,
+        ErasureFeature.resumeToken(request.getResumeToken(), query.tableId(), range),
+        CallDeadlines.of(node.ticker()));
+  }
+
+  private static ListDeletedAnswer toAnswer(DeletedRows.Page page) {
+    ListDeletedAnswer.Builder answer = ListDeletedAnswer.newBuilder();
+    page.rows()
+        .forEach(
+            (key, documents) ->
+                answer
+                    .addRowBuilder()
+                    .setKey(ProtoBytes.toProto(key.tuple()))
+                    .addAllDocument(Iterables.transform(documents, ProtoBytes::toProto)));
+    page.next().ifPresent(next -> answer.setNext(ProtoBytes.toProto(next.encode())));
+    return answer.build();
+  }
+
+  private CompletableFuture<Outcome<Integer>> eraseDeleted(EraseDeletedRequest request)
+      throws RefusedException {
+    List<Key> keys = new ArrayList<>();
+    for (ByteString key : request.getKeyList()) {
+      keys.add(FieldPath.of("key").decode(key, KeyTuple::decode));
+    }
+    return deleted.erase(request.getTableId(), keys, CallDeadlines.of(node.ticker()));
+  }
+}
