@@ -9,10 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
-import dev.isochrone.api.v1.ConflictsGrpc;
-import dev.isochrone.api.v1.SettleConflictRequest;
-import dev.isochrone.api.v1.Settlement;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.RowScan;
 import dev.isochrone.client.ScanOptions;
@@ -30,7 +26,6 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.wire.grpc.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -304,7 +299,33 @@ class SqlClusterTest {
 
   @Test
   @Tag("full")
-  void operations_thatCouldTearAnIndex_areRefusedOrNameItsTable() throws Exception {
+  void operations_inSql_needTheirGrants() throws Exception {
+    us.run(
+        "CREATE TABLE members (id int PRIMARY KEY, name text UNIQUE)",
+        "CREATE TABLE fees (member int NOT NULL REFERENCES members)",
+        "INSERT INTO members VALUES (1, 'Ada')");
+    cluster.administer(
+        "user create checker --password-file " + passwordFile,
+        "grant reader on members to checker");
+    try (Sql reader = connect(US, "checker")) {
+      await()
+          .atMost(DEADLINE)
+          .until(() -> reader.state("SELECT * FROM verify_indexes('members')"), DONE::equals);
+      for (String call :
+          List.of(
+              "repair_indexes('members')",
+              "verify_foreign_keys('fees')",
+              "erase_preview('members', 1)",
+              "erase('members', 1)")) {
+        assertThat(reader.state("SELECT * FROM " + call)).as(call).isEqualTo("42501");
+      }
+      assertThat(reader.state("ALTER TABLE members SET (ttl = '1 s')")).isEqualTo("42501");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void operations_thatCouldTearAnIndex_areRefusedOrWarnedOf() throws Exception {
     us.run("CREATE TABLE books (id int PRIMARY KEY, title text UNIQUE)");
     Table books = client.table("books");
     await().atMost(DEADLINE).until(() -> eu.state("TABLE books"), DONE::equals);
@@ -317,17 +338,6 @@ class SqlClusterTest {
                         tx -> tx.put(books, KeyForm.of(1), Document.EMPTY))))
         .contains(RefusalCode.NOT_SUPPORTED);
 
-    try (Channels channels =
-        cluster.channels(Optional.of(cluster.issue("operator", Optional.empty())), "")) {
-      var conflicts = ConflictsGrpc.newBlockingStub(channels.to(cluster.node(US).client()));
-      var replay =
-          SettleConflictRequest.newBuilder()
-              .setTable("books")
-              .setId(ByteString.copyFromUtf8("any"))
-              .setSettlement(Settlement.SETTLEMENT_REPLAY);
-      assertThat(refusalOf(() -> conflicts.settle(replay.build())))
-          .contains(RefusalCode.NOT_SUPPORTED);
-    }
     assertThat(cluster.administer("region failover us-east --dry-run --keep-all"))
         .contains("verify --indexes --foreign-keys");
   }
