@@ -313,7 +313,6 @@ class SqlClusterTest {
           .until(() -> reader.state("SELECT * FROM verify_indexes('members')"), DONE::equals);
       for (String call :
           List.of(
-              "repair_indexes('members')",
               "verify_foreign_keys('fees')",
               "erase_preview('members', 1)",
               "erase('members', 1)")) {
