@@ -71,8 +71,7 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
    */
   private volatile Refusal lastRefusal = NOT_ASKED;
 
-  @GuardedBy("this")
-  private boolean ended;
+  @GuardedBy("this") private boolean ended;
 
   private RequestExecution(
       Dispatcher dispatcher, RowRequest<V> request, TimeLimit deadline, RequestPlan plan) {

@@ -26,12 +26,10 @@ public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.
   private final CompletableFuture<Outcome<dev.isochrone.api.v1.ScanPage>> result =
       new CompletableFuture<>();
 
-  @GuardedBy("this")
-  private final dev.isochrone.api.v1.ScanPage.Builder pages =
+  @GuardedBy("this") private final dev.isochrone.api.v1.ScanPage.Builder pages =
       dev.isochrone.api.v1.ScanPage.newBuilder();
 
-  @GuardedBy("this")
-  private long bytes;
+  @GuardedBy("this") private long bytes;
 
   private volatile Runnable onCancel = () -> {};
 
