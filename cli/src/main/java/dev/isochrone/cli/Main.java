@@ -165,7 +165,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:success",
-      "1:get, conflicts: the row or record does not exist; verify: regions have different rows; audit, backup: a file is damaged; bench: transfers changed the total",
+      "1:get, conflicts, lost: the row or record does not exist; verify: a problem remains; audit, backup: a file is damaged; bench: transfers changed the total",
       "2:the command line or the input is invalid, or the output can't be written; do not retry",
       "3:temporarily refused, or a part of the cluster did not respond; retry",
       "4:refused because the row has changed; read it again before retrying",

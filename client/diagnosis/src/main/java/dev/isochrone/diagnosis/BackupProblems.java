@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Warns of tables that no backup covers, of backups that lag, and of unfinished restores. */
 public final class BackupProblems {
@@ -85,7 +86,7 @@ public final class BackupProblems {
 
   /** One problem for all tables that the same step would cover. */
   private static List<Problem> uncovered(Directory directory, List<Coverage> backups) {
-    Map<String, List<String>> byStep = new LinkedHashMap<>();
+    Map<String, List<TableSpec>> byStep = new LinkedHashMap<>();
     for (TableSpec table : directory.tables().values()) {
       for (Optional<DomainName> domain : BackupTables.domainsOf(table)) {
         if (BackupTables.isOfUsers(table)
@@ -100,7 +101,7 @@ public final class BackupProblems {
           byStep
               .computeIfAbsent(
                   Coverable.check(directory, table).orElse(run), any -> new ArrayList<>())
-              .add(table.name().toString());
+              .add(table);
         }
       }
     }
@@ -108,8 +109,11 @@ public final class BackupProblems {
         .map(
             step ->
                 problem(
-                    String.join(" ", step.getValue()),
-                    "no backup covers " + names(step.getValue()),
+                    step.getValue().stream()
+                        .map(table -> table.name().toString())
+                        .collect(Collectors.joining(" ")),
+                    "no backup covers "
+                        + names(step.getValue().stream().map(TableSpec::label).distinct().toList()),
                     Optional.empty(),
                     step.getKey()))
         .toList();
