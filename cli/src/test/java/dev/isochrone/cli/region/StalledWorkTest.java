@@ -68,7 +68,7 @@ class StalledWorkTest {
           "view sums does not advance on eu-west-a (SQLSTATE 22P02",
           "group mailer has stopped: its table was dropped, or replaced",
           "group nightly does not advance",
-          "no backup covers closed, the state of sums, sums, t");
+          "no backup covers default.closed, the state of sums, sums, t");
 
       cluster.skipAtNodes(Duration.ofSeconds(5)); // Stalls the clock until its bound is saved.
       sql.execute("DELETE FROM t");
