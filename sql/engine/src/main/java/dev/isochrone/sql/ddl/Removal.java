@@ -7,6 +7,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Dependency;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Locality;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
@@ -267,7 +268,7 @@ final class Removal {
 
   /** The stored field stays declared, so that no later column gets its name. */
   void dropColumn(Table before, String name) {
-    if (!before.isHidden(Columns.get(before, name))) {
+    if (!name.equals(Locality.HIDDEN_COLUMN)) {
       keepUnseenRows(before.spec());
     }
     dropDependents(before, name);
