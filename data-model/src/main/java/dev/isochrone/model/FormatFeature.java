@@ -139,6 +139,12 @@ public enum FormatFeature {
   /** SQL creates databases, and a grant can name the namespaces with a prefix. */
   DATABASES(4),
 
+  /**
+   * SQL has functions, triggers, domains, collations, extensions, inverted indexes and roles, and
+   * the types and built-in functions that 0.3.0 lacks.
+   */
+  SQL_OBJECTS(4),
+
   /** Values of SQL that don't fit their row are stored in chunks. */
   LARGE_VALUES(4),
 
