@@ -80,9 +80,7 @@ final class Columns {
 
   private static void checkStorable(String column, Type type) {
     checkConcrete(column, type);
-    if (StoredValues.valueType(type).isEmpty()
-        || type.is(Types.INT2VECTOR)
-        || type.is(Types.OIDVECTOR)) {
+    if (type.storedAs().isEmpty() || type.is(Types.INT2VECTOR) || type.is(Types.OIDVECTOR)) {
       throw SqlException.notSupported("columns of type " + type);
     }
   }

@@ -2,6 +2,7 @@ package dev.isochrone.sql.ddl;
 
 import com.google.common.base.Preconditions;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -192,6 +193,10 @@ final class Edit {
     long id = definition.id() == 0 || isCopy ? editor.context().random() | 1 : definition.id();
     String name = isCopy ? spec.name().table() : definition.name();
     ObjectDefinition.Body body = definition.body();
+    if (definition.hasNewTypes() && !store().isOn(FormatFeature.SQL_OBJECTS)) {
+      throw SqlException.notSupported("storing this type during an upgrade")
+          .withHint("Run 'isochrone upgrade finalize'.");
+    }
     if (body instanceof TableDefinition table) {
       if (spec.isMultiMaster()) {
         MultiMasterTables.check(this, spec, table);

@@ -18,7 +18,6 @@ import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
-import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.syntax.Constraint;
@@ -165,7 +164,7 @@ final class Indexes {
     if (!type.isOrdered()) {
       throw SqlState.UNDEFINED_OBJECT.error(
           "data type %s has no default operator class for access method \"btree\"", type);
-    } else if (!KeyValues.canIndex(type) || StoredValues.valueType(type).isEmpty()) {
+    } else if (!KeyValues.canIndex(type) || type.storedAs().isEmpty()) {
       throw SqlException.notSupported("indexes on columns of type " + type);
     }
   }

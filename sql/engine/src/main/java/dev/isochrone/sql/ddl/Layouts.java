@@ -208,7 +208,7 @@ final class Layouts {
   }
 
   private static Column declare(SqlColumn column) {
-    return new Column(column.field(), StoredValues.valueType(column.type()).orElseThrow());
+    return new Column(column.field(), column.type().storedAs().orElseThrow());
   }
 
   private static TableSpec copy(

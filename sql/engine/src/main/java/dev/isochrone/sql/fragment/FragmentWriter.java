@@ -2,6 +2,7 @@ package dev.isochrone.sql.fragment;
 
 import com.google.common.collect.Iterators;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.FormatException;
@@ -319,7 +320,9 @@ final class FragmentWriter {
 
   @CanIgnoreReturnValue
   private FragmentWriter type(Type type) {
-    if (type.category() == 'E') {
+    if (type.needsSqlObjects() && !run.context().store().isOn(FormatFeature.SQL_OBJECTS)) {
+      throw new Unfit();
+    } else if (type.category() == 'E') {
       tag(OfType.ENUM).out.u32(type.oid()).u32(type.arrayOid()).string(type.name());
       return list(type.labels(), out::string);
     } else if (type.is(Types.RECORD)) {

@@ -10,6 +10,7 @@ import dev.isochrone.sql.spill.Scratch;
 import dev.isochrone.sql.spill.SpillFile;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.SqlArray;
+import dev.isochrone.sql.type.TextValue;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
@@ -216,6 +217,8 @@ public final class Memory {
       return sizeOf(array.elements());
     } else if (value instanceof Json json) {
       return 4L * json.format().length();
+    } else if (value instanceof TextValue other) {
+      return 2L * OBJECT_BYTES + 4L * other.text().length();
     } else if (value instanceof Key key) {
       return 4L * OBJECT_BYTES * key.parts().size();
     } else if (value instanceof List<?> values) {

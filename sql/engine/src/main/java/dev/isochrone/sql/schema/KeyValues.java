@@ -25,6 +25,9 @@ public final class KeyValues {
   private KeyValues() {}
 
   public static boolean canIndex(Type type) {
+    if (type.needsSqlObjects()) {
+      return type.hasSortKey();
+    }
     return type.element().isEmpty() && !type.is(Types.JSON) && !type.is(Types.JSONB);
   }
 
@@ -39,6 +42,8 @@ public final class KeyValues {
   public static KeyPart encode(Type type, Object value) {
     if (value instanceof Long number) {
       return new KeyPart.Int64(number);
+    } else if (type.hasSortKey()) {
+      return new KeyPart.Binary(type.sortKey(value));
     } else if (value instanceof String text) {
       return new KeyPart.Text(
           type.is(Types.BPCHAR) ? CharMatcher.is(' ').trimTrailingFrom(text) : text);

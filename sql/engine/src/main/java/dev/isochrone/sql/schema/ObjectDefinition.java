@@ -173,12 +173,26 @@ public record ObjectDefinition(
         : locality().isPresent();
   }
 
+  /** The columns of a table or view. */
+  public List<SqlColumn> columns() {
+    if (body instanceof TableDefinition table) {
+      return table.columns();
+    }
+    return body instanceof Query view ? view.columns() : List.of();
+  }
+
+  public boolean hasNewTypes() {
+    return columns().stream().anyMatch(column -> column.type().needsSqlObjects());
+  }
+
   /** The lowest format level at which a cluster may store it. */
   public int formatLevel() {
     if (body instanceof DatabaseState) {
       return FormatFeature.DATABASES.level();
     } else if (filledAt().isPresent()) {
       return FormatFeature.WEAK_READS.level();
+    } else if (hasNewTypes()) {
+      return FormatFeature.SQL_OBJECTS.level();
     } else if (needsLocalities()) {
       return FormatFeature.LOCALITIES.level();
     } else if (body instanceof TableDefinition table

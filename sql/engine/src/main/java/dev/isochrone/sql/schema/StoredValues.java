@@ -4,7 +4,6 @@ import com.google.common.base.Enums;
 import com.google.common.primitives.Ints;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Value;
-import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.sql.error.SqlException;
@@ -12,6 +11,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Interval;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.SqlArray;
+import dev.isochrone.sql.type.TextValue;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.math.BigDecimal;
@@ -22,7 +22,6 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -35,47 +34,17 @@ public final class StoredValues {
   private static final long MICROS_PER_SECOND = 1_000_000;
   private static final long MICROS_PER_DAY = 86_400 * MICROS_PER_SECOND;
 
-  private static final Map<Integer, ValueType> SCALARS =
-      Map.ofEntries(
-          Map.entry(Types.BOOL.oid(), ValueType.BOOL),
-          Map.entry(Types.INT2.oid(), ValueType.INT64),
-          Map.entry(Types.INT4.oid(), ValueType.INT64),
-          Map.entry(Types.INT8.oid(), ValueType.INT64),
-          Map.entry(Types.OID.oid(), ValueType.INT64),
-          Map.entry(Types.TIME.oid(), ValueType.INT64),
-          Map.entry(Types.FLOAT4.oid(), ValueType.DOUBLE),
-          Map.entry(Types.FLOAT8.oid(), ValueType.DOUBLE),
-          Map.entry(Types.NUMERIC.oid(), ValueType.DECIMAL),
-          Map.entry(Types.CHAR.oid(), ValueType.STRING),
-          Map.entry(Types.JSON.oid(), ValueType.STRING),
-          Map.entry(Types.JSONB.oid(), ValueType.STRING),
-          Map.entry(Types.BYTEA.oid(), ValueType.BYTES),
-          Map.entry(Types.UUID.oid(), ValueType.UUID),
-          Map.entry(Types.DATE.oid(), ValueType.DATE),
-          Map.entry(Types.TIMESTAMP.oid(), ValueType.TIMESTAMP),
-          Map.entry(Types.TIMESTAMPTZ.oid(), ValueType.TIMESTAMP),
-          Map.entry(Types.INTERVAL.oid(), ValueType.LIST));
-
   private StoredValues() {}
-
-  /** The declared type of a column; empty if tables can't have this type. */
-  public static Optional<ValueType> valueType(Type type) {
-    if (type.element().isPresent()) {
-      return valueType(type.element().get()).map(element -> ValueType.LIST);
-    }
-    return type.category() == 'S' || type.category() == 'E'
-        ? Optional.of(ValueType.STRING)
-        : Optional.ofNullable(SCALARS.get(type.oid()));
-  }
 
   /** The type of a key column; empty if equal values of this type can have different forms. */
   public static Optional<KeyType> keyType(Type type) {
-    if (type.is(Types.JSON)
+    if (type.needsSqlObjects()
+        || type.is(Types.JSON)
         || type.is(Types.JSONB)
         || (type.is(Types.BPCHAR) && type.modifier() < 0)) {
       return Optional.empty();
     }
-    return valueType(type)
+    return type.storedAs()
         .flatMap(stored -> Enums.getIfPresent(KeyType.class, stored.name()).toJavaUtil());
   }
 
@@ -96,6 +65,8 @@ public final class StoredValues {
       return new Value.Binary(bytes);
     } else if (value instanceof UUID uuid) {
       return new Value.Uuid(uuid);
+    } else if (value instanceof TextValue other) {
+      return new Value.Text(other.text());
     } else if (value instanceof Json json) {
       return new Value.Text(json.format());
     } else if (value instanceof SqlArray array) {
@@ -161,7 +132,7 @@ public final class StoredValues {
     if (value instanceof Value.Int64 number) {
       return type.is(Types.TIME) ? time(number.value()) : (Object) number.value();
     } else if (value instanceof Value.Text text) {
-      return type.is(Types.JSONB) ? Json.parse(text.value()) : text.value();
+      return type.fromStoredText(text.value());
     } else if (value instanceof Value.Bool bool) {
       return bool.value();
     } else if (value instanceof Value.Decimal number) {
@@ -200,7 +171,7 @@ public final class StoredValues {
     } else if (value instanceof Value.Int64 micros && type.is(Types.TIME)) {
       return micros.value() >= 0 && micros.value() <= MICROS_PER_DAY;
     }
-    return value == Value.Null.NULL || valueType(type).orElseThrow().tag() == value.tag();
+    return value == Value.Null.NULL || type.storedAs().orElseThrow().tag() == value.tag();
   }
 
   private static Object list(Type type, List<Value> values) {

@@ -12,6 +12,8 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Interval;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.SqlArray;
+import dev.isochrone.sql.type.TextValue;
+import dev.isochrone.sql.type.Types;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
@@ -52,6 +54,7 @@ public final class ValueCodec {
   private static final int TIMESTAMP = 18;
   private static final int INSTANT = 19;
   private static final int INTERVAL = 20;
+  private static final int TEXT_VALUE = 21;
 
   private static final int SHORT_DIGITS_MAX = 18;
 
@@ -123,6 +126,8 @@ public final class ValueCodec {
       return out.u8(JSON).string(json.format());
     } else if (value instanceof SqlArray array) {
       return writeList(out.u8(ARRAY), array.elements()).u32(array.lowerBound());
+    } else if (value instanceof TextValue other) {
+      return out.u8(TEXT_VALUE).u32(other.type().oid()).string(other.text());
     } else if (value instanceof Key key) {
       return out.u8(KEY).bytes(KeyTuple.encode(key));
     }
@@ -186,6 +191,8 @@ public final class ValueCodec {
       case TIMESTAMP -> LocalDateTime.ofEpochSecond(in.u64(), in.u32(), ZoneOffset.UTC);
       case INSTANT -> Instant.ofEpochSecond(in.u64(), in.u32());
       case INTERVAL -> new Interval(in.u32(), in.u32(), in.u64());
+      case TEXT_VALUE ->
+          Types.withOid(in.u32()).orElseThrow(ValueCodec::damaged).fromStoredText(in.string());
       default -> throw FormatException.malformed("a value has the tag " + tag);
     };
   }

@@ -1,7 +1,10 @@
 package dev.isochrone.sql.type;
 
 import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.ValueType;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /** The text, bytes and order of the values of a type, which have the class {@code T}. */
 interface Codec<T> {
@@ -18,5 +21,21 @@ interface Codec<T> {
 
   default Object hashKey(T value) {
     return value;
+  }
+
+  /** The type of the values in documents; empty if no table can have them. */
+  default Optional<ValueType> storedAs() {
+    return Optional.of(ValueType.STRING);
+  }
+
+  /** The value for a stored string. Codecs whose values are no strings override it. */
+  default Object fromStoredText(String text) {
+    return text;
+  }
+
+  /** A codec that makes the keys of its values for indexes. */
+  interface Keyed<T> extends Codec<T> {
+    /** Bytes that are equal and sort as {@link #compare} says. */
+    Bytes sortKey(T value);
   }
 }

@@ -14,6 +14,11 @@ final class JsonbCodec implements Codec<Json> {
   }
 
   @Override
+  public Json fromStoredText(String text) {
+    return Json.parse(text);
+  }
+
+  @Override
   public String format(Json value, Environment environment) {
     return value.format();
   }

@@ -2,6 +2,7 @@ package dev.isochrone.sql.type;
 
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.ValueType;
 import dev.isochrone.sql.error.SqlState;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -140,6 +141,34 @@ public final class Type {
     }
     return IntStream.range(0, fields.size())
         .allMatch(i -> fields.get(i).type().isLike(other.fields.get(i).type()));
+  }
+
+  /** The type of the values in documents; empty if no table can have them. */
+  public Optional<ValueType> storedAs() {
+    if (element != null) {
+      return element.storedAs().map(any -> ValueType.LIST);
+    }
+    return category() == 'S' || category() == 'E' || needsSqlObjects()
+        ? codec.storedAs()
+        : Optional.ofNullable(Types.STORED.get(oid()));
+  }
+
+  public Object fromStoredText(String text) {
+    return codec.fromStoredText(text);
+  }
+
+  /** Whether {@link #sortKey} makes its keys. Such a key does not give the value back. */
+  public boolean hasSortKey() {
+    return codec instanceof Codec.Keyed;
+  }
+
+  public Bytes sortKey(Object value) {
+    return ((Codec.Keyed<Object>) codec).sortKey(value);
+  }
+
+  /** Whether nodes know it only with the format feature {@code SQL_OBJECTS}. */
+  public boolean needsSqlObjects() {
+    return element != null ? element.needsSqlObjects() : Types.isRegistered(this);
   }
 
   public int compare(Object left, Object right) {

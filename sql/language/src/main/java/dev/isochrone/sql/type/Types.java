@@ -5,9 +5,12 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
+import dev.isochrone.model.document.ValueType;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.syntax.Names;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -30,6 +33,8 @@ import java.util.stream.Stream;
  * and 24:00.
  */
 public final class Types {
+  private static final Map<Integer, Type> REGISTERED = new LinkedHashMap<>();
+
   public static final Type BOOL = base(16, 1000, "bool", "boolean", 1, 'B', new BooleanCodec());
   public static final Type INT2 = integer(21, 1005, "int2", "smallint", 2);
   public static final Type INT4 = integer(23, 1007, "int4", "integer", 4);
@@ -84,45 +89,69 @@ public final class Types {
   public static final Type VOID = base(2278, 0, "void", 4, 'P', TextCodec.VOID);
   public static final Type RECORD = record(List.of());
 
+  /** How the types that are neither strings nor {@linkplain #register registered} are stored. */
+  static final Map<Integer, ValueType> STORED =
+      Map.ofEntries(
+          Map.entry(BOOL.oid(), ValueType.BOOL),
+          Map.entry(INT2.oid(), ValueType.INT64),
+          Map.entry(INT4.oid(), ValueType.INT64),
+          Map.entry(INT8.oid(), ValueType.INT64),
+          Map.entry(OID.oid(), ValueType.INT64),
+          Map.entry(TIME.oid(), ValueType.INT64),
+          Map.entry(FLOAT4.oid(), ValueType.DOUBLE),
+          Map.entry(FLOAT8.oid(), ValueType.DOUBLE),
+          Map.entry(NUMERIC.oid(), ValueType.DECIMAL),
+          Map.entry(CHAR.oid(), ValueType.STRING),
+          Map.entry(JSON.oid(), ValueType.STRING),
+          Map.entry(JSONB.oid(), ValueType.STRING),
+          Map.entry(BYTEA.oid(), ValueType.BYTES),
+          Map.entry(UUID.oid(), ValueType.UUID),
+          Map.entry(DATE.oid(), ValueType.DATE),
+          Map.entry(TIMESTAMP.oid(), ValueType.TIMESTAMP),
+          Map.entry(TIMESTAMPTZ.oid(), ValueType.TIMESTAMP),
+          Map.entry(INTERVAL.oid(), ValueType.LIST));
+
   static final ImmutableSet<Integer> PREFERRED =
       ImmutableSet.of(
           BOOL.oid(), FLOAT8.oid(), OID.oid(), TEXT.oid(), TIMESTAMPTZ.oid(), INTERVAL.oid());
 
   private static final ImmutableList<Type> ALL =
-      Stream.of(
-              BOOL,
-              INT2,
-              INT4,
-              INT8,
-              FLOAT4,
-              FLOAT8,
-              NUMERIC,
-              TEXT,
-              VARCHAR,
-              BPCHAR,
-              NAME,
-              CHAR,
-              BYTEA,
-              UUID,
-              DATE,
-              TIME,
-              TIMESTAMP,
-              TIMESTAMPTZ,
-              INTERVAL,
-              JSON,
-              JSONB,
-              OID,
-              REGCLASS,
-              REGTYPE,
-              REGPROC,
-              REGNAMESPACE,
-              INT2VECTOR,
-              OIDVECTOR,
-              PG_NODE_TREE,
-              ACLITEM,
-              UNKNOWN,
-              VOID,
-              RECORD)
+      Stream.concat(
+              Stream.of(
+                  BOOL,
+                  INT2,
+                  INT4,
+                  INT8,
+                  FLOAT4,
+                  FLOAT8,
+                  NUMERIC,
+                  TEXT,
+                  VARCHAR,
+                  BPCHAR,
+                  NAME,
+                  CHAR,
+                  BYTEA,
+                  UUID,
+                  DATE,
+                  TIME,
+                  TIMESTAMP,
+                  TIMESTAMPTZ,
+                  INTERVAL,
+                  JSON,
+                  JSONB,
+                  OID,
+                  REGCLASS,
+                  REGTYPE,
+                  REGPROC,
+                  REGNAMESPACE,
+                  INT2VECTOR,
+                  OIDVECTOR,
+                  PG_NODE_TREE,
+                  ACLITEM,
+                  UNKNOWN,
+                  VOID,
+                  RECORD),
+              REGISTERED.values().stream())
           .flatMap(type -> type.arrayOid() == 0 ? Stream.of(type) : Stream.of(type, type.array()))
           .collect(ImmutableList.toImmutableList());
   private static final ImmutableMap<String, Type> BY_NAME = Maps.uniqueIndex(ALL, Type::name);
@@ -151,7 +180,7 @@ public final class Types {
 
   /** Finds a type by its name in {@code pg_type}. Throws if only PostgreSQL has it. */
   public static Optional<Type> named(String name) {
-    if (MISSING.contains(name)) {
+    if (MISSING.contains(name) && !BY_NAME.containsKey(name)) {
       throw SqlException.notSupported("the type " + name);
     }
     return Optional.ofNullable(BY_NAME.get(name));
@@ -186,6 +215,28 @@ public final class Types {
   public static Type enumeration(int oid, int arrayOid, String name, List<String> labels) {
     return base(
         oid, arrayOid, name, Names.quote(name), 4, 'E', new EnumCodec(name, List.copyOf(labels)));
+  }
+
+  /**
+   * Adds a built-in type, with its array. Its values are {@link TextValue}s or have a class of the
+   * table above. They can then be stored, spilled and sent, and indexed if the codec is {@link
+   * Codec.Keyed}.
+   */
+  static Type register(
+      int oid,
+      int arrayOid,
+      String name,
+      String sqlName,
+      int length,
+      char category,
+      Codec<?> codec) {
+    Type type = base(oid, arrayOid, name, sqlName, length, category, codec);
+    REGISTERED.put(oid, type);
+    return type;
+  }
+
+  static boolean isRegistered(Type type) {
+    return REGISTERED.containsKey(type.oid());
   }
 
   private static Type integer(int oid, int arrayOid, String name, String sqlName, int length) {
