@@ -94,10 +94,12 @@ public record FromBinder(Binding binding, Scope outer) {
     From.Alias alias = named.alias().orElse(new From.Alias(name.at(), name.name(), List.of()));
     Optional<Supplier<Rows>> common =
         name.schema().isPresent() ? Optional.empty() : outer.commonTable(name.name());
-    Optional<Rows> computed =
-        common.map(Supplier::get).or(() -> resolver.systemTable(name).map(this::catalog));
-    if (computed.isPresent()) {
-      return derived(computed.get(), alias);
+    if (common.isPresent()) {
+      return derived(common.get().get(), alias);
+    }
+    Optional<SystemTable> system = resolver.systemTable(name);
+    if (system.isPresent()) {
+      return catalog(system.get(), alias);
     }
     Relation relation =
         outer.view().map(view -> usedBy(view, name)).orElseGet(() -> resolver.relation(name));
@@ -181,23 +183,31 @@ public record FromBinder(Binding binding, Scope outer) {
         List.of(new Range(alias.name(), visible, key, Optional.of(scan), /* isOpen= */ true)));
   }
 
-  private Rows catalog(SystemTable table) {
+  private Source catalog(SystemTable table, From.Alias alias) {
     List<ValueSlot> slots =
         table.columns().stream()
             .map(column -> binding.slot(column.type(), table.name(), column.name()))
             .toList();
-    return new Rows(
-        new CatalogScan(table, slots),
-        IntStream.range(0, slots.size())
-            .mapToObj(i -> new NamedValue(slots.get(i).name(), slots.get(i), table.oid(), i + 1))
-            .toList());
+    Rows rows =
+        new Rows(
+            new CatalogScan(table, slots),
+            IntStream.range(0, slots.size())
+                .mapToObj(
+                    i -> new NamedValue(slots.get(i).name(), slots.get(i), table.oid(), i + 1))
+                .toList());
+    Scalar oid = new Scalar.Constant(Types.OID, (long) table.oid());
+    return derived(rows, alias, new NamedValue(Range.TABLE_OID, oid));
   }
 
   /** Gives rows slots of their own, which an outer join can clear. */
   private Source derived(Rows rows, From.Alias alias) {
+    return derived(rows, alias, new NamedValue("", Scalar.Constant.TRUE));
+  }
+
+  private Source derived(Rows rows, From.Alias alias, NamedValue presence) {
     List<NamedValue> columns =
         new ArrayList<>(rows.rename(alias.name(), alias.columns()).columns());
-    columns.add(new NamedValue("", Scalar.Constant.TRUE));
+    columns.add(presence);
     Rows own = new Rows(rows.node(), columns).project(binding, alias.name());
     int width = rows.columns().size();
     return new Source(

@@ -4,6 +4,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -25,6 +26,9 @@ public record Range(
     Scalar presence,
     Optional<TableScan> scan,
     boolean isOpen) {
+  /** The name of a catalog table's presence, which has the table's OID. */
+  static final String TABLE_OID = "tableoid";
+
   Range closed() {
     return new Range(name, columns, presence, scan, /* isOpen= */ false);
   }
@@ -36,7 +40,9 @@ public record Range(
 
   /** The columns that only their names reach. */
   Stream<NamedValue> hidden() {
-    return scan.stream().flatMap(Range::hiddenOf);
+    return (presence instanceof ValueSlot slot && slot.name().equals(TABLE_OID))
+        ? Stream.of(new NamedValue(TABLE_OID, slot))
+        : scan.stream().flatMap(Range::hiddenOf);
   }
 
   private static Stream<NamedValue> hiddenOf(TableScan scan) {

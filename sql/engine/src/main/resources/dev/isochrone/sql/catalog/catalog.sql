@@ -266,7 +266,7 @@ CREATE TABLE information_schema.referential_constraints (
   unique_constraint_name name, match_option varchar, update_rule varchar, delete_rule varchar
 ) WITH (oid = 13339, view);
 
--- The remaining tables are empty. Clients ask them about objects that we don't have.
+-- A table without a source in Catalog.java is empty. Clients ask it about objects that we lack.
 
 CREATE TABLE pg_catalog.pg_auth_members (
   roleid oid, member oid, grantor oid, admin_option bool
@@ -275,6 +275,162 @@ CREATE TABLE pg_catalog.pg_auth_members (
 CREATE TABLE pg_catalog.pg_default_acl (
   oid oid, defaclrole oid, defaclnamespace oid, defaclobjtype "char", defaclacl aclitem[]
 ) WITH (oid = 826);
+
+CREATE TABLE pg_catalog.pg_aggregate (
+  aggfnoid regproc, aggkind "char", aggnumdirectargs int2, aggtransfn regproc, aggfinalfn regproc,
+  aggcombinefn regproc, aggserialfn regproc, aggdeserialfn regproc, aggmtransfn regproc,
+  aggminvtransfn regproc, aggmfinalfn regproc, aggfinalextra bool, aggmfinalextra bool,
+  aggfinalmodify "char", aggmfinalmodify "char", aggsortop oid, aggtranstype oid,
+  aggtransspace int4, aggmtranstype oid, aggmtransspace int4, agginitval text, aggminitval text
+) WITH (oid = 2600);
+
+CREATE TABLE pg_catalog.pg_amop (
+  oid oid, amopfamily oid, amoplefttype oid, amoprighttype oid, amopstrategy int2,
+  amoppurpose "char", amopopr oid, amopmethod oid, amopsortfamily oid
+) WITH (oid = 2602);
+
+CREATE TABLE pg_catalog.pg_amproc (
+  oid oid, amprocfamily oid, amproclefttype oid, amprocrighttype oid, amprocnum int2, amproc regproc
+) WITH (oid = 2603);
+
+CREATE TABLE pg_catalog.pg_available_extensions (
+  name name, default_version text, installed_version text, comment text
+) WITH (oid = 12081, view);
+
+CREATE TABLE pg_catalog.pg_cast (
+  oid oid, castsource oid, casttarget oid, castfunc oid, castcontext "char", castmethod "char"
+) WITH (oid = 2605);
+
+CREATE TABLE pg_catalog.pg_conversion (
+  oid oid, conname name, connamespace oid, conowner oid, conforencoding int4, contoencoding int4,
+  conproc regproc, condefault bool
+) WITH (oid = 2607);
+
+CREATE TABLE pg_catalog.pg_db_role_setting (
+  setdatabase oid, setrole oid, setconfig text[]
+) WITH (oid = 2964);
+
+CREATE TABLE pg_catalog.pg_init_privs (
+  objoid oid, classoid oid, objsubid int4, privtype "char", initprivs aclitem[]
+) WITH (oid = 3394);
+
+CREATE TABLE pg_catalog.pg_largeobject_metadata (
+  oid oid, lomowner oid, lomacl aclitem[]
+) WITH (oid = 2995);
+
+CREATE TABLE pg_catalog.pg_operator (
+  oid oid, oprname name, oprnamespace oid, oprowner oid, oprkind "char", oprcanmerge bool,
+  oprcanhash bool, oprleft oid, oprright oid, oprresult oid, oprcom oid, oprnegate oid,
+  oprcode regproc, oprrest regproc, oprjoin regproc
+) WITH (oid = 2617);
+
+CREATE TABLE pg_catalog.pg_opfamily (
+  oid oid, opfmethod oid, opfname name, opfnamespace oid, opfowner oid
+) WITH (oid = 2753);
+
+CREATE TABLE pg_catalog.pg_policies (
+  schemaname name, tablename name, policyname name, permissive text, roles name[], cmd text,
+  qual text, with_check text
+) WITH (oid = 12018, view);
+
+CREATE TABLE pg_catalog.pg_rules (
+  schemaname name, tablename name, rulename name, definition text
+) WITH (oid = 12023, view);
+
+CREATE TABLE pg_catalog.pg_seclabel (
+  objoid oid, classoid oid, objsubid int4, provider text, label text
+) WITH (oid = 3596);
+
+CREATE TABLE pg_catalog.pg_seclabels (
+  objoid oid, classoid oid, objsubid int4, objtype text, objnamespace oid, objname text,
+  provider text, label text
+) WITH (oid = 12099, view);
+
+CREATE TABLE pg_catalog.pg_sequences (
+  schemaname name, sequencename name, sequenceowner name DEFAULT 'isochrone', data_type regtype,
+  start_value int8, min_value int8, max_value int8, increment_by int8, cycle bool, cache_size int8,
+  last_value int8
+) WITH (oid = 12048, view);
+
+CREATE TABLE pg_catalog.pg_shdepend (
+  dbid oid, classid oid, objid oid, objsubid int4, refclassid oid, refobjid oid, deptype "char"
+) WITH (oid = 1214);
+
+CREATE TABLE pg_catalog.pg_shseclabel (
+  objoid oid, classoid oid, provider text, label text
+) WITH (oid = 3592);
+
+CREATE TABLE pg_catalog.pg_stat_all_indexes (
+  relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan int8,
+  idx_tup_read int8, idx_tup_fetch int8
+) WITH (oid = 12183, view);
+
+CREATE TABLE pg_catalog.pg_stat_all_tables (
+  relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan int8,
+  idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd int8,
+  n_live_tup int8, n_dead_tup int8, n_mod_since_analyze int8, n_ins_since_vacuum int8,
+  last_vacuum timestamptz, last_autovacuum timestamptz, last_analyze timestamptz,
+  last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count int8,
+  autoanalyze_count int8
+) WITH (oid = 12142, view);
+
+CREATE TABLE pg_catalog.pg_stat_user_indexes (
+  relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan int8,
+  idx_tup_read int8, idx_tup_fetch int8
+) WITH (oid = 12192, view);
+
+CREATE TABLE pg_catalog.pg_stat_user_tables (
+  relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan int8,
+  idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd int8,
+  n_live_tup int8, n_dead_tup int8, n_mod_since_analyze int8, n_ins_since_vacuum int8,
+  last_vacuum timestamptz, last_autovacuum timestamptz, last_analyze timestamptz,
+  last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count int8,
+  autoanalyze_count int8
+) WITH (oid = 12161, view);
+
+CREATE TABLE pg_catalog.pg_statio_all_tables (
+  relid oid, schemaname name, relname name, heap_blks_read int8, heap_blks_hit int8,
+  idx_blks_read int8, idx_blks_hit int8, toast_blks_read int8, toast_blks_hit int8,
+  tidx_blks_read int8, tidx_blks_hit int8
+) WITH (oid = 12170, view);
+
+CREATE TABLE pg_catalog.pg_statio_user_tables (
+  relid oid, schemaname name, relname name, heap_blks_read int8, heap_blks_hit int8,
+  idx_blks_read int8, idx_blks_hit int8, toast_blks_read int8, toast_blks_hit int8,
+  tidx_blks_read int8, tidx_blks_hit int8
+) WITH (oid = 12179, view);
+
+CREATE TABLE pg_catalog.pg_subscription (
+  oid oid, subdbid oid, subskiplsn text, subname name, subowner oid, subenabled bool,
+  subbinary bool, substream bool, subtwophasestate "char", subdisableonerr bool, subconninfo text,
+  subslotname name, subsynccommit text, subpublications text[]
+) WITH (oid = 6100);
+
+CREATE TABLE pg_catalog.pg_transform (
+  oid oid, trftype oid, trflang oid, trffromsql regproc, trftosql regproc
+) WITH (oid = 3576);
+
+CREATE TABLE pg_catalog.pg_ts_config (
+  oid oid, cfgname name, cfgnamespace oid, cfgowner oid, cfgparser oid
+) WITH (oid = 3602);
+
+CREATE TABLE pg_catalog.pg_ts_dict (
+  oid oid, dictname name, dictnamespace oid, dictowner oid, dicttemplate oid, dictinitoption text
+) WITH (oid = 3600);
+
+CREATE TABLE pg_catalog.pg_ts_parser (
+  oid oid, prsname name, prsnamespace oid, prsstart regproc, prstoken regproc, prsend regproc,
+  prsheadline regproc, prslextype regproc
+) WITH (oid = 3601);
+
+CREATE TABLE pg_catalog.pg_ts_template (
+  oid oid, tmplname name, tmplnamespace oid, tmplinit regproc, tmpllexize regproc
+) WITH (oid = 3764);
+
+CREATE TABLE information_schema.check_constraints (
+  constraint_catalog name DEFAULT '$database', constraint_schema name, constraint_name name,
+  check_clause varchar
+) WITH (oid = 13260, view);
 
 CREATE TABLE pg_catalog.pg_event_trigger (
   oid oid, evtname name, evtevent name, evtowner oid, evtfoid oid, evtenabled "char", evttags text[]
