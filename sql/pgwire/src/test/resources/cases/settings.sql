@@ -150,9 +150,6 @@ SHOW application_name;
 --> application_name text
 --> caf??
 -- What we can't honor.
-SET intervalstyle = iso_8601;
---> SET
---! ERROR 0A000
 SET extra_float_digits = 0;
 --> SET
 --! ERROR 0A000

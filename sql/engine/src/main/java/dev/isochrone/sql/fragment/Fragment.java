@@ -11,6 +11,7 @@ import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.type.Types;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -70,7 +71,7 @@ public final class Fragment {
           /* isReduced= */ false,
           both,
           both.size(),
-          new Surroundings(ZoneOffset.UTC, Instant.EPOCH, () -> {}));
+          new Surroundings(ZoneOffset.UTC, Styles.DEFAULT, Instant.EPOCH, () -> {}));
     }
     try {
       return new FragmentReader(bytes).read();
@@ -102,7 +103,10 @@ public final class Fragment {
     Execution run =
         new Execution(
             new Surroundings(
-                session.timeZone(), session.transactionStart(), partition::checkCancelled),
+                session.timeZone(),
+                session.styles(),
+                session.transactionStart(),
+                partition::checkCancelled),
             memory,
             new Object[] {pager},
             slotCount);

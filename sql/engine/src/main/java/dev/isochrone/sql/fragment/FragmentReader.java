@@ -35,6 +35,7 @@ import dev.isochrone.sql.schema.ColumnReader;
 import dev.isochrone.sql.spill.ValueCodec;
 import dev.isochrone.sql.type.Cast;
 import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.time.Instant;
@@ -56,11 +57,18 @@ final class FragmentReader {
   private final Map<Long, ValueSlot> slots = new HashMap<>();
 
   private final ZoneId timeZone;
+  private final Styles styles;
   private final Instant transactionStart;
 
   FragmentReader(Bytes bytes) throws FormatException {
     this.in = new ByteReader(bytes);
-    in.checkFormat(Tags.FORMAT, "fragment");
+    boolean hasStyles = new ByteReader(bytes).u8() == Tags.FORMAT_WITH_STYLES;
+    in.checkFormat(hasStyles ? Tags.FORMAT_WITH_STYLES : Tags.FORMAT, "fragment");
+    this.styles =
+        hasStyles
+            ? new Styles(
+                Styles.Dates.valueOf(in.string()), Styles.Order.valueOf(in.string()), flag())
+            : Styles.DEFAULT;
     this.timeZone = ZoneId.of(in.string());
     this.transactionStart = (Instant) requireNonNull(ValueCodec.read(in));
   }
@@ -74,7 +82,7 @@ final class FragmentReader {
   }
 
   private Surroundings environment() {
-    return new Surroundings(timeZone, transactionStart, () -> {});
+    return new Surroundings(timeZone, styles, transactionStart, () -> {});
   }
 
   private Node node() throws FormatException {

@@ -42,6 +42,7 @@ import dev.isochrone.sql.schema.ColumnReader;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.ValueCodec;
 import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.HashSet;
@@ -121,7 +122,14 @@ final class FragmentWriter {
   }
 
   private void fragment(Node top, List<ValueSlot> outputs) {
-    out.u8(Tags.FORMAT).string(run.environment().timeZone().getId());
+    Styles styles = run.environment().styles();
+    if (styles.equals(Styles.DEFAULT)) {
+      out.u8(Tags.FORMAT);
+    } else {
+      out.u8(Tags.FORMAT_WITH_STYLES).string(styles.dates().name()).string(styles.order().name());
+      flag(styles.hasIsoIntervals());
+    }
+    out.string(run.environment().timeZone().getId());
     ValueCodec.write(out, run.environment().transactionStart());
     boolean isReduced = Reduction.of(top).isPresent() && !(top instanceof Limit);
     flag(isReduced);

@@ -2,11 +2,12 @@ package dev.isochrone.sql.fragment;
 
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.type.Styles;
 import java.time.Instant;
 import java.time.ZoneId;
 
 /** All that a fragment has of its session. */
-record Surroundings(ZoneId timeZone, Instant transactionStart, Runnable onCheck)
+record Surroundings(ZoneId timeZone, Styles styles, Instant transactionStart, Runnable onCheck)
     implements Environment {
   @Override
   public void checkCancelled() {

@@ -4,6 +4,9 @@ package dev.isochrone.sql.fragment;
 final class Tags {
   static final int FORMAT = 1;
 
+  /** For a session whose styles are not the default. It needs format level 4. */
+  static final int FORMAT_WITH_STYLES = 2;
+
   enum OfNode {
     SCAN,
     LOOKUP,

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 import dev.isochrone.sql.plan.Scalar.Conversion;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
@@ -95,7 +96,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
     if (value instanceof Boolean) {
       return value.toString();
     }
-    String text = value == null ? "" : type.format(value, environment);
+    String text = value == null ? "" : type.format(value, Styles.withIsoDates(environment));
     boolean isBare = type.equals(Types.INT4) || (type.equals(Types.NUMERIC) && text.contains("."));
     if (isBare && value != null && !text.startsWith("-")) {
       return text;

@@ -6,26 +6,27 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.syntax.Parser;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The bytes of a {@code COPY FROM}, whatever the messages in which they arrive. */
 final class CopyData {
   static final int END = -1;
   private static final int ROW_BYTES_MAX = Parser.CHARACTERS_MAX;
 
-  private final Client client;
+  private final Supplier<Optional<byte[]>> chunks;
   private byte[] chunk = new byte[0];
   private int position;
   private boolean hasEnded;
   private int rowBytes;
 
-  CopyData(Client client) {
-    this.client = client;
+  CopyData(Supplier<Optional<byte[]>> chunks) {
+    this.chunks = chunks;
   }
 
   /** The next byte, or {@link #END}. */
   int peek() {
     while (position == chunk.length && !hasEnded) {
-      Optional<byte[]> next = client.readCopyData();
+      Optional<byte[]> next = chunks.get();
       hasEnded = next.isEmpty();
       chunk = next.orElse(new byte[0]);
       position = 0;

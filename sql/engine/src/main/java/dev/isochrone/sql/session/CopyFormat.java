@@ -8,6 +8,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Option;
+import dev.isochrone.sql.type.Encoding;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.stream.IntStream;
 record CopyFormat(
     Kind kind,
     Header header,
+    Encoding encoding,
     char delimiter,
     String nullText,
     char quote,
@@ -50,7 +52,8 @@ record CopyFormat(
   }
 
   /** Checks options with PostgreSQL's rules and states. */
-  static CopyFormat of(Control.CopyOptions options, List<String> columns, boolean isIn) {
+  static CopyFormat of(
+      Control.CopyOptions options, List<String> columns, boolean isIn, Encoding ofClient) {
     Map<String, String> values = values(options.values());
     Kind kind = kind(values.getOrDefault("format", "text"));
     boolean isCsv = kind == Kind.CSV;
@@ -63,12 +66,15 @@ record CopyFormat(
                 || values.containsKey("escape")
                 || !options.columns().isEmpty()),
         "COPY quote, escape and force options are available only in CSV mode");
-    var unused = SettingValues.encoding(values.getOrDefault("encoding", "UTF8"));
+
     String quote = values.getOrDefault("quote", "\"");
     CopyFormat format =
         new CopyFormat(
             kind,
             header(values.getOrDefault("header", "false")),
+            kind == Kind.BINARY
+                ? ofClient
+                : Encoding.named(values.getOrDefault("encoding", ofClient.name())),
             character("delimiter", values.getOrDefault("delimiter", isCsv ? "," : "\t")),
             values.getOrDefault("null", isCsv ? "" : "\\N"),
             character("quote", quote),

@@ -76,7 +76,7 @@ final class CopyIn {
     IntStream.range(0, all.size()).filter(i -> !names.contains(all.get(i))).forEach(omitted::add);
     this.context = context;
     this.table = found;
-    this.format = CopyFormat.of(copy.options(), names, /* isIn= */ true);
+    this.format = CopyFormat.of(copy.options(), names, /* isIn= */ true, context.encoding());
     this.writer = new RowWriter(context.library(), context);
     this.defaults = new Defaults(context.library(), context);
   }
@@ -85,9 +85,14 @@ final class CopyIn {
   long run(Client client) {
     boolean isBinary = format.kind() == CopyFormat.Kind.BINARY;
     client.beginCopyIn(isBinary, targets.size());
-    CopyData data = new CopyData(client);
+    CopyData data =
+        new CopyData(
+            isBinary || format.encoding().isUtf8()
+                ? client::readCopyData
+                : new CopyTranscoder(client, format.encoding())::read);
     CopyLines lines = new CopyLines(data, format);
     if (isBinary) {
+      targets.forEach(target -> format.encoding().checkBinary(target.column().type()));
       readBinaryHeader(data);
     } else if (format.header() != CopyFormat.Header.NONE) {
       readHeader(lines);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.type.Encoding;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,6 +16,8 @@ final class CopyLines {
   static final String CONTROLS = "\b\f\n\r\t\013";
 
   static final String CONTROL_LETTERS = "bfnrtv";
+
+  static final String BYTE_ORDER_MARK = "\uFEFF";
 
   private static final byte[] END_MARKER = {'\\', '.'};
 
@@ -42,12 +45,30 @@ final class CopyLines {
     if (hasEnded || data.peek() == CopyData.END) {
       return false;
     }
+    boolean isFirst = lineEnd == null;
+    if (isFirst && data.peek() >= 0xfe) {
+      throw format
+          .encoding()
+          .invalidBytes()
+          .withHint("If the file is in UTF-16, save it as UTF-8.");
+    }
     line = isCsv ? readCsvLine() : readTextLine();
+    if (isFirst && (isCsv || format.header() != CopyFormat.Header.NONE)) {
+      dropByteOrderMark();
+    }
     if (isCsv && Arrays.equals(line, END_MARKER)) {
       hasEnded = true;
       return false;
     }
     return !hasEnded || line.length > 0;
+  }
+
+  /** Spreadsheets begin their files with the mark. In the rows of a dump, it is data. */
+  private void dropByteOrderMark() {
+    byte[] mark = BYTE_ORDER_MARK.getBytes(UTF_8);
+    if (Arrays.equals(mark, Arrays.copyOf(line, mark.length))) {
+      line = Arrays.copyOfRange(line, mark.length, line.length);
+    }
   }
 
   private byte[] readTextLine() {
@@ -116,7 +137,7 @@ final class CopyLines {
           Arrays.equals(line, start, position, nullText, 0, nullText.length)
               ? !format.isForced("force_not_null", column)
               : format.isForced("force_null", column) && Arrays.equals(value, nullText);
-      fields.add(isNull ? null : ClientText.decode(value, 0, value.length));
+      fields.add(isNull ? null : Encoding.UTF8.decode(value, 0, value.length));
     }
     return fields;
   }

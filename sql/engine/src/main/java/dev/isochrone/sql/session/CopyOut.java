@@ -1,7 +1,5 @@
 package dev.isochrone.sql.session;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.sql.plan.ResultColumn;
@@ -21,11 +19,11 @@ final class CopyOut {
   private final CopyFormat format;
   private final Environment environment;
 
-  CopyOut(Control.CopyOptions options, List<ResultColumn> columns, Environment environment) {
+  CopyOut(Control.CopyOptions options, List<ResultColumn> columns, SessionContext context) {
     this.columns = columns;
     this.names = columns.stream().map(ResultColumn::name).toList();
-    this.format = CopyFormat.of(options, names, /* isIn= */ false);
-    this.environment = environment;
+    this.format = CopyFormat.of(options, names, /* isIn= */ false, context.encoding());
+    this.environment = context;
   }
 
   /** Returns the number of rows. */
@@ -62,6 +60,7 @@ final class CopyOut {
       if (value == null) {
         out.u32(-1);
       } else {
+        format.encoding().checkBinary(columns.get(i).type());
         Bytes bytes = columns.get(i).type().encode(value, environment);
         out.u32(bytes.length()).raw(bytes);
       }
@@ -70,10 +69,11 @@ final class CopyOut {
   }
 
   private byte[] line(IntFunction<String> fields) {
-    return IntStream.range(0, columns.size())
-        .mapToObj(fields)
-        .collect(Collectors.joining(String.valueOf(format.delimiter()), "", "\n"))
-        .getBytes(UTF_8);
+    String line =
+        IntStream.range(0, columns.size())
+            .mapToObj(fields)
+            .collect(Collectors.joining(String.valueOf(format.delimiter()), "", "\n"));
+    return format.encoding().encode(line);
   }
 
   private String field(@Nullable Object value, int column) {
@@ -91,6 +91,7 @@ final class CopyOut {
     boolean needsQuotes =
         isQuoteForced
             || text.equals(format.nullText())
+            || text.startsWith(CopyLines.BYTE_ORDER_MARK)
             || (columns.size() == 1 && text.equals("\\."))
             || text.chars()
                 .anyMatch(

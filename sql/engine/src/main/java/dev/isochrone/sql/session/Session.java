@@ -17,6 +17,7 @@ import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.Statement;
+import dev.isochrone.sql.type.Encoding;
 import dev.isochrone.sql.type.Environment;
 import java.time.Duration;
 import java.time.Instant;
@@ -103,6 +104,11 @@ public final class Session implements AutoCloseable {
 
   public List<Parsed> parse(String text) {
     return Parser.split(text, database.database().name());
+  }
+
+  /** The encoding of all text that the client sends and receives. */
+  public Encoding encoding() {
+    return settings.encoding();
   }
 
   /** For reading and printing values. */

@@ -26,6 +26,8 @@ import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.type.Encoding;
+import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.workspace.Workspace;
 import java.time.Duration;
 import java.time.Instant;
@@ -111,6 +113,10 @@ class SessionContext implements Context {
             statementStart,
             store::lockState,
             this::interrupt);
+  }
+
+  Encoding encoding() {
+    return settings.encoding();
   }
 
   Library library() {
@@ -336,6 +342,11 @@ class SessionContext implements Context {
     sequenceUses.clear();
     memory = engine.newMemory(settings.workBytes());
     return memory;
+  }
+
+  @Override
+  public Styles styles() {
+    return settings.styles();
   }
 
   @Override

@@ -9,6 +9,8 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.optimize.Planner;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.type.Encoding;
+import dev.isochrone.sql.type.Styles;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -64,7 +66,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               only("array_nulls", "on"),
               only("bytea_output", "hex"),
               flag("check_function_bodies", "on"),
-              new Setting("client_encoding", "UTF8", SettingValues::encoding),
+              new Setting("client_encoding", "UTF8", value -> Encoding.named(value).name()),
               choice(
                   "client_min_messages",
                   "notice",
@@ -76,7 +78,10 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
                   "debug3",
                   "debug4",
                   "debug5"),
-              new Setting("DateStyle", "ISO, MDY", SettingValues::dateStyle),
+              new Setting(
+                  "DateStyle",
+                  "ISO, MDY",
+                  value -> Styles.DEFAULT.withDateStyle(value).dateStyle()),
               only("default_table_access_method", "heap"),
               only("default_tablespace", ""),
               only("default_transaction_deferrable", "off"),
@@ -89,7 +94,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               new Setting(IDLE, "0", SettingValues::timeout),
               fixed("in_hot_standby", "off"),
               fixed("integer_datetimes", "on"),
-              only("IntervalStyle", "postgres"),
+              new Setting("IntervalStyle", "postgres", SettingValues::intervalStyle),
               fixed("is_superuser", "off"),
               choice(CONSISTENCY, "strong", "bounded-staleness", "snapshot", "eventual"),
               new Setting(MAX_STALENESS, "10s", SettingValues::staleness),
@@ -103,7 +108,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               flag(Planner.REWRITE, "on"),
               choice(UNKNOWN_DATABASE, "default", "error"),
               new Setting(WRITE_CONCERN, "home", value -> WriteConcern.parse(value).toString()),
-              only("jit", "off"),
+              flag("jit", "off"),
               fixed("lc_collate", "C"),
               fixed("lc_ctype", "C"),
               only("lc_messages", "C"),
@@ -126,11 +131,12 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               only("standard_conforming_strings", "on"),
               new Setting("statement_timeout", "0", SettingValues::timeout),
               flag("synchronize_seqscans", "on"),
-              only("synchronous_commit", "on"),
+              new Setting("synchronous_commit", "on", SettingValues::synchronousCommit),
               new Setting("TimeZone", "UTC", SettingValues::timeZone),
               only(DEFERRABLE, "off"),
               choice(ISOLATION, ISOLATIONS),
               flag(READ_ONLY, "off"),
+              only("transaction_timeout", "0"),
               new Setting("work_mem", "32MB", SettingValues::workMemory),
               choice("xmloption", "content", "document")),
           setting -> Ascii.toLowerCase(setting.name()));

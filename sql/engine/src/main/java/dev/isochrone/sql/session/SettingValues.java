@@ -5,18 +5,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
-import com.google.common.base.Splitter;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.plan.FixedContext;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.type.Interval;
+import dev.isochrone.sql.type.Times;
+import dev.isochrone.sql.type.Types;
 import dev.isochrone.sql.type.Zones;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,6 +28,7 @@ import java.util.regex.Pattern;
  */
 final class SettingValues {
   private static final Pattern SIZE = Pattern.compile("\\s*(\\d{1,9})\\s*(kB|MB|)\\s*");
+  private static final Pattern INTERVAL = Pattern.compile("(?i)interval\\s*'([^']*)'");
   private static final Pattern DURATION =
       Pattern.compile("\\s*(\\d{1,10}(?:\\.\\d{1,9})?)\\s*([a-z]*)\\s*");
   private static final Pattern LISTED_NAME =
@@ -56,24 +59,26 @@ final class SettingValues {
     return CharMatcher.inRange(' ', '~').negate().replaceFrom(bytes, '?');
   }
 
-  /**
-   * {@code SQL_ASCII} asks for no conversion, so it is UTF-8, too. psql sends it in the C locale.
-   */
-  static String encoding(String value) {
-    return switch (Ascii.toLowerCase(CharMatcher.anyOf("-_'").removeFrom(value))) {
-      case "utf8", "unicode" -> "UTF8";
-      case "sqlascii" -> "SQL_ASCII";
-      default -> throw SqlException.notSupported("an encoding other than UTF8");
+  static String intervalStyle(String value) {
+    String style = Ascii.toLowerCase(value);
+    return switch (style) {
+      case "postgres", "iso_8601" -> style;
+      case "sql_standard", "postgres_verbose" ->
+          throw SqlException.notSupported("IntervalStyle " + style);
+      default -> throw new IllegalArgumentException("Write postgres or iso_8601.");
     };
   }
 
-  static String dateStyle(String value) {
-    for (String word : Splitter.on(',').trimResults().split(Ascii.toLowerCase(value))) {
-      if (!Set.of("iso", "mdy", "us", "default").contains(word)) {
-        throw SqlException.notSupported("DateStyle other than 'ISO, MDY'");
-      }
-    }
-    return "ISO, MDY";
+  /** Every commit is durable, which keeps the promises of the weaker levels, too. */
+  static String synchronousCommit(String value) {
+    String level = Ascii.toLowerCase(value);
+    return switch (level) {
+      case "local", "remote_write" -> level;
+      case "remote_apply" ->
+          throw SqlException.notSupported("synchronous_commit = remote_apply")
+              .withHint("Set isochrone.write_concern.");
+      default -> flag(value) ? "on" : "off";
+    };
   }
 
   /** All positive values mean the shortest text that is exact. */
@@ -86,15 +91,27 @@ final class SettingValues {
     return value;
   }
 
-  /** A bare number is hours east of Greenwich. It becomes a zone of POSIX, which counts west. */
+  /** A bare number of hours, or an interval, is the offset east of Greenwich. */
   static String timeZone(String value) {
+    Matcher interval = INTERVAL.matcher(value);
     if (value.matches("[+-]?\\d{1,2}(\\.\\d*)?")) {
-      ZoneId offset = Zones.offset((long) (Double.parseDouble(value) * 3600));
-      String east = offset.getId().replace("Z", "+00").replaceFirst(":00$", "");
-      return "<" + east + ">" + (east.startsWith("+") ? "-" : "+") + east.substring(1);
+      return posixZone((long) (Double.parseDouble(value) * 3600));
+    } else if (interval.matches()) {
+      Interval offset =
+          (Interval) Types.INTERVAL.parse(interval.group(1), FixedContext.UNCANCELLED);
+      if (offset.months() != 0 || offset.days() != 0) {
+        throw new IllegalArgumentException("Write an interval without months and days.");
+      }
+      return posixZone(offset.micros() / Times.SECOND);
     }
     ZoneId zone = Zones.named(value);
     return Ascii.equalsIgnoreCase(zone.getId(), value) ? zone.getId() : value;
+  }
+
+  /** POSIX counts to the west. */
+  private static String posixZone(long secondsEast) {
+    String east = Zones.offset(secondsEast).getId().replace("Z", "+00").replaceFirst(":00$", "");
+    return "<" + east + ">" + (east.startsWith("+") ? "-" : "+") + east.substring(1);
   }
 
   static String searchPath(String value) {

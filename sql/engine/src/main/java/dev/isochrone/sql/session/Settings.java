@@ -8,6 +8,8 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.type.Encoding;
+import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.type.Zones;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.time.Duration;
@@ -33,7 +35,7 @@ final class Settings {
   private static final int CHARACTERS_MAX = 16 << 10;
 
   /**
-   * The settings at one moment, by their names in lower case. The last five are parsed from {@code
+   * The settings at one moment, by their names in lower case. The others are parsed from {@code
    * current}.
    *
    * @param committed those that differ from the defaults after a commit
@@ -43,6 +45,7 @@ final class Settings {
       Map<String, String> committed,
       Map<String, String> current,
       ZoneId timeZone,
+      Encoding encoding,
       List<String> searchPath,
       Duration statementTimeout,
       Duration lockTimeout,
@@ -85,6 +88,14 @@ final class Settings {
 
   ZoneId timeZone() {
     return now.timeZone();
+  }
+
+  Styles styles() {
+    return now.reach().styles();
+  }
+
+  Encoding encoding() {
+    return now.encoding();
   }
 
   List<String> searchPath() {
@@ -171,6 +182,9 @@ final class Settings {
   void set(String name, String text, boolean isLocal) {
     String key = key(name);
     String value = check(key, text);
+    if (key.equals("datestyle")) {
+      value = styles().withDateStyle(text).dateStyle();
+    }
     boolean restricts = key.equals(Setting.READ_ONLY) && value.equals("on");
     if (Iterables.any(frozen, names -> names.contains(key))
         && !restricts
@@ -247,11 +261,12 @@ final class Settings {
             now.committed(),
             now.current(),
             timeZone(),
+            encoding(),
             searchPath(),
             statementTimeout().isZero() ? runMax : Comparators.min(statementTimeout(), runMax),
             lockTimeout().isZero() ? lockWaitMax : Comparators.min(lockTimeout(), lockWaitMax),
             workBytes(),
-            new SessionTransaction.Reach(/* pushesDown= */ true, /* isLocal= */ true));
+            new SessionTransaction.Reach(/* pushesDown= */ true, /* isLocal= */ true, styles()));
   }
 
   void restore(Snapshot snapshot) {
@@ -302,6 +317,7 @@ final class Settings {
         committed,
         current,
         Zones.named(valueIn(current, "timezone")),
+        Encoding.named(valueIn(current, "client_encoding")),
         SettingValues.names(valueIn(current, "search_path")).stream()
             .map(schema -> schema.equals("$user") ? user : schema)
             .toList(),
@@ -310,7 +326,14 @@ final class Settings {
         SettingValues.workBytes(valueIn(current, "work_mem")),
         new SessionTransaction.Reach(
             valueIn(current, Setting.PUSH_DOWN).equals("on"),
-            valueIn(current, Setting.REGIONS).equals("local")));
+            valueIn(current, Setting.REGIONS).equals("local"),
+            stylesIn(current)));
+  }
+
+  private static Styles stylesIn(Map<String, String> values) {
+    Styles dates = Styles.DEFAULT.withDateStyle(valueIn(values, "datestyle"));
+    return new Styles(
+        dates.dates(), dates.order(), valueIn(values, "intervalstyle").equals("iso_8601"));
   }
 
   private static String valueIn(Map<String, String> values, String key) {

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.view;
 
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.write.StoredContext;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -15,6 +16,11 @@ final class ViewContext extends StoredContext {
     super(session, session.schema(), session.searchPath());
     this.timeZone = timeZone;
     this.hasClock = hasClock;
+  }
+
+  @Override
+  public Styles styles() {
+    return Styles.DEFAULT;
   }
 
   @Override

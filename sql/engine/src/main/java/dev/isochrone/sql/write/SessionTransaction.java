@@ -38,6 +38,7 @@ import dev.isochrone.sql.store.MultiMasterStore;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
+import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.workspace.DomainLog;
 import dev.isochrone.sql.workspace.Overlay;
 import dev.isochrone.sql.workspace.Workspace;
@@ -72,7 +73,7 @@ public final class SessionTransaction implements StoreTransaction {
    *
    * @param isLocal whether a request to another region is an error
    */
-  public record Reach(boolean pushesDown, boolean isLocal) {}
+  public record Reach(boolean pushesDown, boolean isLocal, Styles styles) {}
 
   private record Savepoint(String name, Workspace.Mark workspace, PendingChecks.State checks) {}
 
@@ -155,7 +156,7 @@ public final class SessionTransaction implements StoreTransaction {
         store,
         workspace,
         beginOwn(store, WriteConcern.HOME, checkCancelled),
-        () -> new Reach(/* pushesDown= */ true, /* isLocal= */ false),
+        () -> new Reach(/* pushesDown= */ true, /* isLocal= */ false, Styles.DEFAULT),
         checkCancelled);
   }
 
@@ -597,6 +598,7 @@ public final class SessionTransaction implements StoreTransaction {
   @Override
   public boolean canCompute(TableSpec table) {
     return reach.get().pushesDown()
+        && (reach.get().styles().equals(Styles.DEFAULT) || store.isOn(FormatFeature.SQL_OBJECTS))
         && !workspace.definitions().isEdited(table)
         && workspace
             .overlayOf(table)

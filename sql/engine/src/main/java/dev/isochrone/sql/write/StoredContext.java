@@ -17,6 +17,7 @@ import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.type.Types;
 import dev.isochrone.sql.workspace.Workspace;
 import java.time.Instant;
@@ -160,6 +161,11 @@ public class StoredContext implements Context {
   @Override
   public Memory memory() {
     return session.memory();
+  }
+
+  @Override
+  public Styles styles() {
+    return session.styles();
   }
 
   @Override

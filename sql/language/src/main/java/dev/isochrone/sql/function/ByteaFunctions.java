@@ -9,8 +9,8 @@ import com.google.common.io.BaseEncoding;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.type.Encoding;
 import dev.isochrone.sql.type.Environment;
-import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -42,10 +42,11 @@ final class ByteaFunctions {
         "decode(text, text) bytea", call -> decode(call.text(0), call.text(1), call.environment()));
     o.scalar(
         "convert_to(text, name) bytea",
-        call -> inUtf8(call).encode(call.get(0), call.environment()));
-    o.scalar(
+        call -> Bytes.wrap(Encoding.named(call.text(1)).encode(call.text(0))));
+    o.add(
         "convert_from(bytea, name) text",
-        call -> inUtf8(call).decode(call.get(0), call.environment()));
+        (Bytes bytes, String encoding) ->
+            Encoding.named(encoding).decode(bytes.shared(), 0, bytes.length()));
   }
 
   private static void defineLikeText(Overloads o) {
@@ -110,14 +111,6 @@ final class ByteaFunctions {
     } catch (NoSuchAlgorithmException e) {
       throw SqlException.notSupported(algorithm + " on this Java runtime");
     }
-  }
-
-  /** The binary form of {@code text} is UTF-8, the only encoding that we convert. */
-  private static Type inUtf8(FunctionCall call) {
-    if (!List.of("utf8", "utf-8", "unicode").contains(Ascii.toLowerCase(call.text(1)))) {
-      throw SqlException.notSupported("encodings other than UTF8");
-    }
-    return Types.TEXT;
   }
 
   private static String encode(Bytes bytes, String format) {

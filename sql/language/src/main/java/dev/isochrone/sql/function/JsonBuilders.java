@@ -6,6 +6,7 @@ import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.JsonWriter;
 import dev.isochrone.sql.type.SqlArray;
+import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
@@ -65,7 +66,7 @@ public final class JsonBuilders {
     } else if (isContainer(type)) {
       return container(type, value, ",", environment);
     }
-    String text = type.format(value, environment);
+    String text = type.format(value, Styles.withIsoDates(environment));
     boolean isNumber =
         NUMBERS.contains(type.withoutModifier())
             && Character.isDigit(text.charAt(text.length() - 1));

@@ -132,7 +132,7 @@ final class ControlParser {
     in.refuse("SET ROLE", "role");
     in.refuse("SET SESSION AUTHORIZATION", "session", "authorization");
     in.refuse("SET TRANSACTION SNAPSHOT", "transaction", "snapshot");
-    in.refuse("an interval as a time zone", "time", "zone", "interval");
+
     boolean isForSession = in.accept("session", "characteristics", "as");
     if (isForSession || in.is("transaction")) {
       in.expect("transaction");
@@ -144,6 +144,8 @@ final class ControlParser {
       name = "timezone";
       if (in.accept("local")) {
         return new Control.Set(name, List.of(), isLocal);
+      } else if (in.accept("interval")) {
+        return new Control.Set(name, List.of(zoneInterval(in)), isLocal);
       }
     } else if (in.accept("names")) {
       name = "client_encoding";
@@ -155,6 +157,16 @@ final class ControlParser {
     }
     return new Control.Set(
         name, in.accept("default") ? List.of() : in.list(Tokens::value), isLocal);
+  }
+
+  private static String zoneInterval(Tokens in) {
+    String text = in.string();
+    if (in.accept("hour", "to", "minute")) {
+      text += text.matches("[+-]?[0-9]+") ? " minutes" : "";
+    } else if (text.matches("[+-]?[0-9]+") && in.accept("hour")) {
+      text += " hours";
+    }
+    return "INTERVAL '" + text + "'";
   }
 
   private static String setting(Tokens in) {

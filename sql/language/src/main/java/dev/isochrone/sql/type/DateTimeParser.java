@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one date, time or timestamp by the rules of appendix B of PostgreSQL's manual. The fields
- * may come in almost any order; ambiguous numbers are month, day and year.
+ * may come in almost any order; ambiguous numbers follow the session's {@link Styles}.
  */
 final class DateTimeParser {
   private enum Field {
@@ -165,17 +165,25 @@ final class DateTimeParser {
 
   private void readDatePart(String digits) {
     long value = number(digits);
-    boolean isLong = digits.length() > 2;
+    Styles.Order order = environment.styles().order();
+    boolean looksLikeYear = digits.length() > 2 || order == Styles.Order.YMD;
     if (has(Field.YEAR)
         && !has(Field.MONTH)
         && digits.length() == 3
         && value >= 1
         && value <= 366) {
       set(Field.DAY_OF_YEAR, value);
-    } else if (!has(Field.MONTH) && (has(Field.YEAR) || !isLong)) {
+    } else if (!has(Field.MONTH) && (has(Field.YEAR) || has(Field.DAY))) {
       set(Field.MONTH, value);
+    } else if (!has(Field.MONTH) && !looksLikeYear) {
+      set(order == Styles.Order.DMY ? Field.DAY : Field.MONTH, value);
     } else if (!has(Field.YEAR)
-        && (!has(Field.MONTH) || has(Field.DAY) || (hasMonthName && isLong))) {
+        && (!has(Field.MONTH) || has(Field.DAY) || (hasMonthName && looksLikeYear))) {
+      setYear(digits);
+    } else if (hasMonthName && hasShortYear && digits.length() > 2) {
+      // The first number of 08-Jan-1999 was no year after all.
+      set(Field.DAY, get(Field.YEAR));
+      fields.remove(Field.YEAR);
       setYear(digits);
     } else {
       set(Field.DAY, value);
@@ -251,7 +259,10 @@ final class DateTimeParser {
     try {
       return first.withMonth((int) get(Field.MONTH)).withDayOfMonth((int) get(Field.DAY));
     } catch (DateTimeException e) {
-      throw outOfRange();
+      throw get(Field.MONTH) > 12 || get(Field.DAY) > 31
+          ? outOfRange()
+              .withHint("Set the order of day, month and year, as in SET datestyle = DMY.")
+          : outOfRange();
     }
   }
 

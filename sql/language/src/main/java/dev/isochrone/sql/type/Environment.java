@@ -7,6 +7,10 @@ import java.time.ZoneId;
 public interface Environment {
   ZoneId timeZone();
 
+  default Styles styles() {
+    return Styles.DEFAULT;
+  }
+
   Instant transactionStart();
 
   Instant statementStart();

@@ -1,11 +1,12 @@
 package dev.isochrone.sql.type;
 
 import dev.isochrone.model.bytes.ByteWriter;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The type {@code interval}. It prints in the style {@code postgres}. */
+/** The type {@code interval}. */
 final class IntervalCodec implements Codec<Interval> {
   @Override
   public Interval parse(String text, Environment environment) {
@@ -14,6 +15,9 @@ final class IntervalCodec implements Codec<Interval> {
 
   @Override
   public String format(Interval value, Environment environment) {
+    if (environment.styles().hasIsoIntervals()) {
+      return iso(value);
+    }
     List<String> parts = new ArrayList<>();
     add(parts, value.months() / 12, "year");
     add(parts, value.months() % 12, "mon");
@@ -22,6 +26,29 @@ final class IntervalCodec implements Codec<Interval> {
       parts.add((value.micros() < 0 ? "-" : plus(parts)) + TimeCodecs.clock(value.micros()));
     }
     return String.join(" ", parts);
+  }
+
+  private static String iso(Interval value) {
+    long micros = value.micros();
+    String date =
+        isoPart(value.months() / 12, 0, 'Y')
+            + isoPart(value.months() % 12, 0, 'M')
+            + isoPart(value.days(), 0, 'D');
+    if (micros == 0) {
+      return date.isEmpty() ? "PT0S" : "P" + date;
+    }
+    return "P"
+        + date
+        + "T"
+        + isoPart(micros / Times.HOUR, 0, 'H')
+        + isoPart(micros / Times.MINUTE % 60, 0, 'M')
+        + isoPart(micros % Times.MINUTE, 6, 'S');
+  }
+
+  private static String isoPart(long count, int scale, char unit) {
+    return count == 0
+        ? ""
+        : BigDecimal.valueOf(count, scale).stripTrailingZeros().toPlainString() + unit;
   }
 
   private static void add(List<String> parts, int count, String unit) {

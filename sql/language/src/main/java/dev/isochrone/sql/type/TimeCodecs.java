@@ -1,5 +1,6 @@
 package dev.isochrone.sql.type;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Strings;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -12,7 +13,7 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoField;
 
-/** The types of dates and times. They print in the style ISO. */
+/** The types of dates and times. They print in the session's {@link Styles}. */
 final class TimeCodecs {
   private TimeCodecs() {}
 
@@ -25,7 +26,7 @@ final class TimeCodecs {
 
     @Override
     public String format(LocalDate value, Environment environment) {
-      return withDate(value, "");
+      return withDate(value, "", "", environment.styles());
     }
 
     @Override
@@ -81,7 +82,11 @@ final class TimeCodecs {
 
     @Override
     public String format(LocalDateTime value, Environment environment) {
-      return withDate(value.toLocalDate(), " " + clock(Times.toMicros(value.toLocalTime())));
+      return withDate(
+          value.toLocalDate(),
+          " " + clock(Times.toMicros(value.toLocalTime())),
+          "",
+          environment.styles());
     }
 
     @Override
@@ -110,11 +115,16 @@ final class TimeCodecs {
     @Override
     public String format(Instant value, Environment environment) {
       if (!Times.isFinite(value)) {
-        return withDate(Times.toLocal(value, ZoneOffset.UTC).toLocalDate(), "");
+        return withDate(Times.toLocal(value, ZoneOffset.UTC).toLocalDate(), "", "", Styles.DEFAULT);
       }
       ZonedDateTime local = value.atZone(environment.timeZone());
       String time = clock(Times.toMicros(local.toLocalTime()));
-      return withDate(local.toLocalDate(), " " + time + offset(local.getOffset()));
+      Styles styles = environment.styles();
+      String zone =
+          styles.dates() == Styles.Dates.ISO
+              ? offset(local.getOffset())
+              : " " + Zones.abbreviationAt(local).orElseGet(() -> offset(local.getOffset()));
+      return withDate(local.toLocalDate(), " " + time, zone, styles);
     }
 
     @Override
@@ -133,19 +143,39 @@ final class TimeCodecs {
     }
   }
 
-  private static String withDate(LocalDate date, String time) {
+  private static String withDate(LocalDate date, String time, String zone, Styles styles) {
     if (!Times.isFinite(date)) {
       return date.getYear() < 0 ? "-infinity" : "infinity";
     }
     String year = pad(date.get(ChronoField.YEAR_OF_ERA), 4);
     String era = date.getYear() > 0 ? "" : " BC";
-    return year
-        + "-"
-        + pad(date.getMonthValue(), 2)
-        + "-"
-        + pad(date.getDayOfMonth(), 2)
-        + time
-        + era;
+    String month = pad(date.getMonthValue(), 2);
+    String day = pad(date.getDayOfMonth(), 2);
+    String end = time + zone + era;
+    return switch (styles.dates()) {
+      case ISO -> year + "-" + month + "-" + day + end;
+      case GERMAN -> day + "." + month + "." + year + end;
+      case SQL -> inOrder(month, "/", day, styles) + "/" + year + end;
+      case POSTGRES ->
+          time.isEmpty()
+              ? inOrder(month, "-", day, styles) + "-" + year + era
+              : "%s %s%s %s%s%s"
+                  .formatted(
+                      shortName(date.getDayOfWeek()),
+                      inOrder(shortName(date.getMonth()), " ", day, styles),
+                      time,
+                      year,
+                      zone,
+                      era);
+    };
+  }
+
+  private static String inOrder(String month, String separator, String day, Styles styles) {
+    return styles.order() == Styles.Order.DMY ? day + separator + month : month + separator + day;
+  }
+
+  private static String shortName(Enum<?> value) {
+    return value.name().charAt(0) + Ascii.toLowerCase(value.name().substring(1, 3));
   }
 
   /** Prints microseconds as {@code 01:02:03.5}, without their sign. */

@@ -8,6 +8,9 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -82,6 +85,14 @@ public final class Zones {
   static Optional<ZoneId> abbreviation(String lower) {
     return Optional.ofNullable(ABBREVIATIONS.get(lower))
         .map(minutes -> offset(60 * Long.parseLong(minutes)));
+  }
+
+  /** The zone's abbreviation at that time, if reading it gives the same offset. */
+  static Optional<String> abbreviationAt(ZonedDateTime time) {
+    String name = DateTimeFormatter.ofPattern("zzz", Locale.US).format(time);
+    return abbreviation(Ascii.toLowerCase(name))
+        .filter(offset -> offset.equals(time.getOffset()) && !name.equals("Z"))
+        .map(any -> name);
   }
 
   static Optional<ZoneId> find(String lower) {

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.pgwire;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.ResultColumn;
@@ -47,10 +45,13 @@ record Answers(MessageReader in, MessageWriter out) implements Client {
         out.int32(-1);
       } else {
         Type type = columns.get(i).type();
+        if (formats.isBinary(i)) {
+          out.encoding().checkBinary(type);
+        }
         byte[] bytes =
             formats.isBinary(i)
                 ? type.encode(value, environment).shared()
-                : type.format(value, environment).getBytes(UTF_8);
+                : out.encoding().encode(type.format(value, environment));
         out.int32(bytes.length).bytes(bytes);
       }
     }

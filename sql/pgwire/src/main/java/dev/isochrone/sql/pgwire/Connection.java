@@ -152,6 +152,7 @@ final class Connection {
     try (Session opened =
         new Session(login.store(), server.engine(), key.pid(), login.user(), parameters, answers)) {
       opened.activity().onTerminate(this::terminate);
+      startup.out().setEncoding(opened::encoding);
       session.complete(opened);
       startup.out().begin('R').int32(0).end();
       startup.out().begin('K').int32(key.pid()).int32(key.secret()).end();

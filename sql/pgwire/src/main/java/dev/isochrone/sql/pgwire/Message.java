@@ -2,7 +2,7 @@ package dev.isochrone.sql.pgwire;
 
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.session.ClientText;
+import dev.isochrone.sql.type.Encoding;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +54,13 @@ final class Message {
 
   /** Reads a text that ends with a zero. */
   String string() {
+    return string(Encoding.UTF8);
+  }
+
+  String string(Encoding encoding) {
     int start = need(1).position();
     while (need(1).get() != 0) {}
-    return ClientText.decode(body.array(), start, body.position() - 1 - start);
+    return encoding.decode(body.array(), start, body.position() - 1 - start);
   }
 
   byte[] bytes(int length) {

@@ -1,13 +1,13 @@
 package dev.isochrone.sql.pgwire;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.type.Encoding;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 
 /**
  * Collects messages, and sends them in one call when it is full or flushed. A message that was
@@ -23,9 +23,18 @@ final class MessageWriter {
   private int end;
 
   private boolean hasSent;
+  private Supplier<Encoding> encoding = () -> Encoding.UTF8;
 
   MessageWriter(OutputStream out) {
     this.out = out;
+  }
+
+  void setEncoding(Supplier<Encoding> ofSession) {
+    encoding = ofSession;
+  }
+
+  Encoding encoding() {
+    return encoding.get();
   }
 
   MessageWriter begin(char type) {
@@ -59,7 +68,7 @@ final class MessageWriter {
 
   @CanIgnoreReturnValue
   MessageWriter string(String value) {
-    return bytes(value.replace('\0', '?').getBytes(UTF_8)).int8(0);
+    return bytes(value.replace('\0', '?').getBytes(encoding().charset())).int8(0);
   }
 
   void end() {
@@ -89,6 +98,7 @@ final class MessageWriter {
   /** Sends a notice ahead of the collected messages, which can still be rewound. */
   void noticeAtOnce(SqlException notice) {
     MessageWriter ahead = new MessageWriter(out);
+    ahead.setEncoding(encoding);
     ahead.report('N', "NOTICE", notice, "");
     ahead.flush();
   }

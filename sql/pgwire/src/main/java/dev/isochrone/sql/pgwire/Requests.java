@@ -4,7 +4,6 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.ResultColumn;
-import dev.isochrone.sql.session.ClientText;
 import dev.isochrone.sql.session.Formats;
 import dev.isochrone.sql.session.Portal;
 import dev.isochrone.sql.session.Prepared;
@@ -176,7 +175,7 @@ final class Requests {
   }
 
   private void query(Message message) {
-    text = message.string();
+    text = message.string(session.encoding());
     message.checkEnd();
     session.closeStatement("");
     List<Parsed> statements = session.parse(text);
@@ -192,8 +191,8 @@ final class Requests {
   }
 
   private void parse(Message message) {
-    String name = message.string();
-    text = message.string();
+    String name = message.string(session.encoding());
+    text = message.string(session.encoding());
     List<Integer> oids = new ArrayList<>();
     for (int count = message.int16(); count > 0; count--) {
       oids.add(message.int32());
@@ -204,8 +203,8 @@ final class Requests {
   }
 
   private void bind(Message message) {
-    String portal = message.string();
-    String name = message.string();
+    String portal = message.string(session.encoding());
+    String name = message.string(session.encoding());
     Prepared statement = session.statement(name);
     text = statement.text();
     Formats formats = formats(message);
@@ -231,9 +230,11 @@ final class Requests {
   }
 
   private Object decode(byte[] bytes, Type type, boolean isBinary) {
-    return isBinary
-        ? type.decode(Bytes.wrap(bytes), session.environment())
-        : type.parse(ClientText.decode(bytes, 0, bytes.length), session.environment());
+    if (isBinary) {
+      session.encoding().checkBinary(type);
+      return type.decode(Bytes.wrap(bytes), session.environment());
+    }
+    return type.parse(session.encoding().decode(bytes, 0, bytes.length), session.environment());
   }
 
   private static Formats formats(Message message) {
@@ -250,7 +251,7 @@ final class Requests {
 
   private void describe(Message message) {
     boolean isStatement = namesStatement(message);
-    String name = message.string();
+    String name = message.string(session.encoding());
     message.checkEnd();
     if (isStatement) {
       Prepared statement = session.statement(name);
@@ -268,7 +269,7 @@ final class Requests {
   }
 
   private void execute(Message message) {
-    Portal portal = session.portal(message.string());
+    Portal portal = session.portal(message.string(session.encoding()));
     int rowsMax = message.int32();
     message.checkEnd();
     text = portal.text();
@@ -292,7 +293,7 @@ final class Requests {
 
   private void close(Message message) {
     boolean isStatement = namesStatement(message);
-    String name = message.string();
+    String name = message.string(session.encoding());
     message.checkEnd();
     if (isStatement) {
       session.closeStatement(name);

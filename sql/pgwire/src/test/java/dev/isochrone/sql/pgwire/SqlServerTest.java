@@ -112,7 +112,7 @@ class SqlServerTest {
     assertThat(connect().raw(1 << 20).answers()).isEqualTo("E(08P01) closed");
     assertThat(
             connect()
-                .untyped(RawClient.VERSION, "user", "u", "client_encoding", "LATIN1", "")
+                .untyped(RawClient.VERSION, "user", "u", "client_encoding", "MULE_INTERNAL", "")
                 .answers())
         .isEqualTo("E(0A000) closed");
   }
