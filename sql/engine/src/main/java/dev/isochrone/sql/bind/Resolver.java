@@ -6,10 +6,12 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.SystemTable;
 import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.TypeName;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -43,6 +45,20 @@ public record Resolver(Library library, Context context, List<String> searchPath
                         ? SqlException.notSupported("this use of the catalog's " + name)
                         : SqlState.UNDEFINED_TABLE.error("relation \"%s\" does not exist", name))
                     .at(name.at()));
+  }
+
+  /**
+   * The functions of users with this name, in the order of the path. Temporary ones need their
+   * schema.
+   */
+  public List<UserFunction> functions(QualifiedName name) {
+    List<UserFunction> found = new ArrayList<>(0);
+    for (String schema : name.schema().map(List::of).orElse(searchPath)) {
+      if (name.isTemporary() || !schema.equals(QualifiedName.TEMPORARY)) {
+        found.addAll(context.schema().functions(schema, name.name()));
+      }
+    }
+    return found;
   }
 
   Optional<SystemTable> systemTable(QualifiedName name) {

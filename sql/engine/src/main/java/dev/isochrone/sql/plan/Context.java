@@ -27,6 +27,10 @@ public interface Context extends Environment {
 
   Workspace workspace();
 
+  default Functions functions() {
+    throw SqlException.notSupported("functions");
+  }
+
   /** The current transaction, which begins with its first use. */
   StoreTransaction transaction();
 

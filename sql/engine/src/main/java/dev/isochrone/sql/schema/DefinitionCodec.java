@@ -1,5 +1,6 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.primitives.Ints;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -10,6 +11,8 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Deferral;
+import dev.isochrone.sql.syntax.FunctionTrait;
+import dev.isochrone.sql.syntax.ParameterMode;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.time.ZoneId;
@@ -44,6 +47,7 @@ final class DefinitionCodec {
   private static final int SCHEMA = 6;
   private static final int MATERIALIZED = 7;
   private static final int DATABASE = 8;
+  private static final int FUNCTION = 20;
 
   private static final int INDEX = 1;
   private static final int CHECK = 2;
@@ -196,6 +200,9 @@ final class DefinitionCodec {
       } else if (body instanceof ObjectDefinition.Query view) {
         view(view);
         return VIEW;
+      } else if (body instanceof FunctionDefinition function) {
+        function(function);
+        return FUNCTION;
       } else if (body instanceof ObjectDefinition.Materialized stored) {
         out.u64(id(stored.owner()));
         view(stored.query());
@@ -260,6 +267,27 @@ final class DefinitionCodec {
       list(view.searchPath(), out::string);
       list(view.columns(), this::column);
       list(view.uses().entrySet(), this::use);
+    }
+
+    private void function(FunctionDefinition function) {
+      flag(function.isProcedure());
+      list(
+          function.parameters(),
+          parameter -> {
+            out.string(parameter.mode().name()).string(parameter.name());
+            type(parameter.type());
+            out.string(parameter.defaultText().orElse(""));
+          });
+      type(function.result());
+      flag(function.returnsSet());
+      flag(function.isSql());
+      out.string(function.source());
+      list(
+          function.traits().entrySet(),
+          each -> out.string(each.getKey().name()).string(each.getValue()));
+      list(
+          function.settings().entrySet(),
+          each -> out.string(each.getKey()).string(each.getValue()));
     }
 
     private void use(Map.Entry<TableName, ObjectDefinition.Use> use) {
@@ -353,6 +381,7 @@ final class DefinitionCodec {
         case ENTRIES -> new ObjectDefinition.Entries(in.u64(), oneOf(FLAGS), Optional.empty());
         case SEQUENCE -> sequence();
         case VIEW -> view();
+        case FUNCTION -> function();
         case MATERIALIZED ->
             new ObjectDefinition.Materialized(
                 in.u64(), view(), text().map(ZoneId::of), oneOf(FLAGS));
@@ -421,6 +450,23 @@ final class DefinitionCodec {
         throw FormatException.malformed("an index or constraint has an unknown column");
       }
       return table;
+    }
+
+    private FunctionDefinition function() throws FormatException {
+      return new FunctionDefinition(
+          oneOf(FLAGS),
+          in.list(
+              1,
+              same ->
+                  new FunctionDefinition.Parameter(
+                      ParameterMode.valueOf(in.string()), in.string(), type(), text())),
+          type(),
+          oneOf(FLAGS),
+          oneOf(FLAGS),
+          in.string(),
+          ImmutableMap.copyOf(
+              in.list(1, same -> Map.entry(FunctionTrait.valueOf(in.string()), in.string()))),
+          ImmutableMap.copyOf(in.list(1, same -> Map.entry(in.string(), in.string()))));
     }
 
     private SequenceDefinition sequence() throws FormatException {

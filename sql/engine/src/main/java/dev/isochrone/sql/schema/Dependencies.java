@@ -1,10 +1,13 @@
 package dev.isochrone.sql.schema;
 
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
+
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.schema.Dependency.Kind;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.QualifiedName;
@@ -93,6 +96,8 @@ public final class Dependencies {
     } else if (body instanceof ObjectDefinition.Query query) {
       texts.add(query.text());
       query.uses().keySet().forEach(used -> names.add(used.toString()));
+    } else if (body instanceof FunctionDefinition function) {
+      function.parameters().forEach(each -> each.defaultText().ifPresent(texts::add));
     }
     texts.stream()
         .flatMap(Dependencies::objectsIn)
@@ -131,6 +136,9 @@ public final class Dependencies {
     }
     for (Reference reference : table.map(schema::referencesFrom).orElse(List.of())) {
       add.to(Kind.FOREIGN_KEY, reference.key().number(), Optional.of(reference.parent().object()));
+    }
+    if (object.definition().body() instanceof FunctionDefinition function) {
+      function.types().forEach(type -> add.to(Kind.SIGNATURE, 0, schema.objectWithOid(type.oid())));
     }
     return edges;
   }
@@ -226,6 +234,11 @@ public final class Dependencies {
             .forEach(text -> names.addAll(namesIn(object, text, kind, part.number(), PUBLIC)));
       }
     }
+    if (object.definition().body() instanceof FunctionDefinition function) {
+      function.parameters().stream()
+          .flatMap(each -> each.defaultText().stream())
+          .forEach(text -> names.addAll(namesIn(object, text, Kind.SIGNATURE, 0, PUBLIC)));
+    }
     queryOf(object)
         .ifPresent(
             query -> {
@@ -239,7 +252,43 @@ public final class Dependencies {
 
   private List<Name> namesIn(
       SqlObject user, String text, Kind kind, int number, List<String> path) {
-    return objectsIn(text).map(mention -> name(user, kind, number, mention, path)).toList();
+    return objectsIn(text)
+        .flatMap(
+            mention ->
+                mention.kind() == Mention.Kind.FUNCTION
+                    ? functionNames(user, kind, number, mention, path)
+                    : Stream.of(name(user, kind, number, mention, path)))
+        .toList();
+  }
+
+  /**
+   * A call counts for all overloads of its name. Only a view knows its functions exactly, as uses.
+   */
+  private Stream<Name> functionNames(
+      SqlObject user, Kind kind, int number, Mention call, List<String> path) {
+    if (kind == Kind.QUERY) {
+      return Stream.empty();
+    }
+    String prefix = call.kind() + " " + call.name() + " ";
+    List<Name> present =
+        call.name().schema().map(List::of).orElse(path).stream()
+            .flatMap(candidate -> overloads(schema.around(user.spec().name()), call, candidate))
+            .map(
+                function ->
+                    new Name(kind, number, prefix + function.spec().name(), Optional.of(function)))
+            .toList();
+    return present.isEmpty()
+        ? user.definition().namedIds().keySet().stream()
+            .filter(key -> key.startsWith(prefix))
+            .map(key -> new Name(kind, number, key, Optional.empty()))
+        : present.stream();
+  }
+
+  private static Stream<SqlObject> overloads(Schema schema, Mention call, String inSchema) {
+    QualifiedName name = call.name();
+    return schema.functions(inSchema, name.name()).stream()
+        .filter(any -> name.schema().isPresent() || !Routines.isBuiltIn(name.name()))
+        .map(UserFunction::object);
   }
 
   private static Stream<Mention> objectsIn(String text) {
@@ -270,6 +319,7 @@ public final class Dependencies {
               .relation(inSchema, name)
               .filter(found -> !(found instanceof Index))
               .map(Relation::oid);
+      case FUNCTION -> overloads(schema, mention, inSchema).map(SqlObject::oid).findFirst();
       case COLUMN -> Optional.empty();
     };
   }

@@ -20,6 +20,8 @@ public record Dependency(SqlObject dependent, Kind kind, int number, SqlObject t
     INDEX,
     /** A part that is a foreign key. */
     FOREIGN_KEY,
+    /** A type or default of a function. */
+    SIGNATURE,
     /** A hidden table, or the sequence of a column: it belongs to the target. */
     OWNED,
     /** An object in the target, which is a schema. */

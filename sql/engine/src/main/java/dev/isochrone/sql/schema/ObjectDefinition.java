@@ -49,6 +49,7 @@ public record ObjectDefinition(
   /** The kind of the object, with its properties. */
   public sealed interface Body
       permits TableDefinition,
+          FunctionDefinition,
           SequenceDefinition,
           Entries,
           Query,
@@ -189,6 +190,8 @@ public record ObjectDefinition(
   public int formatLevel() {
     if (body instanceof DatabaseState) {
       return FormatFeature.DATABASES.level();
+    } else if (body instanceof FunctionDefinition) {
+      return FormatFeature.SQL_OBJECTS.level();
     } else if (filledAt().isPresent()) {
       return FormatFeature.WEAK_READS.level();
     } else if (hasNewTypes()) {

@@ -330,6 +330,18 @@ public final class Schema {
         .map(type -> type.oid() == oid ? type : type.array());
   }
 
+  public List<UserFunction> functions() {
+    return definitions.ofKind(FunctionDefinition.class).stream()
+        .filter(this::isListed)
+        .flatMap(object -> UserFunction.of(object).stream())
+        .toList();
+  }
+
+  /** The overloads of a name. */
+  public List<UserFunction> functions(String schema, String name) {
+    return named(schema, name).flatMap(object -> UserFunction.of(object).stream()).toList();
+  }
+
   /** The continuous views that have been populated. */
   public List<Table> continuousViews() {
     return definitions.ofKind(ObjectDefinition.Materialized.class).stream()

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.schema;
 
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.type.Types;
@@ -54,11 +55,16 @@ public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition
     return (schema.equals(Schema.PUBLIC) ? "" : Names.quote(schema) + ".") + Names.quote(name);
   }
 
-  /** How a default or check mentions the type or relation with this name. */
+  /** How a default or check mentions the object with this name. */
   public static String textOf(Mention.Kind kind, String schema, String name) {
-    boolean isHidden = kind != Mention.Kind.RELATION && Types.isBuiltIn(name);
+    boolean isHidden =
+        kind == Mention.Kind.FUNCTION
+            ? Routines.isBuiltIn(name)
+            : (kind != Mention.Kind.RELATION && Types.isBuiltIn(name));
     String text = isHidden ? Names.quote(schema) + "." + Names.quote(name) : textOf(schema, name);
-    return kind == Mention.Kind.TYPE ? text : "'" + text.replace("'", "''") + "'";
+    return (kind == Mention.Kind.TYPE || kind == Mention.Kind.FUNCTION)
+        ? text
+        : "'" + text.replace("'", "''") + "'";
   }
 
   /** See {@link ObjectDefinition#comments}. */

@@ -69,6 +69,11 @@ public final class Routines {
     return find(symbol, operands, /* isOperator= */ true);
   }
 
+  /** Whether PostgreSQL has a function of this name, which may then hide those of users. */
+  public static boolean isBuiltIn(String name) {
+    return POSTGRES_NAMES.contains(name) || BUILT_IN.overloads.containsKey(name);
+  }
+
   public boolean isAggregate(String name) {
     return has(name, Overload.Kind.AGGREGATE);
   }

@@ -33,6 +33,8 @@ public record Mention(Kind kind, QualifiedName name, int end) {
     RELATION,
     /** A string that is read as a {@code regtype}. */
     REGTYPE,
+    /** A name before a parenthesis. */
+    FUNCTION,
     /** In an expression as {@code pg_get_expr} prints it, a column. Elsewhere, any name. */
     COLUMN
   }
@@ -112,6 +114,8 @@ public record Mention(Kind kind, QualifiedName name, int end) {
               && !NO_TYPES.contains(get(first).key())
               && after.kind() == Token.Kind.STRING)) {
         return Optional.of(new Mention(Kind.TYPE, name, get(last).end()));
+      } else if (after.is("(") && (last > first || get(first).isTypeOrFunctionName())) {
+        return Optional.of(new Mention(Kind.FUNCTION, name, get(last).end()));
       }
       // A printed keyword is in upper case, unless it continues a type, as in "time zone".
       boolean isColumn =

@@ -94,7 +94,13 @@ final class CastTable {
 
   private void addOids() {
     for (Type oid :
-        List.of(Types.OID, Types.REGCLASS, Types.REGTYPE, Types.REGPROC, Types.REGNAMESPACE)) {
+        List.of(
+            Types.OID,
+            Types.REGCLASS,
+            Types.REGTYPE,
+            Types.REGPROC,
+            Types.REGPROCEDURE,
+            Types.REGNAMESPACE)) {
       add(oid, Types.OID, IMPLICIT, Cast.RELABEL);
       add(Types.OID, oid, IMPLICIT, Cast.RELABEL);
       add(Types.INT2, oid, IMPLICIT, (value, environment) -> (Long) value & OidCodec.MAX);

@@ -80,6 +80,7 @@ public final class Types {
   public static final Type REGCLASS = reference(2205, 2210, "regclass");
   public static final Type REGTYPE = reference(2206, 2211, "regtype");
   public static final Type REGPROC = reference(24, 1008, "regproc");
+  public static final Type REGPROCEDURE = reference(2202, 2207, "regprocedure");
   public static final Type REGNAMESPACE = reference(4089, 4090, "regnamespace");
   public static final Type INT2VECTOR = vector(22, 1006, INT2);
   public static final Type OIDVECTOR = vector(30, 1013, OID);
@@ -88,6 +89,17 @@ public final class Types {
   public static final Type UNKNOWN = base(705, 0, "unknown", -2, 'X', TextCodec.PLAIN);
   public static final Type VOID = base(2278, 0, "void", 4, 'P', TextCodec.VOID);
   public static final Type RECORD = record(List.of());
+  public static final Type TRIGGER = pseudo(2279, "trigger");
+
+  /** Functions declare these, and each call replaces them. */
+  public static final ImmutableList<Type> POLYMORPHIC =
+      ImmutableList.of(
+          pseudo(2283, "anyelement"),
+          pseudo(2277, "anyarray"),
+          pseudo(2776, "anynonarray"),
+          pseudo(3500, "anyenum"),
+          pseudo(5077, "anycompatible"),
+          pseudo(5078, "anycompatiblearray"));
 
   /** How the types that are neither strings nor {@linkplain #register registered} are stored. */
   static final Map<Integer, ValueType> STORED =
@@ -143,6 +155,7 @@ public final class Types {
                   REGCLASS,
                   REGTYPE,
                   REGPROC,
+                  REGPROCEDURE,
                   REGNAMESPACE,
                   INT2VECTOR,
                   OIDVECTOR,
@@ -167,7 +180,7 @@ public final class Types {
       bit box cid cidr circle datemultirange daterange inet int4multirange int4range
       int8multirange int8range jsonpath line lseg macaddr macaddr8 money nummultirange
       numrange path pg_lsn pg_snapshot point polygon refcursor regcollation regconfig
-      regdictionary regoper regoperator regprocedure regrole tid timetz tsmultirange
+      regdictionary regoper regoperator regrole tid timetz tsmultirange
       tsquery tsrange tstzmultirange tstzrange tsvector txid_snapshot varbit xid xid8 xml
       """));
 
@@ -237,6 +250,10 @@ public final class Types {
 
   static boolean isRegistered(Type type) {
     return REGISTERED.containsKey(type.oid());
+  }
+
+  private static Type pseudo(int oid, String name) {
+    return register(oid, 0, name, name, 4, 'P', TextCodec.VOID);
   }
 
   private static Type integer(int oid, int arrayOid, String name, String sqlName, int length) {

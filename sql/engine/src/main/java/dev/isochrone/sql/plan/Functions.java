@@ -1,0 +1,22 @@
+package dev.isochrone.sql.plan;
+
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.UserFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the functions of users for one {@link Context}. */
+public interface Functions {
+  /**
+   * Returns a new array with the function's row, or null. Only a BEFORE ROW trigger returns one.
+   */
+  @Nullable Object @Nullable [] fire(UserFunction function, TriggerCall call);
+
+  /** False if a call certainly reads and writes no table. */
+  boolean usesTables(UserFunction function);
+
+  /** How many statements of volatile functions have named a table so far. */
+  long useCount(Table table);
+
+  /** How many statements of functions have written or locked rows so far. */
+  long writeCount();
+}

@@ -1,0 +1,108 @@
+package dev.isochrone.sql.schema;
+
+import dev.isochrone.sql.syntax.FunctionTrait;
+import dev.isochrone.sql.syntax.Mention;
+import dev.isochrone.sql.syntax.ParameterMode;
+import dev.isochrone.sql.type.Type;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * A function or procedure.
+ *
+ * @param result a bare {@code record} if its output parameters form a row
+ * @param isSql whether the source is SQL; otherwise it is PL/pgSQL
+ * @param traits those that were given
+ * @param settings the values of its {@code SET} clauses
+ */
+public record FunctionDefinition(
+    boolean isProcedure,
+    List<Parameter> parameters,
+    Type result,
+    boolean returnsSet,
+    boolean isSql,
+    String source,
+    Map<FunctionTrait, String> traits,
+    Map<String, String> settings)
+    implements ObjectDefinition.Body {
+
+  /** A parameter. Its name may be empty. Its default is stored like that of a column. */
+  public record Parameter(
+      ParameterMode mode, String name, Type type, Optional<String> defaultText) {}
+
+  /** The parameters whose types distinguish overloads. */
+  public List<Parameter> inputs() {
+    return parameters.stream().filter(each -> each.mode().isInput()).toList();
+  }
+
+  public List<Parameter> outputs() {
+    return parameters.stream().filter(each -> each.mode().isOutput()).toList();
+  }
+
+  /** The parameters that take the arguments of a call. */
+  public List<Parameter> arguments() {
+    return isProcedure ? parameters : inputs();
+  }
+
+  /** Whether the result is the row of its output parameters. */
+  public boolean hasOutputRow() {
+    return outputs().size() > (isProcedure ? 0 : 1);
+  }
+
+  public String trait(FunctionTrait trait) {
+    return traits.getOrDefault(trait, trait.initial());
+  }
+
+  /** Whether a trait differs from its initial value. */
+  public boolean has(FunctionTrait trait) {
+    return !trait(trait).equals(trait.initial());
+  }
+
+  public boolean isVolatile() {
+    return !has(FunctionTrait.VOLATILITY);
+  }
+
+  public boolean isImmutable() {
+    return trait(FunctionTrait.VOLATILITY).equals("IMMUTABLE");
+  }
+
+  public boolean isStrict() {
+    return has(FunctionTrait.NULLS);
+  }
+
+  public boolean isSecurityDefiner() {
+    return has(FunctionTrait.SECURITY);
+  }
+
+  /** The types of its parameters and of its result. */
+  public List<Type> types() {
+    return Stream.concat(parameters.stream().map(Parameter::type), Stream.of(result)).toList();
+  }
+
+  public FunctionDefinition with(
+      Map<FunctionTrait, String> otherTraits, Map<String, String> otherSettings) {
+    return new FunctionDefinition(
+        isProcedure, parameters, result, returnsSet, isSql, source, otherTraits, otherSettings);
+  }
+
+  /**
+   * See {@link Mention#replace}. It changes the defaults; the source binds its names at each call.
+   */
+  public FunctionDefinition respelled(Function<Mention, Optional<String>> spelling) {
+    List<Parameter> next =
+        parameters.stream()
+            .map(
+                each ->
+                    new Parameter(
+                        each.mode(),
+                        each.name(),
+                        each.type(),
+                        each.defaultText().map(text -> Mention.replace(text, spelling))))
+            .toList();
+    return new FunctionDefinition(
+        isProcedure, next, result, returnsSet, isSql, source, traits, settings);
+  }
+}
