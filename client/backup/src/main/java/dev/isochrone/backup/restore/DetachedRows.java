@@ -69,6 +69,7 @@ final class DetachedRows {
                 .filter(
                     index ->
                         !index.isPlain()
+                            || index.isInverted()
                             || index.entries().isByDomain()
                             || (index.isUnique() && !isAffected.test(index.columns())))
                 .map(Index::name))

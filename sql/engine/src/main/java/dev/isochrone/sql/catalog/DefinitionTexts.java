@@ -177,13 +177,14 @@ final class DefinitionTexts {
     Table table = index.table();
     IndexShape shape = index.shape();
     List<String> keys = index.keyTexts(isPretty);
-    return "CREATE %sINDEX %s ON %s USING btree (%s)%s%s"
+    return "CREATE %sINDEX %s ON %s USING %s (%s)%s%s"
         .formatted(
             index.isUnique() ? "UNIQUE " : "",
             Names.quote(index.name()),
             isPretty
                 ? new ObjectNames(visible).relationName(table.schema(), table.name())
                 : ObjectNames.qualified(table.schema(), table.name()),
+            shape.method(),
             IntStream.range(0, index.columns().size())
                 .mapToObj(
                     i ->

@@ -43,7 +43,9 @@ final class PartRows {
           .set("indexprs", DefinitionTexts.expressions(index))
           .set("indpred", shape.predicate())
           .set("indcollation", types.stream().map(TypeRows::collation).toList())
-          .set("indclass", classes.map(TypeRows::operatorClass).toList())
+          .set(
+              "indclass",
+              classes.map(name -> TypeRows.operatorClass(shape.method(), name)).toList())
           .set("indoption", index.definition().orders());
     }
   }

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.catalog;
 
+import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
@@ -12,7 +13,6 @@ import java.util.Optional;
 /** The rows of {@code pg_catalog} about relations and their columns. */
 final class RelationRows {
   private static final int HEAP = 2;
-  private static final int BTREE = 403;
 
   private RelationRows() {}
 
@@ -26,7 +26,11 @@ final class RelationRows {
               .set("relnamespace", visible.namespace(entry.schema()))
               .set("relkind", kind)
               .set("relpersistence", entry.isTemporary() ? 't' : 'p')
-              .set("relam", kind == 'r' || kind == 'm' ? HEAP : kind == 'i' ? BTREE : 0)
+              .set(
+                  "relam",
+                  kind == 'r' || kind == 'm'
+                      ? HEAP
+                      : entry.as(Index.class).map(index -> index.shape().method().oid()).orElse(0))
               .set("relnatts", entry.columns().size())
               .set("relhasrules", kind == 'v' || kind == 'm')
               .set("relreplident", entry.as(Table.class).isPresent() ? 'd' : 'n');

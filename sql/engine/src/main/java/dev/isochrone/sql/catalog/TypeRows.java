@@ -6,10 +6,12 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import dev.isochrone.sql.schema.IndexMethod;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.Map;
+import java.util.Objects;
 
 /** The rows of {@code pg_type} and {@code pg_enum}. Layouts are PostgreSQL's, and only shown. */
 final class TypeRows {
@@ -119,9 +121,14 @@ final class TypeRows {
   }
 
   /** The OID in {@code pg_opclass} for an index on this type. */
-  static Object operatorClass(String wanted) {
+  static Object operatorClass(IndexMethod method, String wanted) {
+    long stored = (method.isInverted() ? method : IndexMethod.BTREE).oid();
     return Declaration.named("pg_opclass").constants().stream()
         .filter(row -> wanted.equals(row.get("opcname")))
+        .filter(
+            row ->
+                Objects.equals(
+                    row.getOrDefault("opcmethod", (long) IndexMethod.BTREE.oid()), stored))
         .map(row -> requireNonNull(row.get("oid")))
         .findFirst()
         .orElse(0L);

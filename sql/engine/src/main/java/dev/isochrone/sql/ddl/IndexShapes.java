@@ -12,6 +12,7 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.IndexMethod;
 import dev.isochrone.sql.schema.IndexShape;
 import dev.isochrone.sql.schema.OperatorClasses;
 import dev.isochrone.sql.schema.Part;
@@ -33,11 +34,13 @@ final class IndexShapes {
   private IndexShapes() {}
 
   static IndexShape of(Edit edit, Table table, Definition.CreateIndex create) {
+    IndexMethod method = methodOf(edit, create);
     IndexShape shape =
         new IndexShape(
-            create.keys().stream().map(key -> term(edit, table, key)).toList(),
+            create.keys().stream().map(key -> term(edit, table, method, key)).toList(),
             create.included().stream().map(name -> Indexes.number(table, name, "")).toList(),
-            create.predicate().map(expr -> predicate(edit, table, expr)));
+            create.predicate().map(expr -> predicate(edit, table, expr)),
+            method);
     if (!edit.store().isOn(FormatFeature.INDEX_SHAPES)
         && !shape.equals(IndexShape.of(shape.plainKeys()))) {
       throw SqlException.notSupported(
@@ -45,6 +48,23 @@ final class IndexShapes {
           .withHint("Run 'isochrone upgrade finalize'.");
     }
     return shape;
+  }
+
+  private static IndexMethod methodOf(Edit edit, Definition.CreateIndex create) {
+    IndexMethod method = IndexMethod.named(create.method());
+    if (method == IndexMethod.BTREE) {
+      return method;
+    } else if (!edit.store().isOn(FormatFeature.SQL_OBJECTS)) {
+      throw SqlException.notSupported("the index method " + method + " during an upgrade")
+          .withHint("Run 'isochrone upgrade finalize'.");
+    } else if (create.isUnique()
+        || !create.included().isEmpty()
+        || create.keys().stream().anyMatch(key -> key.isDescending() || key.areNullsFirst())) {
+      throw SqlException.notSupported("UNIQUE, INCLUDE and orders with the index method " + method);
+    } else if (method == IndexMethod.HASH && create.keys().size() > 1) {
+      throw SqlException.notSupported("a hash index with several keys");
+    }
+    return method;
   }
 
   /** The numbers of all columns that an index needs, beginning with its plain keys. */
@@ -79,7 +99,8 @@ final class IndexShapes {
         Streams.forEachPair(
             index.keys().stream(),
             index.shape().keys().stream(),
-            (key, term) -> checkKey(key.type(), term.operatorClass()));
+            (key, term) ->
+                checkKey(edit, index.shape().method(), key.type(), term.operatorClass()));
         Part bound =
             index
                 .definition()
@@ -90,7 +111,8 @@ final class IndexShapes {
     }
   }
 
-  private static IndexShape.Term term(Edit edit, Table table, Definition.IndexKey key) {
+  private static IndexShape.Term term(
+      Edit edit, Table table, IndexMethod method, Definition.IndexKey key) {
     RowExpression bound =
         StoredTexts.bind(
             edit, table, table.fields(), key.expr(), Types.UNKNOWN, "index expressions");
@@ -98,7 +120,7 @@ final class IndexShapes {
         bound.scalar() instanceof ValueSlot
             ? Optional.empty()
             : Optional.of(textOf(bound, "expression"));
-    checkKey(bound.type(), key.operatorClass());
+    checkKey(edit, method, bound.type(), key.operatorClass());
     return new IndexShape.Term(
         expression.isPresent() ? 0 : table.columns().get(bound.columns().first()).number(),
         expression,
@@ -111,9 +133,14 @@ final class IndexShapes {
         "predicate");
   }
 
-  private static void checkKey(Type type, Optional<String> operatorClass) {
+  private static void checkKey(
+      Edit edit, IndexMethod method, Type type, Optional<String> operatorClass) {
+    if (method.isInverted()) {
+      OperatorClasses.checkInverted(method, type, operatorClass);
+      return;
+    }
     operatorClass.ifPresent(name -> OperatorClasses.check(name, type));
-    Indexes.checkIndexable(type);
+    Indexes.checkIndexable(edit, type);
   }
 
   private static String textOf(RowExpression bound, String role) {

@@ -160,11 +160,14 @@ final class Indexes {
         table.definition().freePartNumber(), name, columns, true, kind, orders, 0);
   }
 
-  static void checkIndexable(Type type) {
+  static void checkIndexable(Edit edit, Type type) {
+    boolean hasKeys =
+        KeyValues.canIndex(type)
+            || (KeyValues.isContainer(type) && edit.store().isOn(FormatFeature.SQL_OBJECTS));
     if (!type.isOrdered()) {
       throw SqlState.UNDEFINED_OBJECT.error(
           "data type %s has no default operator class for access method \"btree\"", type);
-    } else if (!KeyValues.canIndex(type) || type.storedAs().isEmpty()) {
+    } else if (!hasKeys || type.storedAs().isEmpty()) {
       throw SqlException.notSupported("indexes on columns of type " + type);
     }
   }
@@ -185,9 +188,11 @@ final class Indexes {
   /** Adds an index with its hidden table, in the newest format that all nodes know. */
   static void add(Edit edit, Table before, Part.Indexed part, boolean allowsPlainKeys) {
     List<Integer> positions = before.positions(part.columns());
-    before
-        .positions(part.shape().plainKeys())
-        .forEach(at -> checkIndexable(before.columns().get(at).type()));
+    if (!part.shape().method().isInverted()) {
+      before
+          .positions(part.shape().plainKeys())
+          .forEach(at -> checkIndexable(edit, before.columns().get(at).type()));
+    }
     if (before.spec().isMultiMaster()) {
       putPerCopy(edit, before, part);
       return;
@@ -207,6 +212,11 @@ final class Indexes {
    * until they have filled it.
    */
   static void putPerCopy(Edit edit, Table table, Part.Indexed part) {
+    if (part.shape().method().isInverted()) {
+      throw SqlException.notSupported(
+              "the inverted index \"" + part.name() + "\" in a multi-master table")
+          .withHint("Its operators also work without an index.");
+    }
     Part renewed = part.withEntries(edit.context().random() | 1, Optional.of(part.shape()));
     edit.change(edit.adopt(table), each -> each.with(renewed));
   }

@@ -68,7 +68,7 @@ final class TableOptions {
   /** PostgreSQL's options for its files, which have no effect here. */
   private static final Pattern IGNORED =
       Pattern.compile(
-          "fillfactor|(toast\\.)?(autovacuum|log_autovacuum|vacuum)_\\w+|toast_tuple_target|parallel_workers|deduplicate_items|user_catalog_table|oids");
+          "fillfactor|(toast\\.)?(autovacuum|log_autovacuum|vacuum)_\\w+|toast_tuple_target|parallel_workers|deduplicate_items|fastupdate|gin_pending_list_limit|pages_per_range|autosummarize|buffering|user_catalog_table|oids");
 
   private final Map<String, String> values = new HashMap<>();
   private final Environment environment;

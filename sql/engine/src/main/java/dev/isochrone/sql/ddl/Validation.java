@@ -18,12 +18,14 @@ import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.workspace.Workspace;
+import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.IndexWriter;
 import dev.isochrone.sql.write.ReferenceReader;
 import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.SessionTransaction;
 import dev.isochrone.sql.write.Violations;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -37,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   private static final int ATTEMPTS_MAX = 10;
+
+  /** In an inverted index, a few bytes of a row can make an entry. */
+  private static final int INVERTED_BATCH_BYTES_MAX = 256 << 10;
 
   void run(Editor editor) {
     try {
@@ -138,8 +143,21 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
                   .transaction()
                   .ifPresentOrElse(
                       open -> new IndexWriter(index, open, context).fill(rows),
-                      () -> fill(editor, index, Lists.transform(rows, RowCodec::keyOf))));
+                      () -> fillInBatches(editor, index, rows.iterator())));
     }
+  }
+
+  private void fillInBatches(Editor editor, Index index, Iterator<@Nullable Object[]> rows) {
+    while (rows.hasNext()) {
+      var batch =
+          index.isInverted() ? Batches.take(rows, INVERTED_BATCH_BYTES_MAX) : Batches.take(rows);
+      fill(editor, index, Lists.transform(batch, RowCodec::keyOf));
+    }
+  }
+
+  /** Whether smaller batches may succeed. */
+  private static boolean canDivide(SqlException e, List<Key> batch) {
+    return isConflict(e) || (e.state() == SqlState.PROGRAM_LIMIT_EXCEEDED && batch.size() > 1);
   }
 
   private static void closeIfPrivate(Editor editor, Table owner, Table read) {
@@ -166,7 +184,7 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
       fill(editor.context(), index, keys, Guard.VALIDATE);
     } catch (SqlException e) {
       // A duplicate may have been changed since it was read.
-      if (!isConflict(e) && e.state() != SqlState.UNIQUE_VIOLATION) {
+      if (!canDivide(e, keys) && e.state() != SqlState.UNIQUE_VIOLATION) {
         throw e;
       }
       fillLocked(editor, keys, 1);
@@ -178,7 +196,7 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
       try {
         fill(editor.context(), index(editor.view()), half, Guard.LOCK);
       } catch (SqlException e) {
-        if (!isConflict(e) || attempt == ATTEMPTS_MAX) {
+        if (!canDivide(e, half) || attempt == ATTEMPTS_MAX) {
           throw e;
         }
         fillLocked(editor, half, attempt + 1);

@@ -12,6 +12,8 @@ import dev.isochrone.sql.read.HomeSearch;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.schema.EntryCodec.Bound;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.IndexTokens;
+import dev.isochrone.sql.schema.TokenQuery;
 import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -31,6 +33,7 @@ import java.util.stream.Stream;
  * @param equalities for its leading keys
  * @param from with {@code to}, the bounds of the next keys
  * @param isCovered whether the entries have all values that the query reads
+ * @param searches what an inverted index has instead of equalities and bounds
  */
 public record IndexPath(
     Index index,
@@ -38,8 +41,22 @@ public record IndexPath(
     List<Equality> equalities,
     List<PathBound> from,
     List<PathBound> to,
-    boolean isCovered) {
+    boolean isCovered,
+    List<Search> searches) {
   private static final int KEYS_MAX = 1 << 20;
+
+  public IndexPath(
+      Index index,
+      List<Scalar> keys,
+      List<Equality> equalities,
+      List<PathBound> from,
+      List<PathBound> to,
+      boolean isCovered) {
+    this(index, keys, equalities, from, to, isCovered, List.of());
+  }
+
+  /** An operator such as {@code @>} holds between the key at a position and a value. */
+  public record Search(int key, String operator, Scalar value) {}
 
   /** A column equals a value, or any element of it. */
   public record Equality(Scalar value, boolean isAny) {
@@ -97,8 +114,11 @@ public record IndexPath(
     return !from.isEmpty() || !to.isEmpty();
   }
 
-  /** How many ends of its range have a value: 0 to 2. */
+  /** How many ends of its range have a value: 0 to 2. A search counts as a closed range. */
   public int boundedSides() {
+    if (index.isInverted()) {
+      return 2;
+    }
     return (int)
         Stream.of(from, to)
             .filter(side -> side.stream().flatMap(PathBound::scalars).findAny().isPresent())
@@ -112,7 +132,7 @@ public record IndexPath(
         !index.isKey()
             && !positions.contains(index.table().columns().size())
             && index.covers(positions);
-    return new IndexPath(index, keys, equalities, from, to, covers);
+    return new IndexPath(index, keys, equalities, from, to, covers, searches);
   }
 
   /** The path by its equalities alone; empty if it has none. */
@@ -124,6 +144,16 @@ public record IndexPath(
 
   /** The lookup for the current row. It has no prefix if a value is null. */
   public Lookup evaluate(Execution run) {
+    if (index.isInverted()) {
+      TokenQuery query =
+          searches.stream()
+              .map(
+                  each ->
+                      new IndexTokens(index, each.key())
+                          .query(each.operator(), each.value().evaluate(run)))
+              .reduce(TokenQuery.ALL, TokenQuery::and);
+      return Lookup.of(index, List.of(List.of(query)));
+    }
     List<List<Object>> choices = new ArrayList<>();
     long count = 1;
     for (Equality equality : equalities) {
@@ -153,7 +183,9 @@ public record IndexPath(
   }
 
   Stream<Scalar> boundValues() {
-    return Stream.concat(from.stream(), to.stream()).flatMap(PathBound::scalars);
+    return Stream.concat(
+        Stream.concat(from.stream(), to.stream()).flatMap(PathBound::scalars),
+        searches.stream().map(Search::value));
   }
 
   public List<Scalar> scalars() {
@@ -172,6 +204,9 @@ public record IndexPath(
                   ? " is null"
                   : (each.isAny() ? " in " : " = ") + text.of(each.value())));
     }
+    searches.forEach(
+        each ->
+            parts.add(names.get(each.key()) + " " + each.operator() + " " + text.of(each.value())));
     List<String> next = names.subList(equalities.size(), names.size());
     from.forEach(bound -> parts.add(bound.describe(Side.LOWER, next, text)));
     to.forEach(bound -> parts.add(bound.describe(Side.UPPER, next, text)));

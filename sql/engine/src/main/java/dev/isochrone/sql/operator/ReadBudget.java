@@ -88,6 +88,13 @@ final class ReadBudget {
   private Iterator<?> entriesOf(IndexPath path) {
     TableReader reader = TableScan.reader(run);
     Lookup lookup = rival.inHomes(path.evaluate(run), run);
+    if (path.index().isInverted()) {
+      // A lookup that needs a scan is never the shortest.
+      return reader
+          .keysByTokens(lookup)
+          .<Iterator<?>>map(keys -> keys)
+          .orElseGet(() -> Iterators.cycle(lookup));
+    }
     return path.index().isPerCopy()
         ? reader.find(rival.table(), lookup, StoreTransaction.Guard.NONE)
         : reader

@@ -12,6 +12,7 @@ import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.LookupRanges;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.TokenQuery;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,6 +38,12 @@ final class Trial {
   private final List<Lookup> lookups;
   private final boolean hasEnded;
 
+  /** The path of the scan, if it may be narrower than this search of an inverted index. */
+  private final Optional<Lookup> rival;
+
+  /** Whether an inverted index has found no token to search for, or too many. */
+  private boolean needsScan;
+
   /** The read that the decision has begun. */
   private @Nullable Iterator<@Nullable Object[]> begun;
 
@@ -46,17 +53,22 @@ final class Trial {
     this.context = run.context();
     this.reader = TableScan.reader(run);
     this.lookups = paths.stream().map(path -> scan.inHomes(path.evaluate(run), run)).toList();
+    this.rival =
+        scan.path()
+            .filter(any -> paths.get(0).index().isInverted())
+            .map(path -> path.evaluate(run));
     Iterator<@Nullable Object[]> rows = read();
     List<@Nullable Object[]> first = new ArrayList<>();
     for (long bytes = 0;
-        first.size() < TableReader.FIRST_BATCH_ROWS
+        !needsScan
+            && first.size() < TableReader.FIRST_BATCH_ROWS
             && bytes < FIRST_BYTES_MAX
             && rows.hasNext(); ) {
       @Nullable Object[] row = rows.next();
       first.add(row);
       bytes += Memory.sizeOf(Arrays.asList(row));
     }
-    this.hasEnded = first.size() < TableReader.FIRST_BATCH_ROWS && !rows.hasNext();
+    this.hasEnded = !needsScan && first.size() < TableReader.FIRST_BATCH_ROWS && !rows.hasNext();
     this.begun = Iterators.concat(first.iterator(), rows);
   }
 
@@ -84,6 +96,11 @@ final class Trial {
    * does an index per copy, whose replicas scan if that is cheaper.
    */
   private boolean seemsNarrow() {
+    if (needsScan) {
+      return false;
+    } else if (rival.isEmpty() && paths.stream().allMatch(Trial::savesParsing)) {
+      return true;
+    }
     boolean isIndexRange =
         paths.stream().allMatch(path -> !path.isSpread() && path.boundedSides() > 0);
     return (paths.size() == 1 && paths.get(0).index().isPerCopy())
@@ -95,10 +112,21 @@ final class Trial {
             .orElse(isIndexRange);
   }
 
+  /** Whether a scan would compute a {@code tsvector} for each row, which costs more than a get. */
+  private static boolean savesParsing(IndexPath path) {
+    return path.searches().stream()
+        .anyMatch(
+            each -> each.operator().equals("@@") && path.index().columns().get(each.key()) < 0);
+  }
+
   private boolean hasFewMatches(Sample sample) {
     var matcher = lookups.stream().map(LookupRanges::matcher).reduce(Predicate::or).orElseThrow();
-    double rows =
-        sample.rowCount() * sample.rows().stream().filter(matcher).count() / sample.rows().size();
+    long matches = sample.rows().stream().filter(matcher).count();
+    if (rival.isPresent()
+        && sample.rows().stream().filter(LookupRanges.matcher(rival.get())).count() < matches) {
+      return false;
+    }
+    double rows = sample.rowCount() * matches / sample.rows().size();
     return rows <= Costs.FEW_KEYS || rows * Costs.KEY <= sample.rowCount() * Costs.ROW;
   }
 
@@ -118,6 +146,12 @@ final class Trial {
 
   private Iterator<@Nullable Object[]> find(int position) {
     Lookup lookup = lookups.get(position);
+    if (lookup.index().isInverted()) {
+      var rows = reader.findByTokens(lookup);
+      needsScan |= rows.isEmpty();
+      return rows.orElseGet(
+          () -> reader.find(table, lookup.with(List.of(List.of(TokenQuery.ALL))), Guard.NONE));
+    }
     return paths.get(position).isSpread()
         ? reader
             .findInOrder(lookup, ScanDirection.ASCENDING, TableReader.FIRST_BATCH_ROWS)

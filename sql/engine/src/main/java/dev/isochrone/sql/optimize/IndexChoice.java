@@ -68,6 +68,10 @@ final class IndexChoice {
     }
     Optional<IndexPath> sure = best.flatMap(path -> sure(path, useful, hasHomeInKey));
     Map<Object, List<IndexPath>> singles = new LinkedHashMap<>();
+    // A search may be narrower than any equality.
+    useful.stream()
+        .filter(path -> path.index().isInverted() && path.isFixed())
+        .forEach(path -> singles.put(narrowedBy(path), List.of(path)));
     useful.stream()
         .takeWhile(path -> !sure.equals(Optional.of(path)))
         .filter(IndexPath::isFixed)
@@ -115,10 +119,12 @@ final class IndexChoice {
 
   /** Equal for paths with the same rows. */
   private static Object narrowedBy(IndexPath path) {
-    return List.of(
-        path.keys().subList(0, path.equalities().size() + (path.excludesNulls() ? 1 : 0)),
-        path.isSpread(),
-        path.index().shape().predicate());
+    return path.index().isInverted()
+        ? path.index()
+        : List.of(
+            path.keys().subList(0, path.equalities().size() + (path.excludesNulls() ? 1 : 0)),
+            path.isSpread(),
+            path.index().shape().predicate());
   }
 
   /** Only a range may lead a query out of its homes, and only if the query would scan them. */
@@ -154,7 +160,10 @@ final class IndexChoice {
   private static boolean narrows(IndexPath path) {
     return path.isSpread()
         ? (path.isFixed() && (selectiveEqualities(path) > 0 || path.boundedSides() > 0))
-        : (!path.equalities().isEmpty() || path.excludesNulls() || path.index().isPartial());
+        : (!path.equalities().isEmpty()
+            || path.excludesNulls()
+            || path.index().isPartial()
+            || path.index().isInverted());
   }
 
   /** A path for each alternative of an {@code OR}, if they all beat the best single path. */
@@ -182,6 +191,7 @@ final class IndexChoice {
   private static boolean beats(IndexPath path, IndexPath rival) {
     boolean hasGaps =
         rival.boundedSides() == 2
+            && !rival.index().isInverted()
             && rival.from().stream().allMatch(bound -> bound.alternatives().size() > 1);
     return WORTH.compare(path, rival) >= (hasGaps ? 0 : 1);
   }

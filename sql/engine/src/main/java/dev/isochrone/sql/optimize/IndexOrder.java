@@ -33,7 +33,7 @@ final class IndexOrder {
 
   static Optional<OrderedRead> best(TableScan scan, IndexPaths paths, List<SortKey> wanted) {
     return scan.table().indexes().stream()
-        .filter(index -> !index.isPerCopy())
+        .filter(index -> !index.isPerCopy() && !index.isInverted())
         .flatMap(index -> paths.of(index).stream())
         .filter(path -> staysInHomes(scan, path))
         .filter(path -> !(path.isWhole() && path.index().isUnique()))

@@ -1,6 +1,8 @@
 package dev.isochrone.sql.optimize;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Iterables;
+import dev.isochrone.sql.fragment.Portable;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.IndexPath;
 import dev.isochrone.sql.operator.IndexPath.Equality;
@@ -12,11 +14,14 @@ import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Implication;
 import dev.isochrone.sql.plan.IndexScalars;
 import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.IndexTokens;
 import dev.isochrone.sql.schema.KeyValues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -24,6 +29,9 @@ import java.util.stream.Stream;
 
 /** Finds what the conditions of a scan say about each index of its table. */
 final class IndexPaths {
+  private static final Map<String, String> SEARCH_MIRRORS =
+      Map.of("@>", "<@", "<@", "@>", "&&", "&&", "@@", "@@");
+
   private final TableScan scan;
   private final List<Scalar> conditions;
   private final Predicate<Scalar> isUsable;
@@ -54,6 +62,9 @@ final class IndexPaths {
       return Optional.empty();
     }
     List<Scalar> keys = IndexScalars.keys(index, scan.outputs());
+    if (index.isInverted()) {
+      return inverted(index, keys);
+    }
     List<Equality> equalities = new ArrayList<>();
     for (Scalar key : keys) {
       boolean hasNulls =
@@ -81,6 +92,38 @@ final class IndexPaths {
             || index.hasLeadingNulls()
             || index.hasAllRows();
     return (index.isKey() || (hasRows && !path.isSpread())) ? Optional.of(path) : Optional.empty();
+  }
+
+  private Optional<IndexPath> inverted(Index index, List<Scalar> keys) {
+    List<IndexPath.Search> searches = new ArrayList<>();
+    for (Scalar.Call call : Iterables.filter(conditions, Scalar.Call.class)) {
+      List<Scalar> sides = call.operands();
+      if (sides.size() == 2 && !call.isVolatile() && Portable.is(call.routine())) {
+        String operator = call.routine().name();
+        searches.add(new IndexPath.Search(position(keys, sides.get(0)), operator, sides.get(1)));
+        searches.add(
+            new IndexPath.Search(
+                position(keys, sides.get(1)),
+                SEARCH_MIRRORS.getOrDefault(operator, ""),
+                sides.get(0)));
+      }
+    }
+    searches.removeIf(
+        each ->
+            each.key() < 0
+                || !new IndexTokens(index, each.key()).serves(each.operator())
+                || Scalars.readsAny(each.value(), scan.outputs())
+                || !isUsable.test(each.value()));
+    return searches.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new IndexPath(
+                index, keys, List.of(), List.of(), List.of(), /* isCovered= */ false, searches));
+  }
+
+  private static int position(List<Scalar> keys, Scalar value) {
+    return Iterables.indexOf(
+        keys, key -> value.type().is(key.type()) && Comparison.isKey(value, key));
   }
 
   /** Whether a key is a column that is {@code NOT NULL}. */

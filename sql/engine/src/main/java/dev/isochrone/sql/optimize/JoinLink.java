@@ -16,6 +16,7 @@ import dev.isochrone.sql.plan.ValueSlot;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * How an input of a join finds the partners of the rows before it, from best to worst. No estimate
@@ -62,8 +63,12 @@ enum JoinLink {
     boolean isSearched =
         read instanceof TableScan scan
             ? scan.path().stream()
-                .flatMap(path -> path.equalities().stream())
-                .anyMatch(each -> Scalars.readsAny(each.value(), joined))
+                .flatMap(
+                    path ->
+                        Stream.concat(
+                            path.equalities().stream().map(IndexPath.Equality::value),
+                            path.searches().stream().map(IndexPath.Search::value)))
+                .anyMatch(value -> Scalars.readsAny(value, joined))
             : read.outerSlots().stream().anyMatch(joined::contains);
     return isSearched ? DIRECT : joining.isEmpty() ? PRODUCT : LOOP;
   }

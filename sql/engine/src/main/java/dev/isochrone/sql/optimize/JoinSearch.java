@@ -164,11 +164,17 @@ final class JoinSearch {
   }
 
   private double lookupCost(Order order, Node input, List<Scalar> usable, List<Scalar> joining) {
-    if (!(input instanceof TableScan plain) || !KeyLookup.canRun(indexes.apply(plain, usable))) {
+    if (!(input instanceof TableScan plain)) {
       return Double.MAX_VALUE;
     }
     TableScan scan = indexes.apply(plain, usable);
     double outer = order.lastRows();
+    if (!KeyLookup.canRun(scan)) {
+      // Each search asks for entries, and then for rows.
+      return scan.path().filter(path -> path.index().isInverted()).isPresent()
+          ? 2 * outer * estimates.requestCost(scan)
+          : Double.MAX_VALUE;
+    }
     double found = outer * estimates.rows(plain) * estimates.selectivity(joining) * Costs.ROW;
     boolean isColocated =
         order.inputs().get(0) instanceof TableScan first

@@ -89,6 +89,7 @@ public record HomeSearch(
     OptionalInt position = lookup.index().table().parentPosition();
     int key = position.isEmpty() ? -1 : lookup.index().columns().indexOf(position.getAsInt());
     return (key >= 0
+            && !lookup.index().isInverted()
             && lookup.prefixes().stream()
                 .allMatch(each -> key < each.size() && !Lookup.NULL.equals(each.get(key))))
         ? Optional.of(lookup.prefixes().stream().map(prefix -> prefix.get(key)).distinct().toList())

@@ -5,6 +5,7 @@ import dev.isochrone.sql.schema.EntryCodec.Bound;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.TokenQuery;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * but may be outside their ranges and modifiers.
  *
  * @param prefixes distinct values of the leading columns, all of one length; one empty list for a
- *     bare range
+ *     bare range. In an inverted index, the only value is a {@link TokenQuery}
  * @param from with {@code to}, the bounds of the next columns
  * @param isCovered whether the entries have all values that the caller reads
  * @param homes where to look in a table with a locality; empty to leave that to the reader
@@ -55,6 +56,11 @@ public record Lookup(
       values[i] = NULL.equals(values[i]) ? null : values[i];
     }
     return values;
+  }
+
+  /** Only for an inverted index. */
+  public TokenQuery tokens() {
+    return prefixes.isEmpty() ? TokenQuery.NONE : (TokenQuery) prefixes.get(0).get(0);
   }
 
   public Lookup with(List<List<Object>> others) {

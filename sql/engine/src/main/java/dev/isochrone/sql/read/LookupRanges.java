@@ -14,6 +14,7 @@ import dev.isochrone.sql.schema.CopyIndex;
 import dev.isochrone.sql.schema.EntryCodec.Bound;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.IndexTokens;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.store.IndexFilter;
@@ -73,7 +74,9 @@ public final class LookupRanges {
 
   /** Tests whether a row of the table is in the ranges of a lookup. */
   public static Predicate<@Nullable Object[]> matcher(Lookup lookup) {
-    if (lookup.index().isPerCopy()) {
+    if (lookup.index().isInverted()) {
+      return row -> lookup.tokens().matches(IndexTokens.of(lookup.index(), row, () -> {}));
+    } else if (lookup.index().isPerCopy()) {
       CopyIndex index = new CopyIndex(lookup.index());
       RangeSet<Bytes> positions = filter(lookup).positions();
       return row -> index.position(row).filter(positions::contains).isPresent();

@@ -83,6 +83,9 @@ public final class TableReader {
         length > 0 || lookup.from().isPresent() || lookup.to().isPresent() || index.isPartial();
     if (!canUse(index, transaction) || length < index.prefixMin() || !isNarrowed) {
       return scan(table, homeRanges(table, lookup.homes()), guard);
+    } else if (index.isInverted()) {
+      return findByTokens(lookup)
+          .orElseGet(() -> scan(table, homeRanges(table, lookup.homes()), guard));
     } else if (index.isPerCopy()) {
       Iterator<Row> rows = transaction.scan(table.spec(), LookupRanges.filter(lookup), guard);
       return Iterators.filter(
@@ -93,6 +96,25 @@ public final class TableReader {
     return length == index.columns().size()
         ? fetch(table, lookup.keys().iterator(), guard)
         : scan(table, LookupRanges.of(lookup), guard);
+  }
+
+  /** Reads at least the rows of a lookup in an inverted index. Empty if that needs a scan. */
+  public Optional<Iterator<@Nullable Object[]>> findByTokens(Lookup lookup) {
+    return keysByTokens(lookup)
+        .map(
+            keys ->
+                inBatches(
+                    keys,
+                    FIRST_BATCH_ROWS,
+                    8,
+                    batch -> fetch(lookup.index().table(), batch.iterator(), Guard.NONE)));
+  }
+
+  /** The same without fetching the rows. */
+  public Optional<Iterator<Key>> keysByTokens(Lookup lookup) {
+    return new TokenReader(
+            transaction, context, homesOf(lookup.index().table()).confine(lookup, Guard.NONE))
+        .keys();
   }
 
   /** Whether {@link #findInOrder} works, and costs only as much as the rows that are taken. */
@@ -247,14 +269,13 @@ public final class TableReader {
   /** Whether a row is indexed under this key. If not, an entry that names it is left over. */
   public static boolean hasEntry(Index index, @Nullable Object[] row, Key entry) {
     return index
-        .entry(row)
+        .allEntries(row, () -> {})
         .map(
             own ->
                 (index.isDeferrable() && !EntryCodec.isUnique(entry))
                     ? EntryCodec.provisional(own)
                     : own)
-        .filter(own -> own.key().equals(entry))
-        .isPresent();
+        .anyMatch(own -> own.key().equals(entry));
   }
 
   private Iterator<Row> entries(Lookup lookup, Guard guard) {

@@ -54,6 +54,7 @@ final class DefinitionCodec {
   private static final int FOREIGN_KEY = 3;
   private static final int DEFERRABLE = 4;
   private static final int SHAPED_INDEX = 5;
+  private static final int METHOD = 16;
 
   // A constant's position in its list is its stored number.
   private static final List<SqlColumn.Identity> IDENTITIES =
@@ -338,6 +339,9 @@ final class DefinitionCodec {
         flag(part.deferral().isInitiallyDeferred());
       }
       if (part instanceof Part.Indexed index) {
+        if (index.shape().method() != IndexMethod.BTREE) {
+          out.u8(METHOD).u8(List.of(IndexMethod.values()).indexOf(index.shape().method()));
+        }
         out.u8(index.storedShape().isPresent() ? SHAPED_INDEX : INDEX)
             .u8(KINDS.indexOf(index.kind()));
         list(index.orders(), out::u8);
@@ -530,6 +534,11 @@ final class DefinitionCodec {
         deferral = oneOf(FLAGS) ? Deferral.INITIALLY_DEFERRED : Deferral.INITIALLY_IMMEDIATE;
         kind = in.u8();
       }
+      IndexMethod method = IndexMethod.BTREE;
+      if (kind == METHOD) {
+        method = oneOf(List.of(IndexMethod.values()));
+        kind = in.u8();
+      }
       return switch (kind) {
         case INDEX, SHAPED_INDEX ->
             new Part.Indexed(
@@ -541,7 +550,7 @@ final class DefinitionCodec {
                 in.list(1, ByteReader::u8),
                 in.u64(),
                 deferral,
-                kind == INDEX ? Optional.empty() : Optional.of(shape(columns)));
+                kind == INDEX ? Optional.empty() : Optional.of(shape(columns, method)));
         case CHECK -> new Part.Check(number, name, columns, isValid, in.string());
         case FOREIGN_KEY ->
             new Part.ForeignKey(
@@ -559,12 +568,13 @@ final class DefinitionCodec {
       };
     }
 
-    private IndexShape shape(List<Integer> columns) throws FormatException {
+    private IndexShape shape(List<Integer> columns, IndexMethod method) throws FormatException {
       IndexShape shape =
           new IndexShape(
               in.list(1, same -> new IndexShape.Term(in.u16(), text(), text())),
               in.list(2, ByteReader::u16),
-              text());
+              text(),
+              method);
       if (!columns.containsAll(shape.plainKeys()) || !columns.containsAll(shape.included())) {
         throw FormatException.malformed("an index has an unknown column");
       }

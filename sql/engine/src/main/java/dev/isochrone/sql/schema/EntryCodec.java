@@ -247,7 +247,8 @@ public final class EntryCodec {
     return bucket - bucket % BUCKETS == space.firstBucket;
   }
 
-  private static Bytes rowBytes(Key entry) {
+  /** What orders the entries with equal values. */
+  public static Bytes rowBytes(Key entry) {
     return ((KeyPart.Binary) KeyValues.last(entry)).value();
   }
 

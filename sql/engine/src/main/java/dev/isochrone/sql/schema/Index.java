@@ -2,6 +2,7 @@ package dev.isochrone.sql.schema;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.schema.EntryCodec.Space;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -9,6 +10,7 @@ import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -44,6 +46,10 @@ public final class Index implements Relation {
    * @param column its position in the table; -1 for an expression
    */
   public record KeyPart(int column, Type type, boolean isDescending, boolean areNullsFirst) {}
+
+  /** The only key in the entries of an inverted index. */
+  private static final List<KeyPart> TOKEN =
+      List.of(new KeyPart(-1, Types.BYTEA, /* isDescending= */ false, /* areNullsFirst= */ false));
 
   private final Table table;
   private final boolean isKey;
@@ -128,7 +134,13 @@ public final class Index implements Relation {
             .map(
                 spec ->
                     new EntryCodec(
-                        spec, table.border(), space, fields, keys, isUnique(), hasLeadingNulls()));
+                        spec,
+                        table.border(),
+                        space,
+                        isInverted() ? List.of("") : fields,
+                        isInverted() ? () -> TOKEN : keys,
+                        isUnique(),
+                        hasLeadingNulls()));
   }
 
   private KeyPart key(int key) {
@@ -198,6 +210,10 @@ public final class Index implements Relation {
   /** Whether it has neither an expression nor a predicate. */
   public boolean isPlain() {
     return isPlain;
+  }
+
+  public boolean isInverted() {
+    return shape.method().isInverted();
   }
 
   public boolean isPartial() {
@@ -274,7 +290,18 @@ public final class Index implements Relation {
     return entries.orElseThrow();
   }
 
-  /** The entry of a row in the hidden table; empty if it needs none. */
+  /** The entries of a row in the hidden table. */
+  public Stream<StoreTransaction.Row> allEntries(@Nullable Object[] row, Runnable checkCancelled) {
+    return isInverted()
+        ? IndexTokens.of(this, row, checkCancelled).stream().map(token -> entryOfToken(token, row))
+        : entry(row, checkCancelled).stream();
+  }
+
+  public StoreTransaction.Row entryOfToken(Bytes token, @Nullable Object[] row) {
+    return entryOfValues(List.of(token), row).orElseThrow();
+  }
+
+  /** The entry of a row; empty if it needs none. Not for an inverted index. */
   public Optional<StoreTransaction.Row> entry(@Nullable Object[] row) {
     return entry(row, () -> {});
   }
@@ -285,7 +312,11 @@ public final class Index implements Relation {
     if (!accepts(row, checkCancelled)) {
       return Optional.empty();
     }
-    List<@Nullable Object> values = values(row, checkCancelled);
+    return entryOfValues(values(row, checkCancelled), row);
+  }
+
+  private Optional<StoreTransaction.Row> entryOfValues(
+      List<? extends @Nullable Object> values, @Nullable Object[] row) {
     Optional<StoreTransaction.Row> entry =
         entries().entry(values, RowCodec.keyOf(row), RowCodec.values(row, covered));
     if (space == Space.PLAIN) {
@@ -314,6 +345,7 @@ public final class Index implements Relation {
   /** Whether {@link #coveredRow} has the values at these positions of a row. */
   public boolean covers(Collection<Integer> positions) {
     return hasEntries()
+        && !isInverted()
         && positions.stream()
             .allMatch(
                 at ->

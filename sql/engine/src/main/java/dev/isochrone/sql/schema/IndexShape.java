@@ -10,7 +10,8 @@ import java.util.stream.Stream;
  *
  * @param included the numbers of the columns of {@code INCLUDE}
  */
-public record IndexShape(List<Term> keys, List<Integer> included, Optional<String> predicate) {
+public record IndexShape(
+    List<Term> keys, List<Integer> included, Optional<String> predicate, IndexMethod method) {
   /**
    * A key of an index.
    *
@@ -26,7 +27,8 @@ public record IndexShape(List<Term> keys, List<Integer> included, Optional<Strin
             .map(column -> new Term(column, Optional.empty(), Optional.empty()))
             .toList(),
         List.of(),
-        Optional.empty());
+        Optional.empty(),
+        IndexMethod.BTREE);
   }
 
   /** The numbers of the columns that are keys by themselves. */
@@ -49,6 +51,7 @@ public record IndexShape(List<Term> keys, List<Integer> included, Optional<Strin
             .map(key -> new Term(key.column(), key.expression().map(change), key.operatorClass()))
             .toList(),
         included,
-        predicate.map(change));
+        predicate.map(change),
+        method);
   }
 }

@@ -9,6 +9,8 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.sql.type.Interval;
+import dev.isochrone.sql.type.Json;
+import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.math.BigDecimal;
@@ -36,7 +38,13 @@ public final class KeyValues {
    * stored as it is printed.
    */
   public static boolean keepsOrder(Type type) {
-    return type.category() != 'E' && !type.is(Types.CHAR);
+    return type.category() != 'E' && !type.is(Types.CHAR) && !isContainer(type);
+  }
+
+  /** Whether a key of this type consists of the keys of its parts. Only indexes have such keys. */
+  public static boolean isContainer(Type type) {
+    return type.is(Types.JSONB)
+        || type.element().filter(each -> canIndex(each) || isContainer(each)).isPresent();
   }
 
   public static KeyPart encode(Type type, Object value) {
@@ -47,6 +55,10 @@ public final class KeyValues {
     } else if (value instanceof String text) {
       return new KeyPart.Text(
           type.is(Types.BPCHAR) ? CharMatcher.is(' ').trimTrailingFrom(text) : text);
+    } else if (value instanceof SqlArray array) {
+      return new KeyPart.Binary(array(type.element().orElseThrow(), array));
+    } else if (value instanceof Json json) {
+      return new KeyPart.Binary(json(json, new ByteWriter()).toBytes());
     } else if (value instanceof BigDecimal number) {
       return new KeyPart.Binary(decimal(number));
     } else if (value instanceof Number number) {
@@ -72,6 +84,32 @@ public final class KeyValues {
       return text + " ".repeat(Math.max(0, length - text.codePointCount(0, text.length())));
     }
     return value;
+  }
+
+  private static Bytes array(Type element, SqlArray array) {
+    ByteWriter out = new ByteWriter().u32(array.lowerBound());
+    array
+        .elements()
+        .forEach(
+            each ->
+                out.bytes(
+                    each == null ? Bytes.EMPTY : KeyTuple.encode(Key.of(encode(element, each)))));
+    return out.toBytes();
+  }
+
+  private static ByteWriter json(Json json, ByteWriter out) {
+    if (json instanceof Json.Struct struct) {
+      out.u8('{').varint(struct.members().size());
+      struct.members().forEach((name, member) -> json(member, out.string(name)));
+    } else if (json instanceof Json.Array array) {
+      out.u8('[').varint(array.elements().size());
+      array.elements().forEach(element -> json(element, out));
+    } else if (json instanceof Json.Decimal number) {
+      out.u8('0').bytes(decimal(number.value()));
+    } else {
+      out.u8('"').string(json.format());
+    }
+    return out;
   }
 
   /** The sign, the exponent, the digits and an end mark. Negative numbers invert the last three. */

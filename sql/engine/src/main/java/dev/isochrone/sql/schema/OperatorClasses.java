@@ -1,11 +1,17 @@
 package dev.isochrone.sql.schema;
 
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
-/** The operator classes of B-trees. They change no entry, because all text sorts by code points. */
+/**
+ * The operator classes of indexes. Those of B-trees change no entry, because all text sorts by code
+ * points.
+ */
 public final class OperatorClasses {
   private static final String SUFFIX = "_ops";
 
@@ -40,6 +46,29 @@ public final class OperatorClasses {
               "operator class \"%s\" does not accept data type %s", name, type)
           : SqlState.UNDEFINED_OBJECT.error(
               "operator class \"%s\" does not exist for access method \"btree\"", name);
+    }
+  }
+
+  /** Refuses a key that an inverted index can't divide into tokens. */
+  public static void checkInverted(IndexMethod method, Type type, Optional<String> name) {
+    String standard = defaultOf(type);
+    Set<String> known =
+        method == IndexMethod.GIN
+            ? Set.of("array_ops", "jsonb_ops", "tsvector_ops")
+            : Set.of("tsvector_ops");
+    String wanted =
+        name.map(each -> each.equals("jsonb_path_ops") ? "jsonb_ops" : each).orElse(standard);
+    if (!known.contains(wanted)) {
+      throw name.isPresent()
+          ? SqlState.UNDEFINED_OBJECT.error(
+              "operator class \"%s\" does not exist for access method \"%s\"", name.get(), method)
+          : SqlState.UNDEFINED_OBJECT.error(
+              "data type %s has no default operator class for access method \"%s\"", type, method);
+    } else if (!wanted.equals(standard)) {
+      throw SqlState.DATATYPE_MISMATCH.error(
+          "operator class \"%s\" does not accept data type %s", name.orElseThrow(), type);
+    } else if (type.element().isPresent() && !KeyValues.isContainer(type)) {
+      throw SqlException.notSupported("indexes on columns of type " + type);
     }
   }
 

@@ -6,6 +6,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.EntryCodec;
@@ -82,7 +83,8 @@ record IndexRepair(Context context, Index index) {
       try {
         results.addAll(commit(transaction -> work.apply(transaction, batch)));
       } catch (SqlException e) {
-        if (!e.state().code().startsWith("40") || attempt == ATTEMPTS_MAX) {
+        if (!(e.state().code().startsWith("40") || e.state() == SqlState.PROGRAM_LIMIT_EXCEEDED)
+            || attempt == ATTEMPTS_MAX) {
           throw e;
         }
         results.addAll(inBatches(batch, (batch.size() + 1) / 2, attempt + 1, work));

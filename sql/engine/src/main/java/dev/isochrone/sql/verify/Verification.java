@@ -30,6 +30,7 @@ import dev.isochrone.sql.write.ReferenceReader;
 import dev.isochrone.sql.write.RowProgress;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -46,14 +47,19 @@ public final class Verification {
   /** Bounds the entries whose rows are in memory at once. */
   private static final int ENTRIES_MAX = 500;
 
+  private static final int WANTED_MAX = 4_000;
+
+  /** Entries are counted in so many groups, by the hash of their keys. */
+  private static final int GROUPS = 4_096;
+
   private final Context context;
   private final Table table;
   private final boolean repairs;
   private final StoreTransaction snapshot;
   private final Map<List<Object>, Finding> findings = new LinkedHashMap<>();
 
-  /** The number of entries that agree with a row, by the id of the index's table. */
-  private final Map<Integer, Long> matched = new HashMap<>();
+  /** The number of entries that agree with a row, by the id of the index's table and by group. */
+  private final Map<Integer, long[]> matched = new HashMap<>();
 
   private Verification(Context context, Table table, boolean repairs) {
     this.context = context;
@@ -132,17 +138,33 @@ public final class Verification {
     for (Index index : indexesOf(table)) {
       // Counting the entries is far cheaper than fetching their rows.
       TableSpec entries = index.entries().spec();
-      if (Streams.stream(scan(entries)).count() != matched.getOrDefault(entries.id(), 0L)) {
-        Iterators.partition(scan(entries), ENTRIES_MAX)
+      long[] counts = matchedIn(entries);
+      scan(entries).forEachRemaining(entry -> counts[groupOf(entry)]--);
+      if (Arrays.stream(counts).anyMatch(count -> count != 0)) {
+        Iterators.partition(
+                Iterators.filter(scan(entries), entry -> counts[groupOf(entry)] != 0), ENTRIES_MAX)
             .forEachRemaining(some -> findSurplus(index, some));
       }
     }
   }
 
+  private long[] matchedIn(TableSpec entries) {
+    return matched.computeIfAbsent(entries.id(), any -> new long[GROUPS]);
+  }
+
+  private static int groupOf(Row entry) {
+    return Math.floorMod(entry.key().hashCode(), GROUPS);
+  }
+
   private void findMissing(Index index, List<@Nullable Object[]> rows) {
+    Iterators.partition(
+            rows.stream().flatMap(row -> index.allEntries(row, context::checkCancelled)).iterator(),
+            WANTED_MAX)
+        .forEachRemaining(wanted -> compareEntries(index, wanted));
+  }
+
+  private void compareEntries(Index index, List<Row> wanted) {
     TableSpec spec = index.entries().spec();
-    List<Row> wanted =
-        rows.stream().flatMap(row -> index.entry(row, context::checkCancelled).stream()).toList();
     List<Optional<Document>> stored =
         snapshot.get(spec, wanted.stream().map(Row::key).toList(), Guard.NONE);
     List<Key> missing = new ArrayList<>();
@@ -150,7 +172,7 @@ public final class Verification {
       Row entry = wanted.get(i);
       Row present = stored.get(i).map(document -> new Row(entry.key(), document)).orElse(null);
       if (entry.equals(present)) {
-        matched.merge(spec.id(), 1L, Long::sum);
+        matchedIn(spec)[groupOf(entry)]++;
       } else if (present != null
           && !EntryCodec.rowOf(present).equals(EntryCodec.rowOf(entry))
           && withoutRows(index, List.of(present)).isEmpty()) {
@@ -160,7 +182,8 @@ public final class Verification {
       }
     }
     if (repairs) {
-      List<Key> duplicates = new IndexRepair(context, index).add(missing);
+      List<Key> duplicates =
+          new IndexRepair(context, index).add(missing.stream().distinct().toList());
       duplicates.forEach(row -> report(index.name(), Problem.DUPLICATE, row));
       missing.removeAll(Set.copyOf(duplicates));
     }

@@ -16,8 +16,12 @@ public final class Batches {
 
   /** Takes the next batch. It is empty at the end. */
   public static List<@Nullable Object[]> take(Iterator<@Nullable Object[]> rows) {
+    return take(rows, BYTES_MAX);
+  }
+
+  public static List<@Nullable Object[]> take(Iterator<@Nullable Object[]> rows, int bytesMax) {
     List<@Nullable Object[]> batch = new ArrayList<>();
-    for (long bytes = 0; batch.size() < ROWS_MAX && bytes < BYTES_MAX && rows.hasNext(); ) {
+    for (long bytes = 0; batch.size() < ROWS_MAX && bytes < bytesMax && rows.hasNext(); ) {
       @Nullable Object[] row = rows.next();
       batch.add(row);
       bytes += Memory.sizeOf(Arrays.asList(row));

@@ -2,15 +2,19 @@ package dev.isochrone.sql.write;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.IndexTokens;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
@@ -180,6 +184,10 @@ public final class IndexWriter {
 
   private void writeOwn(
       List<RowEdit> changes, RowEdit.Phase phase, Consumer<@Nullable Object[]> onDuplicate) {
+    if (index.isInverted()) {
+      writeTokens(changes, phase);
+      return;
+    }
     List<Row> removed = new ArrayList<>();
     List<Row> added = new ArrayList<>();
     List<@Nullable Object[]> addedRows = new ArrayList<>();
@@ -229,6 +237,48 @@ public final class IndexWriter {
       batcher.put(entry);
     }
     batcher.flush();
+  }
+
+  /**
+   * Writes only the entries in which the versions of a row differ. New keys come last, because rows
+   * can swap keys.
+   */
+  private void writeTokens(List<RowEdit> changes, RowEdit.Phase phase) {
+    WriteBatcher batcher = new WriteBatcher(transaction, spec);
+    List<@Nullable Object[]> arrivals = new ArrayList<>();
+    for (RowEdit change : changes) {
+      @Nullable Object[] before = change.before();
+      @Nullable Object[] after = change.after();
+      if (before == null || after == null || change.affectsKey()) {
+        if (before != null && phase.removes()) {
+          oldTokens(before)
+              .forEach(token -> batcher.delete(index.entryOfToken(token, before).key()));
+        }
+        if (after != null && phase.adds()) {
+          arrivals.add(after);
+        }
+      } else if (phase.adds() && change.affects(index.inputs())) {
+        Set<Bytes> old = oldTokens(before);
+        Set<Bytes> tokens = IndexTokens.of(index, after, context::checkCancelled);
+        Sets.difference(old, tokens)
+            .forEach(token -> batcher.delete(index.entryOfToken(token, before).key()));
+        Sets.difference(tokens, old)
+            .forEach(token -> batcher.put(index.entryOfToken(token, after)));
+      }
+    }
+    arrivals.forEach(row -> index.allEntries(row, context::checkCancelled).forEach(batcher::put));
+    batcher.flush();
+  }
+
+  private Set<Bytes> oldTokens(@Nullable Object[] row) {
+    try {
+      return IndexTokens.of(index, row, context::checkCancelled);
+    } catch (SqlException e) {
+      if (index.isValid() || !(e.isOfData() || e.state() == SqlState.PROGRAM_LIMIT_EXCEEDED)) {
+        throw e;
+      }
+      return Set.of();
+    }
   }
 
   /**

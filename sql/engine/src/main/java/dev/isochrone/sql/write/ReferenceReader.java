@@ -165,7 +165,7 @@ public final class ReferenceReader {
   /** The index that finds the children of a parent. */
   public Optional<Index> childIndex() {
     return reference.child().indexes().stream()
-        .filter(each -> !each.isPartial())
+        .filter(each -> !each.isPartial() && !each.isInverted())
         .filter(each -> leading(each).size() >= Math.max(1, each.prefixMin()))
         .max(Comparator.comparing(each -> leading(each).size()));
   }

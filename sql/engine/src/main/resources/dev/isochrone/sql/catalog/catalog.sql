@@ -162,7 +162,8 @@ CREATE TABLE pg_catalog.isochrone_remote_statements (
 CREATE TABLE pg_catalog.pg_am (
   oid oid NOT NULL, amname name NOT NULL, amhandler regproc NOT NULL, amtype "char" NOT NULL
 ) WITH (oid = 2601);
-INSERT INTO pg_am (oid, amname, amtype) VALUES (2, 'heap', 't'), (403, 'btree', 'i');
+INSERT INTO pg_am (oid, amname, amtype) VALUES (2, 'heap', 't'), (403, 'btree', 'i'),
+  (405, 'hash', 'i'), (783, 'gist', 'i'), (2742, 'gin', 'i'), (3580, 'brin', 'i');
 
 CREATE TABLE pg_catalog.pg_collation (
   oid oid NOT NULL, collname name NOT NULL, collnamespace oid DEFAULT 11, collowner oid DEFAULT 10,
@@ -191,6 +192,10 @@ INSERT INTO pg_opclass (oid, opcname, opcfamily, opcintype) VALUES
 INSERT INTO pg_opclass (oid, opcname, opcfamily, opcintype, opcdefault) VALUES
   (10044, 'varchar_ops', 1994, 25, false), (4217, 'text_pattern_ops', 2095, 25, false),
   (4218, 'varchar_pattern_ops', 2095, 25, false), (4219, 'bpchar_pattern_ops', 2097, 1042, false);
+INSERT INTO pg_opclass (oid, opcmethod, opcname, opcfamily, opcintype, opcdefault) VALUES
+  (10064, 2742, 'array_ops', 2745, 2277, true), (10090, 2742, 'jsonb_ops', 4036, 3802, true),
+  (10091, 2742, 'jsonb_path_ops', 4037, 3802, false), (10073, 2742, 'tsvector_ops', 3659, 3614, true),
+  (10072, 783, 'tsvector_ops', 3655, 3614, true);
 
 CREATE TABLE pg_catalog.pg_tablespace (
   oid oid NOT NULL, spcname name NOT NULL, spcowner oid DEFAULT 10, spcacl aclitem[],

@@ -112,6 +112,7 @@ public sealed interface Definition extends Statement {
       boolean isUnique,
       boolean isConcurrent,
       QualifiedName table,
+      String method,
       List<IndexKey> keys,
       List<String> included,
       List<Option> options,

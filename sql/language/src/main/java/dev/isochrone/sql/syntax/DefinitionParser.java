@@ -116,15 +116,23 @@ final class DefinitionParser {
     Optional<String> name = !ifNotExists && in.is("on") ? Optional.empty() : Optional.of(in.name());
     in.expect("on");
     QualifiedName table = FromParser.table(in);
-    in.accept("using", "btree");
-    in.refuse("index methods other than btree", "using");
+    String method = in.after("using", Tokens::name).orElse("btree");
     List<Definition.IndexKey> keys = in.listInParentheses(DefinitionParser::indexKey);
     List<String> included = in.accept("include") ? in.listInParentheses(Tokens::name) : List.of();
     TableParser.nullsDistinct(in);
     List<Option> options = TableParser.options(in);
     Optional<Expr> predicate = in.after("where", ExprParser::expression);
     return new Definition.CreateIndex(
-        name, ifNotExists, isUnique, isConcurrent, table, keys, included, options, predicate);
+        name,
+        ifNotExists,
+        isUnique,
+        isConcurrent,
+        table,
+        method,
+        keys,
+        included,
+        options,
+        predicate);
   }
 
   static Definition.IndexKey indexKey(Tokens in) {

@@ -142,7 +142,6 @@ class ParserTest {
           CREATE TABLE t (a serial ^DEFAULT 1)       => 42601 => multiple default values
           CREATE ^TRIGGER x                          => 0A000 => CREATE TRIGGER
           ALTER DATABASE d ^RENAME TO e              => 0A000 => RENAME
-          CREATE INDEX ON t ^USING gin (a)           => 0A000 => btree
           REINDEX ^SYSTEM d                          => 0A000 => SYSTEM
           ALTER TABLE t ^ENABLE ROW LEVEL SECURITY   => 0A000 => ENABLE
           ^MERGE INTO t                              => 0A000 => MERGE
