@@ -2,6 +2,7 @@ package dev.isochrone.model.backup;
 
 import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.GroupRows;
+import dev.isochrone.model.feed.NotificationRows;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
@@ -54,6 +55,7 @@ public final class BackupTables {
   public static boolean isOfUsers(TableSpec table) {
     return !table.isHidden()
         && !GroupRows.isGroup(table)
+        && !NotificationRows.isQueue(table)
         && !table.name().equals(STATE)
         && !table.name().equals(ERASURES);
   }

@@ -6,6 +6,7 @@ import dev.isochrone.model.Delta;
 import dev.isochrone.model.Grouping;
 import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.feed.NotificationRows;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.type.Type;
@@ -131,6 +132,9 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
 
   /** Empty if the definition is damaged or from a newer release. */
   private Optional<Decoded> decode(TableSpec spec, Set<Integer> takenOids) {
+    if (NotificationRows.isQueue(spec)) {
+      return Optional.empty();
+    }
     Set<Long> usedIds = new HashSet<>();
     ObjectDefinition definition;
     try {

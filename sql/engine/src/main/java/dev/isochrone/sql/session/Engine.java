@@ -26,6 +26,7 @@ import dev.isochrone.sql.view.ViewFunctions;
 import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.ConflictFunctions;
 import dev.isochrone.sql.write.IndexFormulas;
+import dev.isochrone.sql.write.Notifications;
 import dev.isochrone.sql.write.Sequences;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.time.Duration;
@@ -53,6 +54,7 @@ public final class Engine {
               .with(VerifyFunctions::define)
               .with(ConflictFunctions::define)
               .with(ErasureFunctions::define)
+              .with(Notifications::define)
               .with(LockStatements::define));
   private final NodeActivity activity = new NodeActivity();
 

@@ -21,6 +21,7 @@ import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.syntax.Write;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.write.ConstraintModes;
+import dev.isochrone.sql.write.Notifications;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -168,6 +169,11 @@ record Runner(
           : start(prepared, arguments(execute, prepared.parameterTypes()), rowsMax);
     } else if (control instanceof Control.Fetch fetch) {
       return fetch(fetch);
+    } else if (control instanceof Control.OfChannel statement) {
+      if (statement instanceof Control.Notify) {
+        transactions.onQuery(/* isWrite= */ true, /* isOneRead= */ false);
+      }
+      return Output.of(Notifications.run(context, statement));
     } else if (control instanceof Control.Lock lock) {
       if (transactions.isAlone()) {
         throw TransactionBlocks.outsideBlock("LOCK TABLE");
@@ -297,6 +303,7 @@ record Runner(
       statements.removeNamed();
       settings.resetAll();
       context.locks().unlockAll();
+      Notifications.run(context, new Control.Unlisten(Optional.empty()));
     }
     if (what.equals("ALL") || what.equals("TEMP")) {
       TemporaryObjects.discard(context.library(), context);

@@ -19,6 +19,7 @@ import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Encoding;
 import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.workspace.SessionChannels;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -125,6 +126,10 @@ public final class Session implements AutoCloseable {
   /** What other threads see of the session, and how they end it. */
   public SessionActivity activity() {
     return context.activity();
+  }
+
+  public SessionChannels channels() {
+    return context.workspace().channels();
   }
 
   /** How long the client may take to begin its next request; zero for no limit. */
@@ -301,6 +306,7 @@ public final class Session implements AutoCloseable {
     return statement instanceof Control
         ? statement instanceof Control.Set
             || statement instanceof Control.Show
+            || statement instanceof Control.OfChannel
             || statement instanceof Control.Execute
         : statement instanceof Definition.Truncate
             || !(statement instanceof Definition definition)

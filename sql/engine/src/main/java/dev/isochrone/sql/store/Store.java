@@ -176,6 +176,8 @@ public interface Store {
    */
   boolean awaitHeirs(Region region, HlcTimestamp upTo, Runnable checkCancelled);
 
+  StoreNotifications notifications();
+
   /** Whether the caller may see what other callers do. */
   boolean canMonitor();
 

@@ -67,13 +67,15 @@ public final class Workspace {
       Map<Integer, Overlay> overlays,
       long rows,
       int closedCount,
-      int domainSteps) {}
+      int domainSteps,
+      SessionChannels.Mark channels) {}
 
   private final Store store;
   private final Supplier<Schema> committed;
   private final Supplier<Scratch> scratches;
   private final Scratch scratch;
   private final DomainLog domainLog;
+  private final SessionChannels channels;
   private final SessionLocks locks;
   private final Runnable checkCancelled;
   private final Consumer<SqlException> notices;
@@ -111,6 +113,7 @@ public final class Workspace {
     this.checkCancelled = checkCancelled;
     this.notices = notices;
     this.domainLog = new DomainLog(store, this);
+    this.channels = new SessionChannels(store);
   }
 
   /** An empty workspace for a transaction beside that of the session. */
@@ -120,6 +123,10 @@ public final class Workspace {
 
   public DomainLog domainLog() {
     return domainLog;
+  }
+
+  public SessionChannels channels() {
+    return channels;
   }
 
   public void becomeDelegate() {
@@ -350,7 +357,8 @@ public final class Workspace {
   }
 
   public Mark mark() {
-    return new Mark(definitions(), overlays, markRows(), closed.size(), domainLog.mark());
+    return new Mark(
+        definitions(), overlays, markRows(), closed.size(), domainLog.mark(), channels.mark());
   }
 
   /** Rows that share the marks of this workspace, and end with its transaction. */
@@ -366,6 +374,7 @@ public final class Workspace {
   public void undo(Mark mark) {
     definitions = mark.definitions();
     domainLog.rollBackTo(mark.domainSteps());
+    channels.restore(mark.channels());
     overlays = mark.overlays();
     scratch.rollBackTo(mark.rows());
     sequences.retain(mark.definitions().schema());
@@ -484,8 +493,9 @@ public final class Workspace {
     committedRows = scratch.mark();
   }
 
-  /** Frees the rows of the temporary tables, when the session ends. */
+  /** Frees the channels and the rows of the temporary tables, when the session ends. */
   public void release() {
+    channels.close();
     scratch.keepOnly(List.of());
   }
 
@@ -498,6 +508,7 @@ public final class Workspace {
 
     closed.clear();
     domainLog.clear();
+    channels.endTransaction();
     sequences.clear();
     temporary.onEnd();
     scratch.rollBackTo(committedRows);

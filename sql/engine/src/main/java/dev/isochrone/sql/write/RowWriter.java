@@ -412,6 +412,7 @@ public final class RowWriter {
           "table \"%s\" has changed meanwhile", planned.name());
     }
     checkWritable(schema, table);
+    context.workspace().channels().onUse(table);
     if (!isRefresh) {
       checkNoView(table);
     }

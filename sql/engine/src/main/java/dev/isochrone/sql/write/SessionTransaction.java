@@ -769,7 +769,13 @@ public final class SessionTransaction implements StoreTransaction {
   public void commit() {
     try {
       runDeferredChecks();
-      unsent.commitAfter(this::commitToCluster);
+      workspace
+          .channels()
+          .commit(
+              () -> {
+                workspace.channels().flush(inner).ifPresent(queue -> validated.add(queue.id()));
+                unsent.commitAfter(this::commitToCluster);
+              });
       workspace.onCommitted();
     } finally {
       rollBack();

@@ -27,15 +27,19 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.ValuePool;
 import dev.isochrone.model.table.DeclaredColumns;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.activity.Listeners;
+import dev.isochrone.sql.activity.Notification;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -80,6 +84,7 @@ public final class MemoryStore implements Store {
   long time;
 
   private long clockLag;
+  private final Listeners listeners = new Listeners();
 
   private final List<Region> regions;
   private final Map<Integer, NavigableMap<Bytes, Version>> rows = new HashMap<>();
@@ -299,6 +304,27 @@ public final class MemoryStore implements Store {
 
   public void setCanReadAllHomes(boolean can) {
     canReadAllHomes = can;
+  }
+
+  @Override
+  public StoreNotifications notifications() {
+    return new StoreNotifications() {
+      @Override
+      public Listeners listen() {
+        return listeners;
+      }
+
+      @Override
+      public Optional<TableSpec> write(
+          StoreTransaction transaction,
+          Collection<Notification> notifications,
+          Set<DomainName> domains) {
+        List<Notification> sent = List.copyOf(notifications);
+        ((MemoryTransaction) transaction)
+            .onEnd.add(() -> listeners.deliver(sent, HlcTimestamp.MAX));
+        return Optional.empty();
+      }
+    };
   }
 
   @Override

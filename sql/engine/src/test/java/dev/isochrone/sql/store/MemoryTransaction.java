@@ -46,6 +46,9 @@ final class MemoryTransaction implements StoreTransaction {
 
   private record Savepoint(String name, int undoSize) {}
 
+  /** Delivers notifications. A staged commit ends this transaction by a rollback. */
+  final List<Runnable> onEnd = new ArrayList<>();
+
   private final MemoryStore store;
   private final Options options;
   private final Set<Key> largeRows = new HashSet<>();
@@ -367,6 +370,9 @@ final class MemoryTransaction implements StoreTransaction {
         if (writtenRows() > 0) {
           apply();
         }
+      } catch (SqlException e) {
+        onEnd.clear();
+        throw e;
       } finally {
         rollBack();
       }
@@ -441,6 +447,8 @@ final class MemoryTransaction implements StoreTransaction {
   public void rollBack() {
     synchronized (store) {
       isOpen = false;
+      onEnd.forEach(Runnable::run);
+      onEnd.clear();
       locked.forEach(store.locks::remove);
       locked.clear();
       store.notifyAll();

@@ -99,6 +99,16 @@ public sealed interface Control extends Statement {
   /** {@code what} is {@code ALL}, {@code PLANS}, {@code SEQUENCES} or {@code TEMP}. */
   record Discard(String what) implements Control {}
 
+  /** A statement about notifications. */
+  sealed interface OfChannel extends Control {}
+
+  record Listen(String channel) implements OfChannel {}
+
+  /** Without a channel it is {@code UNLISTEN *}. */
+  record Unlisten(Optional<String> channel) implements OfChannel {}
+
+  record Notify(String channel, String payload) implements OfChannel {}
+
   record Lock(List<QualifiedName> tables, LockMode mode, boolean isNoWait) implements Control {}
 
   /** {@code tag} is {@code VACUUM} or {@code ANALYZE}. */

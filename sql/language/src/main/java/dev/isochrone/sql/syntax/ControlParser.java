@@ -275,4 +275,13 @@ final class ControlParser {
     }
     throw in.unexpected();
   }
+
+  static Control ofChannel(Tokens in) {
+    return switch (in.next().key()) {
+      case "listen" -> new Control.Listen(in.name());
+      case "unlisten" ->
+          new Control.Unlisten(in.accept("*") ? Optional.empty() : Optional.of(in.name()));
+      default -> new Control.Notify(in.name(), in.after(",", Tokens::string).orElse(""));
+    };
+  }
 }

@@ -99,8 +99,7 @@ public final class Parser {
       case "grant", "revoke" ->
           throw in.notSupported("GRANT and REVOKE").withHint(DefinitionParser.ROLES_HINT);
       case "lock" -> ControlParser.lock(in);
-      case "listen", "unlisten", "notify" ->
-          throw in.notSupported("LISTEN and NOTIFY").withHint("Use a change feed.");
+      case "listen", "unlisten", "notify" -> ControlParser.ofChannel(in);
       case "reindex" -> DefinitionParser.reindex(in);
       case "call", "checkpoint", "cluster", "do", "import", "load", "reassign", "security" ->
           throw in.notSupported(Ascii.toUpperCase(in.peek().text()));

@@ -61,19 +61,29 @@ final class Requests {
 
   /** Serves until the client says that it leaves. */
   void serve(Runnable checkValid) throws IOException {
-    endRequest();
-    while (awaitRequest() != 'X') {
-      if ("dcf".indexOf(in.peek()) >= 0) { // The rest of a failed COPY begins no request.
-        var unused = in.next();
-        in.endRequest();
-        continue;
-      }
+    NotificationSender notifications = new NotificationSender(session, out, checkValid);
+    session.channels().onArrival(notifications::onArrival);
+    while (awaitNextRequest(notifications)) {
       checkValid.run();
       session.beginRequest();
       while (!runRequest()) {
         counts.repeated().increment();
       }
-      endRequest();
+    }
+  }
+
+  /** Ends the last request, and waits. Returns false if the client leaves. */
+  private boolean awaitNextRequest(NotificationSender notifications) throws IOException {
+    try {
+      endRequest(notifications);
+      while ("dcf".indexOf(awaitRequest()) >= 0) {
+        // The rest of a failed COPY begins no request.
+        var unused = in.next();
+        in.endRequest();
+      }
+      return in.peek() != 'X';
+    } finally {
+      notifications.pause();
     }
   }
 
@@ -131,11 +141,10 @@ final class Requests {
     }
   }
 
-  private void endRequest() {
+  private void endRequest(NotificationSender notifications) {
     counts.done().add(completed);
     session.reportSettings((name, value) -> out.begin('S').string(name).string(value).end());
-    out.begin('Z').int8(session.endRequest()).end();
-    out.endRequest();
+    notifications.ready(session.endRequest());
     in.endRequest();
     text = "";
   }

@@ -54,6 +54,30 @@ abstract class ProtocolCases {
   }
 
   @Test
+  void notify_followsItsTransaction_withoutDuplicates() throws IOException {
+    assertThat(client.query("NOTIFY a, 'early'; LISTEN a; LISTEN \"B\"; NOTIFY b; NOTIFY \"B\""))
+        .endsWith("A(a early) A(B) Z(I)");
+    assertThat(
+            client.query(
+                "BEGIN; NOTIFY a, '1'; SAVEPOINT s; NOTIFY a, '2'; UNLISTEN a; ROLLBACK TO s"))
+        .doesNotContain("A(");
+    assertThat(
+            client.query(
+                "SELECT pg_notify('a', n::text) FROM unnest('{3,1,NULL,2}'::int[]) n; COMMIT"))
+        .endsWith("C(COMMIT) A(a 1) A(a 3) A(a) A(a 2) Z(I)");
+    assertThat(client.query("NOTIFY a; LISTEN c; SELECT 1 / 0")).endsWith("E(22012) Z(I)");
+    assertThat(client.query("UNLISTEN a; NOTIFY a")).endsWith("C(NOTIFY) Z(I)");
+    assertThat(client.query("SELECT pg_listening_channels()")).isEqualTo("T D(B) C(SELECT 1) Z(I)");
+    assertThat(client.query("BEGIN READ ONLY; NOTIFY \"B\"; COMMIT")).contains("A(B)");
+    client.query("DISCARD ALL");
+    assertThat(client.query("NOTIFY \"B\"")).isEqualTo("C(NOTIFY) Z(I)");
+    for (String arguments :
+        new String[] {"NULL, ''", "repeat('a', 64), ''", "'a', repeat('a', 8000)"}) {
+      assertThat(client.query("SELECT pg_notify(" + arguments + ")")).endsWith("E(22023) Z(I)");
+    }
+  }
+
+  @Test
   void statement_withoutText_isAnsweredAsEmpty() throws IOException {
     assertThat(client.query(" ; -- nothing")).isEqualTo("I Z(I)");
     assertThat(client.run("").message('D', 'P', "").sync()).isEqualTo("1 2 I n Z(I)");

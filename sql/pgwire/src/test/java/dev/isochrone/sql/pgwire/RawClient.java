@@ -170,6 +170,7 @@ final class RawClient implements AutoCloseable {
         switch (type) {
           case 'C', 'S' -> text.replace('\0', ' ').strip();
           case 'Z', 'd' -> text;
+          case 'A' -> new String(body, 4, body.length - 4, UTF_8).replace('\0', ' ').strip();
           case 'E', 'N' -> text.substring(text.indexOf("\0C") + 2).substring(0, 5);
           case 'R', 'v' -> Integer.toString(ByteBuffer.wrap(body).getInt());
           case 'D' -> row(ByteBuffer.wrap(body));

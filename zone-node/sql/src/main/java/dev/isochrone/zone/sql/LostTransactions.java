@@ -17,6 +17,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.document.Value;
+import dev.isochrone.model.feed.NotificationRows;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.refusal.Refusal;
@@ -474,6 +475,7 @@ public final class LostTransactions {
 
   private boolean isRow(Entry entry) {
     return !entry.isChunk()
+        && !NotificationRows.isQueue(entry.table())
         && !entry.table().attributes().links().isInternal()
         && successor(entry).flatMap(Table::materialization).isEmpty();
   }

@@ -37,6 +37,7 @@ import dev.isochrone.sql.store.Setbacks;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreErasures;
 import dev.isochrone.sql.store.StoreLocks;
+import dev.isochrone.sql.store.StoreNotifications;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
@@ -346,6 +347,11 @@ final class NodeStore implements Store {
         .await(context.coordinator().awaitHeirs(region, upTo, waiter.deadline()))
         .toOptional()
         .isPresent();
+  }
+
+  @Override
+  public StoreNotifications notifications() {
+    return new NodeNotifications(stores, grants, changes, waiter(() -> {}));
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.audit.AuditTrail;
+import dev.isochrone.sql.activity.Listeners;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.session.DomainRun;
 import dev.isochrone.sql.session.Engine;
@@ -29,6 +30,7 @@ public final class NodeStores {
   private final DirectoryChanges changes;
   private final DiskRoom room;
   private final AuditTrail audit;
+  private final Listeners listeners = new Listeners();
   private volatile Known known = new Known(0, new StoredTables(0, List.of()));
 
   private volatile @Nullable BiFunction<Caller, Runnable, StoreErasures> erasures;
@@ -94,6 +96,10 @@ public final class NodeStores {
   /** Runs a change if the caller may make it, once the audit log has it. */
   public void audited(Caller caller, String call, List<Demand> demands, Runnable change) {
     storeOf(new TableGrants(context, caller)).audited(call, demands, change);
+  }
+
+  Listeners listeners() {
+    return listeners;
   }
 
   StoreContext context() {

@@ -132,6 +132,8 @@ final class NodeTransaction implements StoreTransaction {
 
   private boolean isLocating;
 
+  private Optional<Region> firstHome = Optional.empty();
+
   NodeTransaction(
       TableGrants grants,
       ConnectionTransactions transactions,
@@ -156,6 +158,11 @@ final class NodeTransaction implements StoreTransaction {
 
   TableGrants grants() {
     return grants;
+  }
+
+  /** The home of the first row that it has written. */
+  Optional<Region> firstHome() {
+    return firstHome;
   }
 
   StoreContext context() {
@@ -761,6 +768,7 @@ final class NodeTransaction implements StoreTransaction {
     } else {
       Transaction transaction = held();
       transaction.dependOn(table);
+      firstHome = firstHome.or(() -> Optional.of(placed.get(0).key().place().home().region()));
       Step.Ok unused =
           SqlErrors.valueOf(
               begun().locks().run(deadline -> transaction.writeAll(placed, deadline)));

@@ -4,6 +4,7 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedRequest;
+import dev.isochrone.model.feed.NotificationRows;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -115,6 +116,7 @@ public record StoreContext(
     Directory directory = directory();
     return directory.tables().values().stream()
         .filter(table -> table.attributes().isTransactional() && table.dropped().isEmpty())
+        .filter(table -> !NotificationRows.isQueue(table))
         .flatMap(table -> TableHomes.of(directory, table).stream())
         .map(Home::region)
         .collect(Collectors.toSet());

@@ -3,6 +3,7 @@ package dev.isochrone.zone.sql;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.access.Target;
+import dev.isochrone.model.feed.NotificationRows;
 import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
@@ -144,6 +145,9 @@ record TableGrants(
 
   /** A commit also closes the tables that it has only read, so any grant on a table will do. */
   void close(TableSpec table) {
+    if (NotificationRows.isQueue(table)) {
+      return;
+    }
     admit(
         "Sql/LockTable",
         new Demand(
@@ -162,7 +166,9 @@ record TableGrants(
   }
 
   private boolean isImplied(TableSpec table, boolean isForWrite) {
-    if (admitted.isPresent() && admitted.get().equals(table.visibleName())) {
+    if (NotificationRows.isQueue(table)) {
+      return true; // SQL has no name for it, and NOTIFY has its own check.
+    } else if (admitted.isPresent() && admitted.get().equals(table.visibleName())) {
       return true;
     } else if (!isForWrite || table.attributes().links().owner().isEmpty()) {
       return false;

@@ -22,6 +22,7 @@ import dev.isochrone.zone.sql.FailoverChecks;
 import dev.isochrone.zone.sql.GatewayLocks;
 import dev.isochrone.zone.sql.NodeBackends;
 import dev.isochrone.zone.sql.NodeStores;
+import dev.isochrone.zone.sql.NotificationFeeds;
 import dev.isochrone.zone.sql.PatchRecovery;
 import dev.isochrone.zone.sql.SpilledWrites;
 import dev.isochrone.zone.sql.StoreContext;
@@ -54,6 +55,7 @@ final class StoreFeature implements NodeFeature {
   private final DefinedTables defined;
   private final Undrops undrops;
   private final ContinuousViews views;
+  private final NotificationFeeds notifications;
   private final NodeErasures erasures;
   private final FragmentThreads fragmentThreads;
   private final Fragments fragments;
@@ -105,6 +107,7 @@ final class StoreFeature implements NodeFeature {
     context.coordinator().spillTo(() -> new SpilledWrites(spillSpace, node.random()));
     this.defined = new DefinedTables(stores, engine, parts.access().callerOfNode());
     this.undrops = new Undrops(stores, engine);
+    this.notifications = new NotificationFeeds(stores);
     this.views = new ContinuousViews(stores, engine, parts.access().callerOfNode());
     this.indexes = new CopyIndexes(parts, stores::tables, engine, spillSpace);
     scans.filterBy(indexes);
@@ -164,6 +167,7 @@ final class StoreFeature implements NodeFeature {
   public void schedule(NodeTasks tasks) {
     tasks.every(LOAD_RENEWAL, changes::renewLoads);
     tasks.every(ENGINE_TICK, engine::tick);
+    tasks.every(NodeTasks.TICK, notifications::tick);
     tasks.every(NodeTasks.TICK, views::tick, fragments::tick, indexes::tick, locks.keeper()::tick);
     tasks.every(LOCK_RENEWAL, locks::renew, recovery::tick, checks::tick);
     tasks.now(locks.keeper()::tick);
@@ -172,6 +176,7 @@ final class StoreFeature implements NodeFeature {
   @Override
   public void closeReaders() {
     checks.close();
+    notifications.close();
     erasures.close();
     statements.close();
     fragmentThreads.close();
@@ -195,6 +200,7 @@ final class StoreFeature implements NodeFeature {
   public void kill() {
     statements.kill();
     checks.close();
+    notifications.close();
     recovery.close();
     undrops.close();
     views.close();

@@ -1,0 +1,69 @@
+package dev.isochrone.model.feed;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.SharedMap;
+import dev.isochrone.model.Summary;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.SqlTables;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Ttl;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The tables that carry SQL's notifications: docs/formats.md, "Notifications". */
+public final class NotificationRows {
+  private static final String NAMESPACE = "pg_notify";
+  private static final String PREFIX = "since_";
+  private static final Pattern NAME = Pattern.compile(PREFIX + "\\d{1,13}");
+  private static final Duration KEPT = TableAttributes.TRANSACTIONAL_HISTORY_MIN;
+  private static final List<KeyColumn> KEY =
+      List.of(
+          new KeyColumn(HomeRule.REGION_COLUMN, KeyType.STRING),
+          new KeyColumn("node", KeyType.STRING),
+          new KeyColumn("sent", KeyType.INT64));
+  private static final Summary<TableSpec, SharedMap<Integer, TableSpec>> QUEUES =
+      SqlTables.select(table -> isQueue(table) && !table.isHidden() && table.dropped().isEmpty());
+
+  private NotificationRows() {}
+
+  /** A new queue. Its name has the time, because the directory keeps no times of creation. */
+  public static TableSpec define(Optional<DomainName> domain, HlcTimestamp now) {
+    var byRow =
+        new TableSpec.Placement(
+            TableLocality.REGIONAL_BY_ROW,
+            new HomeRule.ByRegionColumn(HomeRule.REGION_COLUMN),
+            Partitioning.HASH);
+    return new TableSpec(
+        1,
+        new TableName(NAMESPACE, PREFIX + now.millis()),
+        KEY,
+        /* partitionKeyColumns= */ 2,
+        List.of(),
+        domain.map(byRow::withResidency).orElse(byRow),
+        TableSpec.Versions.FIRST,
+        TableAttributes.NONE.withHistory(KEPT).transactional().with(Ttl.after(KEPT)));
+  }
+
+  public static boolean isQueue(TableSpec table) {
+    return table.name().namespace().equals(NAMESPACE)
+        && table.key().equals(KEY)
+        && NAME.matcher(table.name().table()).matches();
+  }
+
+  public static List<TableSpec> queuesIn(SqlTables tables) {
+    return QUEUES.of(tables.all()).values();
+  }
+
+  public static long createdMillis(TableSpec queue) {
+    return Long.parseLong(queue.name().table().substring(PREFIX.length()));
+  }
+}

@@ -1,0 +1,93 @@
+package dev.isochrone.sql.write;
+
+import com.google.common.base.Utf8;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.sql.activity.Notification;
+import dev.isochrone.sql.activity.SessionActivity;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.Overloads;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.syntax.Control;
+import dev.isochrone.sql.workspace.SessionChannels;
+import java.util.Objects;
+import java.util.Optional;
+
+/** {@code LISTEN}, {@code UNLISTEN}, {@code NOTIFY} and their functions: docs/adr/0176. */
+public final class Notifications {
+  private static final int CHANNEL_BYTES_MAX = 63;
+  private static final int PAYLOAD_BYTES_MAX = 7_999;
+
+  private Notifications() {}
+
+  /** Runs a statement, and returns its tag. */
+  @CanIgnoreReturnValue
+  public static String run(Context context, Control.OfChannel statement) {
+    if (statement instanceof Control.Notify notify) {
+      send(context, notify.channel(), notify.payload());
+      return "NOTIFY";
+    } else if (statement instanceof Control.Listen listen) {
+      requireLevel(context);
+      if (!(context.transaction() instanceof SessionTransaction)) {
+        throw SqlException.notSupported("LISTEN outside a session");
+      }
+      channelsOf(context)
+          .listen(context.activity(), context.schema().database().oid(), listen.channel());
+      return "LISTEN";
+    } else if (context.workspace().channels().hasListened()) {
+      channelsOf(context).unlisten(((Control.Unlisten) statement).channel());
+    }
+    return "UNLISTEN";
+  }
+
+  public static void define(Overloads functions) {
+    functions.scalar(
+        "pg_notify(text, text) void volatile nonstrict",
+        call -> {
+          send(
+              (Context) call.environment(),
+              Objects.toString(call.orNull(0), ""),
+              Objects.toString(call.orNull(1), ""));
+          return "";
+        });
+    functions.generator(
+        "pg_listening_channels() text volatile",
+        call -> ((Context) call.environment()).workspace().channels().names().iterator());
+  }
+
+  private static void send(Context context, String channel, String payload) {
+    requireLevel(context);
+    SessionActivity session = context.activity();
+    if (channel.isEmpty() || Utf8.encodedLength(channel) > CHANNEL_BYTES_MAX) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "the name of a channel has 1 to %s bytes", CHANNEL_BYTES_MAX);
+    } else if (Utf8.encodedLength(payload) > PAYLOAD_BYTES_MAX) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error("payload string too long");
+    } else if (!session.canSignal()
+        && context.setting("transaction_read_only").equals(Optional.of("on"))) {
+      throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
+          "cannot execute NOTIFY in a session that may only read");
+    }
+    SessionChannels channels = channelsOf(context);
+    channels.add(
+        new Notification(context.schema().database().oid(), session.pid(), channel, payload));
+    if (!(context.transaction() instanceof SessionTransaction)) {
+      channels.flush(context.transaction()); // The engine does not see the commits of gRPC.
+    }
+  }
+
+  /** Begins the transaction, whose savepoints and end the channels follow. */
+  private static SessionChannels channelsOf(Context context) {
+    StoreTransaction unused = context.transaction();
+    return context.workspace().channels();
+  }
+
+  private static void requireLevel(Context context) {
+    if (!context.store().isOn(FormatFeature.SQL_OBJECTS)) {
+      throw SqlException.notSupported("LISTEN or NOTIFY during an upgrade")
+          .withHint("Run 'isochrone upgrade finalize'.");
+    }
+  }
+}

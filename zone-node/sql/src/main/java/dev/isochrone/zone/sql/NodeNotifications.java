@@ -1,0 +1,146 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.access.Target;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.feed.NotificationRows;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.SqlTables;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.server.access.Demand;
+import dev.isochrone.server.audit.AuditLevel;
+import dev.isochrone.sql.activity.Listeners;
+import dev.isochrone.sql.activity.Notification;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.StoreNotifications;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.store.TableChange;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Writes a caller's notifications as rows of a queue: docs/adr/0176. Calls block. */
+record NodeNotifications(
+    NodeStores stores, TableGrants grants, DirectoryChanges changes, Waiter waiter)
+    implements StoreNotifications {
+  /** Even with the largest payloads, a row fits a document. */
+  private static final int PER_ROW_MAX = 64;
+
+  private static final int CREATIONS_MAX = 10;
+  private static final String FIELD = "notifications";
+
+  @Override
+  public Listeners listen() {
+    admit("Sql/Listen", AuditLevel.ALL);
+    return stores.listeners();
+  }
+
+  @Override
+  public Optional<TableSpec> write(
+      StoreTransaction transaction,
+      Collection<Notification> notifications,
+      Set<DomainName> domains) {
+    admit("Sql/Notify", AuditLevel.WRITES);
+    StoreContext context = stores.context();
+    TableSpec queue = queueOf(narrowest(domains));
+    Region home =
+        ((NodeTransaction) transaction)
+            .firstHome()
+            .filter(region -> context.directory().mayHold(queue, region))
+            .orElse(context.gateway().localRegion());
+    for (List<Notification> some : Iterables.partition(notifications, PER_ROW_MAX)) {
+      Key key =
+          Key.of(
+              home.name(),
+              context.node().self().id().name(),
+              context.node().clock().now().packed());
+      transaction.put(queue, new StoreTransaction.Row(key, encode(some)));
+    }
+    return Optional.of(queue);
+  }
+
+  private void admit(String call, AuditLevel level) {
+    SqlErrors.throwIfRefused(
+        grants
+            .caller()
+            .admit(
+                call,
+                new Demand(Set.of(), Target.CLUSTER, level, max -> List.of(), grants.detail())));
+  }
+
+  /** The one of these domains that lies within all the others. */
+  private Optional<DomainName> narrowest(Set<DomainName> names) {
+    var domains = Maps.filterKeys(stores.context().directory().domains(), names::contains).values();
+    Optional<DomainName> found =
+        domains.stream()
+            .filter(
+                inner ->
+                    domains.stream()
+                        .allMatch(outer -> outer.regions().containsAll(inner.regions())))
+            .map(ResidencyDomain::name)
+            .findFirst();
+    if (found.isEmpty() && !names.isEmpty()) {
+      throw SqlException.notSupported(
+          "NOTIFY in a transaction with rows of the residency domains " + names);
+    }
+    return found;
+  }
+
+  /** Finds or creates a queue. A creation fails if any table has changed, so no domain gets two. */
+  private TableSpec queueOf(Optional<DomainName> domain) {
+    String obstacle = "";
+    for (int attemptsLeft = CREATIONS_MAX; ; attemptsLeft--) {
+      StoredTables tables = stores.tables();
+      for (TableSpec queue : NotificationRows.queuesIn(new SqlTables(tables.all()))) {
+        if (queue.placement().residency().equals(domain)) {
+          return queue;
+        }
+      }
+      if (attemptsLeft <= 0) {
+        throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+            "the first NOTIFY can't create its queue: %s", obstacle);
+      }
+      try {
+        TableSpec queue = NotificationRows.define(domain, stores.context().node().clock().now());
+        changes.change(new TableChange(tables, List.of(queue), List.of(), List.of()), waiter);
+      } catch (SqlException e) {
+        obstacle = String.valueOf(e.getMessage());
+        attemptsLeft =
+            SqlErrors.toRefusal(e).code() == RefusalCode.CONDITION_FAILED ? attemptsLeft : 0;
+      }
+    }
+  }
+
+  private static Document encode(List<Notification> notifications) {
+    ByteWriter out = new ByteWriter().varint(notifications.size());
+    notifications.forEach(
+        each ->
+            out.u32(each.database()).u32(each.pid()).string(each.channel()).string(each.payload()));
+    return Document.of(Map.of(FIELD, new Value.Binary(out.toBytes())));
+  }
+
+  /** Returns none for a row that a user has put into the table. */
+  static List<Notification> decode(Document row) {
+    try {
+      return new ByteReader(
+              row.fields().get(FIELD) instanceof Value.Binary bytes ? bytes.value() : Bytes.EMPTY)
+          .list(1, in -> new Notification(in.u32(), in.u32(), in.string(), in.string()));
+    } catch (FormatException e) {
+      return List.of();
+    }
+  }
+}

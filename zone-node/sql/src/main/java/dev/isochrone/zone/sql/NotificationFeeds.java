@@ -1,0 +1,145 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedRequest;
+import dev.isochrone.model.feed.FeedScope;
+import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.feed.NotificationRows;
+import dev.isochrone.model.feed.RowChange;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.activity.Listeners;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Reads the feed of each queue of notifications while this node has listeners. Thread-safe; never
+ * blocks.
+ */
+public final class NotificationFeeds implements AutoCloseable {
+  /** A feed that began again at once could repeat what the last one has delivered. */
+  private static final Duration LINGER = Duration.ofSeconds(10);
+
+  private final StoreContext context;
+  private final Listeners listeners;
+
+  /** By the ids of their queues. */
+  private final Map<Integer, Reader> readers = new ConcurrentHashMap<>();
+
+  private volatile boolean isClosed;
+
+  public NotificationFeeds(NodeStores stores) {
+    this.context = stores.context();
+    this.listeners = stores.listeners();
+  }
+
+  /** Starts the feeds that are missing, and continues those that were refused. */
+  public void tick() {
+    listeners
+        .earliest()
+        .ifPresent(
+            since -> {
+              for (TableSpec queue : NotificationRows.queuesIn(context.directory().sqlTables())) {
+                if (context.directory().mayHold(queue, context.gateway().localRegion())) {
+                  readers.computeIfAbsent(queue.id(), id -> new Reader(queue, since)).needed =
+                      linger();
+                }
+              }
+            });
+    readers.values().forEach(Reader::read);
+  }
+
+  private TimeLimit linger() {
+    return TimeLimit.in(LINGER, context.node().ticker());
+  }
+
+  private long offsetMillisMax() {
+    return context.node().clock().offsetMax().toMillis();
+  }
+
+  /** The latest time that this node's clock can have had at a commit. */
+  private HlcTimestamp latestTimeOf(RowChange change) {
+    boolean isOwn =
+        change.key().parts().get(1).equals(new KeyPart.Text(context.node().self().id().name()));
+    long sent = ((KeyPart.Int64) change.key().parts().get(2)).value();
+    return isOwn
+        ? new HlcTimestamp(Math.max(sent, change.time().packed()))
+        : HlcTimestamp.endOf(change.time().millis() + offsetMillisMax());
+  }
+
+  private final class Reader {
+    private final TableSpec queue;
+    private final AtomicBoolean isReading = new AtomicBoolean();
+    private volatile FeedStart next;
+    private volatile TimeLimit needed = linger();
+
+    Reader(TableSpec queue, HlcTimestamp since) {
+      this.queue = queue;
+      this.next =
+          FeedStart.after(
+              HlcTimestamp.of(
+                  Math.max(since.millis(), NotificationRows.createdMillis(queue))
+                      - offsetMillisMax(),
+                  0));
+    }
+
+    void read() {
+      if (isClosed || !isReading.compareAndSet(false, true)) {
+        return;
+      } else if (needed.isExpired() && listeners.earliest().isEmpty()) {
+        readers.remove(queue.id());
+        return;
+      }
+      var request =
+          new FeedRequest(
+              context.newHeader(), queue.name(), FeedScope.ALL, next, 0, FeedRequest.WAIT_MAX);
+      var unused =
+          context
+              .feeds()
+              .apply(request)
+              .thenAccept(this::onAnswer)
+              .exceptionally(
+                  fault -> {
+                    onLoss();
+                    return null;
+                  });
+    }
+
+    private void onAnswer(Outcome<FeedPage> answer) {
+      if (answer instanceof Outcome.Done<FeedPage> done) {
+        for (RowChange change : done.value().changes()) {
+          change
+              .after()
+              .ifPresent(
+                  row -> listeners.deliver(NodeNotifications.decode(row), latestTimeOf(change)));
+        }
+        next = FeedStart.after(done.value().token());
+        isReading.set(false);
+        read();
+      } else if (answer instanceof Outcome.Refused<FeedPage> refused
+          && (refused.refusal().kind() == RefusalKind.NEVER
+              || refused.refusal().code() == RefusalCode.NOT_HOME)) {
+        onLoss();
+      } else {
+        isReading.set(false);
+      }
+    }
+
+    private void onLoss() {
+      listeners.onLoss();
+      readers.remove(queue.id());
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+  }
+}
