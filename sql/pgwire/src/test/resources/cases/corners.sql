@@ -67,7 +67,6 @@ SELECT max(n) FROM t a HAVING EXISTS (SELECT FROM t b WHERE b.n = max(a.n));
 SELECT NULL::t;
 --> t other
 --> NULL
---! ERROR 0A000
 -- A qualifier is no column, even if columns have its name.
 SELECT n.id FROM t n, t other GROUP BY n.id;
 --> id int4

@@ -126,7 +126,7 @@ record CallBinder(ExprBinder exprs) {
     } else if (name.equals("nullif") && arguments.size() == 2) {
       return exprs.share(arguments.get(0), first -> nullIf(first, arguments.get(1)));
     } else if (name.equals("pg_typeof") && arguments.size() == 1) {
-      return new Scalar.Constant(Types.REGTYPE, (long) arguments.get(0).type().oid());
+      return new Scalar.Constant(Types.REGTYPE, (long) arguments.get(0).type().catalogOid());
     } else if (cast != null && arguments.size() == 1) {
       return exprs.coercions().explicit(arguments.get(0), cast);
     } else if (NEVER_STORED.contains(name)
@@ -167,8 +167,9 @@ record CallBinder(ExprBinder exprs) {
     Scalar none =
         exprs
             .coercions()
-            .explicit(new Scalar.Constant(result.type().withoutModifier(), null), result.type());
-    return Form.CASE.of(result.type(), List.of(equality, none, result));
+            .explicit(
+                new Scalar.Constant(result.type().withoutModifier(), null), result.type().base());
+    return Form.CASE.of(none.type(), List.of(equality, none, result));
   }
 
   private Scalar aggregate(Expr.Call call) {

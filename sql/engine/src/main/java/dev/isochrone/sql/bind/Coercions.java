@@ -1,13 +1,18 @@
 package dev.isochrone.sql.bind;
 
+import com.google.common.collect.Streams;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.Routine;
+import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.type.Cast;
 import dev.isochrone.sql.type.Casts;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -17,6 +22,7 @@ import java.util.Optional;
 public final class Coercions {
   private final Resolver resolver;
   private final List<Type> parameterTypes;
+  private final Map<Type, DomainChecks> domains = new HashMap<>();
 
   Coercions(Resolver resolver, List<Type> parameterTypes) {
     this.resolver = resolver;
@@ -45,6 +51,50 @@ public final class Coercions {
 
   /** Empty if there is no cast for this use. */
   private Optional<Scalar> find(Scalar value, Type type, Casts.Use use) {
+    if (value.type().isRow() && type.equals(Types.RECORD)) {
+      return Optional.of(value);
+    }
+    Optional<Scalar> plain =
+        Form.ROW.isOf(value) && value.type().is(Types.RECORD) && type.isComposite()
+            ? Optional.of(row(value.operands(), type.base(), use))
+            : convert(value, type.base(), use);
+    if (!type.hasDomains()) {
+      return plain;
+    }
+    return value.type().equals(type)
+        ? Optional.of(value)
+        : plain.map(found -> checked(found, type, use == Casts.Use.EXPLICIT));
+  }
+
+  /** Gives a value of the base type the type with domains, if it passes their checks. */
+  Scalar checked(Scalar value, Type type, boolean isExplicit) {
+    if (!type.hasDomains()) {
+      return value;
+    }
+    Cast checks =
+        domains.computeIfAbsent(
+            type, any -> new DomainChecks(resolver.library(), resolver.context(), type));
+    return new Scalar.Conversion(type, checks, value, isExplicit);
+  }
+
+  /** Converts the fields of {@code ROW}, whose untyped parameters have become text. */
+  private Scalar row(List<Scalar> values, Type type, Casts.Use use) {
+    List<Scalar> fields = new ArrayList<>();
+    Streams.forEachPair(
+        values.stream(),
+        type.fields().stream(),
+        (value, field) -> {
+          boolean isText = value instanceof Scalar.Parameter && value.type().is(Types.TEXT);
+          find(isText ? explicit(value, field.type().withoutModifier()) : value, field.type(), use)
+              .ifPresent(fields::add);
+        });
+    if (fields.size() != Math.max(values.size(), type.fields().size())) {
+      throw SqlState.CANNOT_COERCE.error("cannot cast type record to %s", type);
+    }
+    return Form.ROW.of(type, fields);
+  }
+
+  private Optional<Scalar> convert(Scalar value, Type type, Casts.Use use) {
     Scalar typed = value.type().equals(Types.UNKNOWN) ? adopt(value, type) : value;
     boolean isExplicit = use == Casts.Use.EXPLICIT;
     if (typed.type().equals(type)

@@ -140,7 +140,7 @@ record Comparisons(ExprBinder exprs) {
     try {
       Type type =
           Coercions.common("IN", Lists.asList(left, list.toArray(Scalar[]::new))).withoutModifier();
-      return Optional.of(type).filter(found -> found.arrayOid() != 0 && !found.is(Types.RECORD));
+      return Optional.of(type).filter(found -> found.arrayOid() != 0 && !found.isRow());
     } catch (SqlException noCommonType) {
       return Optional.empty();
     }

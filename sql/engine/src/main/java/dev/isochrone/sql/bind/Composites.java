@@ -9,6 +9,7 @@ import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -24,6 +25,8 @@ record Composites(ExprBinder exprs) {
       Scalar row = exprs.scope().range(star.qualifier()).wholeRow();
       exprs.binding().countParts(row);
       return row;
+    } else if (expr instanceof Expr.AllFields) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error("row expansion via \"*\" is not supported here");
     } else if (expr instanceof Expr.Field field) {
       return field(exprs.bind(field.operand()), field.name());
     } else if (expr instanceof Expr.Subscript subscript) {
@@ -55,14 +58,27 @@ record Composites(ExprBinder exprs) {
     return value;
   }
 
+  /** A literal counts as text, but stays untyped for a later cast to a composite type. */
   private Scalar row(Expr.Row row) {
-    List<Scalar> values = fields(row).stream().map(exprs.coercions()::typed).toList();
-    return Form.ROW.of(
-        Types.record(
-            IntStream.range(0, values.size())
-                .mapToObj(i -> new Type.Field("f" + (i + 1), values.get(i).type()))
-                .toList()),
-        values);
+    List<Scalar> values = new ArrayList<>();
+    List<Type.Field> fields = new ArrayList<>();
+    for (Scalar value : fields(row)) {
+      Scalar typed = exprs.coercions().typed(value);
+      values.add(value instanceof Scalar.Constant ? value : typed);
+      fields.add(new Type.Field("f" + values.size(), typed.type()));
+    }
+    return Form.ROW.of(Types.record(fields), values);
+  }
+
+  /** The columns of {@code (row).*}. */
+  static List<NamedValue> spread(Scalar row) {
+    if (!row.type().isRow() || row.type().equals(Types.RECORD)) {
+      throw SqlState.WRONG_OBJECT_TYPE.error("type %s is not composite", row.type());
+    }
+    List<Type.Field> fields = row.type().fields();
+    return IntStream.range(0, fields.size())
+        .mapToObj(i -> new NamedValue(fields.get(i).name(), field(row, i)))
+        .toList();
   }
 
   /** The values of a row as it is written, with {@code t.*} spread. */
@@ -75,13 +91,17 @@ record Composites(ExprBinder exprs) {
   static Scalar field(Scalar row, String name) {
     int position = Iterables.indexOf(row.type().fields(), field -> field.name().equals(name));
     if (position < 0) {
-      throw row.type().is(Types.RECORD)
+      throw row.type().isRow()
           ? SqlState.UNDEFINED_COLUMN.error(
               "could not identify column \"%s\" in record data type", name)
           : SqlState.WRONG_OBJECT_TYPE.error(
               "column notation .%s applied to type %s, which is not a composite type",
               name, row.type());
     }
+    return field(row, position);
+  }
+
+  private static Scalar field(Scalar row, int position) {
     return Form.FIELD.of(
         row.type().fields().get(position).type(),
         List.of(row, new Scalar.Constant(Types.INT4, (long) position)));

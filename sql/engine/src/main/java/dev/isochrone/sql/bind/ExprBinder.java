@@ -95,6 +95,9 @@ public record ExprBinder(
       Expr expr = item.expr();
       if (expr instanceof Expr.Star star) {
         at(expr, () -> expand(star)).forEach(column -> columns.add(binding.use(column, scope)));
+      } else if (expr instanceof Expr.AllFields all) {
+        at(expr, () -> Composites.spread(bind(all.operand())))
+            .forEach(column -> columns.add(binding.use(column, scope)));
       } else {
         NamedValue column =
             expr instanceof Expr.Name name
@@ -142,7 +145,7 @@ public record ExprBinder(
     } else if (expr instanceof Expr.Operator operator) {
       return new Comparisons(this).operator(operator);
     } else if (expr instanceof Expr.Call call) {
-      return new CallBinder(this).bind(call);
+      return FunctionRanges.checked(this, call.name().name(), new CallBinder(this).bind(call));
     } else if (expr instanceof Expr.Cast cast) {
       return cast(cast);
     } else if (expr instanceof Expr.Case cases) {
@@ -203,11 +206,16 @@ public record ExprBinder(
     Type type = binding.resolver().within(scope).type(cast.type());
     if (cast.operand() instanceof Expr.ArrayOf array && type.element().isPresent()) {
       Type element = type.element().get();
-      return Form.ARRAY.of(
-          type,
+      List<Scalar> elements =
           array.elements().stream()
               .map(each -> coercions().explicit(Composites.element(bind(each)), element))
-              .toList());
+              .toList();
+      return coercions()
+          .explicit(
+              Form.ARRAY.of(type.domain().isPresent() ? element.array() : type, elements), type);
+    } else if (cast.operand() instanceof Expr.Row row && type.isComposite()) {
+      return coercions()
+          .explicit(Form.ROW.of(Types.RECORD, new Composites(this).fields(row)), type);
     }
     return coercions().explicit(bind(cast.operand()), type);
   }

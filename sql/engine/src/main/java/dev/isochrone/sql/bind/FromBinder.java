@@ -1,9 +1,10 @@
 package dev.isochrone.sql.bind;
 
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
+
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.CatalogScan;
-import dev.isochrone.sql.operator.Expand;
 import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
@@ -16,12 +17,12 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
-import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.From;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.Query;
+import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,13 @@ public record FromBinder(Binding binding, Scope outer) {
   private static final int RANGES_MAX = 200;
 
   /** Items of {@code FROM}, joined, with their names. */
-  public record Source(Node node, List<Range> ranges) {}
+  public record Source(Node node, List<Range> ranges) {
+    /** Gives the only range a row type. */
+    Source withRowType(Optional<Type> type) {
+      Range only = ranges.get(0);
+      return new Source(node, List.of(only.withRow(type, NamedValue.values(only.columns()))));
+    }
+  }
 
   /** Joins items to a first source. */
   public Source bind(Source first, List<From> items) {
@@ -66,7 +73,9 @@ public record FromBinder(Binding binding, Scope outer) {
               .bind(derived.query()),
           derived.alias());
     } else if (item instanceof From.Function function) {
-      return function(function, outer.with(before));
+      return new FunctionRanges(
+              this, new ExprBinder(binding, outer.with(before), "functions in FROM"))
+          .bind(function);
     }
     return new JoinBinder(this).bind((From.Join) item, before);
   }
@@ -125,7 +134,8 @@ public record FromBinder(Binding binding, Scope outer) {
             new NamedValue(
                 column.name(), rows.values().get(columns.size()), view.oid(), column.number()));
       }
-      return derived(new Rows(rows.node(), columns), alias);
+      return derived(new Rows(rows.node(), columns), alias)
+          .withRowType(resolver.context().schema().type(view.oid()));
     }
     throw SqlException.notSupported("reading an index or a sequence like a table").at(name.at());
   }
@@ -165,10 +175,14 @@ public record FromBinder(Binding binding, Scope outer) {
     }
     binding.resolver().context().needLock(table, LockMode.ACCESS_SHARE);
     List<ValueSlot> slots = new ArrayList<>();
+    List<Scalar> fields = new ArrayList<>();
     List<NamedValue> columns = new ArrayList<>();
     for (SqlColumn column : table.columns()) {
       ValueSlot slot = binding.slot(column.type(), alias.name(), column.name());
       slots.add(slot);
+      if (!table.isHidden(column)) {
+        fields.add(slot);
+      }
       if (slots.size() <= width && !table.isHidden(column)) {
         columns.add(new NamedValue(column.name(), slot, table.oid(), column.number()));
       }
@@ -180,7 +194,9 @@ public record FromBinder(Binding binding, Scope outer) {
         new Rows(scan, columns).rename(alias.name(), alias.columns()).columns();
     return new Source(
         scan,
-        List.of(new Range(alias.name(), visible, key, Optional.of(scan), /* isOpen= */ true)));
+        List.of(
+            new Range(alias.name(), visible, key, Optional.of(scan), /* isOpen= */ true)
+                .withRow(binding.resolver().context().schema().type(table.oid()), fields)));
   }
 
   private Source catalog(SystemTable table, From.Alias alias) {
@@ -200,7 +216,7 @@ public record FromBinder(Binding binding, Scope outer) {
   }
 
   /** Gives rows slots of their own, which an outer join can clear. */
-  private Source derived(Rows rows, From.Alias alias) {
+  Source derived(Rows rows, From.Alias alias) {
     return derived(rows, alias, new NamedValue("", Scalar.Constant.TRUE));
   }
 
@@ -219,47 +235,5 @@ public record FromBinder(Binding binding, Scope outer) {
                 own.values().get(width),
                 Optional.empty(),
                 /* isOpen= */ true)));
-  }
-
-  /** {@code unnest} with several arrays is one call for each. */
-  private Source function(From.Function function, Scope scope) {
-    Expr.Call call = function.call();
-    String name = call.name().name();
-    From.Alias alias = function.alias().orElse(new From.Alias(call.at(), name, List.of()));
-    CallBinder binder = new CallBinder(new ExprBinder(binding, scope, "functions in FROM"));
-    List<Scalar> calls =
-        name.equals("unnest") && call.arguments().size() > 1
-            ? binder.exprs().bind(call.arguments()).stream()
-                .<Scalar>map(array -> binder.resolve(name, List.of(array)))
-                .toList()
-            : List.of(binder.inFrom(call));
-    List<ValueSlot> results = calls.stream().map(each -> binding.slot(each.type(), name)).toList();
-    List<NamedValue> columns = new ArrayList<>();
-    for (ValueSlot result : results) {
-      if (result.type().fields().isEmpty()) {
-        columns.add(
-            new NamedValue(
-                name.contains("_array_elements")
-                    ? "value"
-                    : results.size() == 1 ? alias.name() : name,
-                result));
-      }
-      result
-          .type()
-          .fields()
-          .forEach(
-              field ->
-                  columns.add(
-                      new NamedValue(field.name(), Composites.field(result, field.name()))));
-    }
-    ValueSlot ordinality = binding.slot(Types.INT8, "ordinality");
-    if (function.hasOrdinality()) {
-      columns.add(new NamedValue("ordinality", ordinality));
-    }
-    Source source =
-        derived(new Rows(new Expand(Values.oneRow(), calls, results, ordinality), columns), alias);
-    return columns.size() == 1
-        ? new Source(source.node(), List.of(source.ranges().get(0).asScalar()))
-        : source;
   }
 }

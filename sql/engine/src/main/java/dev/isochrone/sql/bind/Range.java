@@ -1,5 +1,6 @@
 package dev.isochrone.sql.bind;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Form;
@@ -19,18 +20,41 @@ import java.util.stream.Stream;
  * @param presence is null if an outer join has found no row of the item
  * @param isOpen whether its columns can be named without it. The parts of a join are not open,
  *     because the join has their columns
+ * @param row its whole row, unless that is a record of the columns
  */
 public record Range(
     String name,
     List<NamedValue> columns,
     Scalar presence,
     Optional<TableScan> scan,
-    boolean isOpen) {
+    boolean isOpen,
+    Optional<Scalar> row) {
+  public Range(
+      String name,
+      List<NamedValue> columns,
+      Scalar presence,
+      Optional<TableScan> scan,
+      boolean isOpen) {
+    this(name, columns, presence, scan, isOpen, Optional.empty());
+  }
+
+  /** The same with a composite type for its whole row, if these are all its fields. */
+  Range withRow(Optional<Type> type, List<Scalar> fields) {
+    return new Range(
+        name,
+        columns,
+        presence,
+        scan,
+        isOpen,
+        type.filter(found -> found.isComposite() && found.fields().size() == fields.size())
+            .map(found -> Form.ROW.of(found, fields)));
+  }
+
   /** The name of a catalog table's presence, which has the table's OID. */
   static final String TABLE_OID = "tableoid";
 
   Range closed() {
-    return new Range(name, columns, presence, scan, /* isOpen= */ false);
+    return new Range(name, columns, presence, scan, /* isOpen= */ false, row);
   }
 
   Optional<NamedValue> column(String wanted) {
@@ -75,16 +99,17 @@ public record Range(
     if (NamedValue.values(columns).equals(List.of(presence))) {
       return presence;
     }
-    Type type =
-        Types.record(
-            columns.stream()
-                .map(column -> new Type.Field(column.name(), column.value().type()))
-                .toList());
+    Scalar whole = row.orElseGet(this::record);
     return Form.CASE.of(
-        type,
-        List.of(
-            Form.IS_NULL.test(presence),
-            new Scalar.Constant(type, null),
-            Form.ROW.of(type, NamedValue.values(columns))));
+        whole.type(),
+        List.of(Form.IS_NULL.test(presence), new Scalar.Constant(whole.type(), null), whole));
+  }
+
+  private Scalar record() {
+    return Form.ROW.of(
+        Types.record(
+            Lists.transform(
+                columns, column -> new Type.Field(column.name(), column.value().type()))),
+        NamedValue.values(columns));
   }
 }

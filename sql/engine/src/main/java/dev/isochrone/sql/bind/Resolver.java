@@ -6,6 +6,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.SystemTable;
 import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.TypeName;
@@ -82,9 +83,18 @@ public record Resolver(Library library, Context context, List<String> searchPath
                           : context.schema().type(schema, name.name()))
               .orElseThrow(
                   () ->
-                      find(name).isPresent()
-                          ? SqlException.notSupported("the row of a table as a type")
+                      find(name).filter(Table.class::isInstance).isPresent()
+                          ? SqlException.notSupported(
+                              "the row type of a table that was not created in SQL")
                           : SqlState.UNDEFINED_OBJECT.error("type \"%s\" does not exist", name));
+      if (type.isComposite()
+          && context
+              .schema()
+              .relation(type.oid())
+              .filter(owner -> !context.store().canSee(owner.spec()))
+              .isPresent()) {
+        throw SqlState.INSUFFICIENT_PRIVILEGE.error("permission denied for type %s", name);
+      }
       Type modified = Types.withModifiers(type, written.modifiers());
       return written.isArray() ? modified.array() : modified;
     } catch (SqlException e) {

@@ -66,7 +66,7 @@ final class Comments {
   }
 
   private void addTypesAndSchemas(Schema schema) {
-    for (Schema.Enumeration each : schema.enumerations()) {
+    for (Schema.UserType each : schema.userTypes()) {
       add("pg_type", each.type().oid(), 0, each.object().comment(0));
     }
     for (Schema.Namespace each : schema.namespaces()) {

@@ -111,7 +111,7 @@ final class ObjectFunctions {
   private static @Nullable Long findType(FunctionCall call) {
     TypeName name = ObjectNames.typeName(call.text(0));
     try {
-      return names(call).type(name).map(type -> (long) type.oid()).orElse(null);
+      return names(call).type(name).map(type -> (long) type.catalogOid()).orElse(null);
     } catch (SqlException lacking) {
       return null;
     }
@@ -126,7 +126,7 @@ final class ObjectFunctions {
       return call.integer(0) == 0 ? "-" : "???";
     }
     String printed =
-        call.orNull(1) == null
+        call.orNull(1) == null || type.isUserDefined()
             ? type.toString()
             : Types.withModifier(type, (int) call.integer(1)).displayName();
     return names(call).typeName(type, printed);

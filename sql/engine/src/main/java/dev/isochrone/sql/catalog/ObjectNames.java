@@ -29,7 +29,7 @@ record ObjectNames(Visible visible) {
       TypeName name = typeName(text);
       return type(name)
           .orElseThrow(() -> missing(name.name(), SqlState.UNDEFINED_OBJECT, "type"))
-          .oid();
+          .catalogOid();
     } else if (regTypeOid == Types.REGNAMESPACE.oid()) {
       return namespace(text).orElseThrow(() -> noSchema(name(text).name()));
     }
@@ -69,7 +69,12 @@ record ObjectNames(Visible visible) {
   }
 
   boolean isOnPath(Type type) {
-    String name = type.element().orElse(type).name();
+    String name =
+        visible
+            .schema()
+            .objectWithOid(type.catalogOid())
+            .map(SqlObject::name)
+            .orElse(type.element().orElse(type).name());
     return firstOnPath(each -> type(each, name).isPresent())
         .equals(Optional.of(visible.schemaOf(type)));
   }
@@ -80,7 +85,7 @@ record ObjectNames(Visible visible) {
 
   /** Puts the schema before a printed type, if it is needed. */
   String typeName(Type type, String printed) {
-    return type.oid() < SqlObject.FIRST_OID || isOnPath(type)
+    return type.catalogOid() < SqlObject.FIRST_OID || isOnPath(type)
         ? printed
         : Names.quote(visible.schemaOf(type)) + "." + printed;
   }

@@ -41,7 +41,7 @@ final class TypeRows {
 
   static void types(Visible visible, Rows rows) {
     Types.all().forEach(type -> add(rows, type, visible.namespace(Visible.CATALOG)));
-    for (Schema.Enumeration enumeration : visible.schema().enumerations()) {
+    for (Schema.UserType enumeration : visible.schema().userTypes()) {
       int namespace = visible.namespace(enumeration.object().schema());
       add(rows, enumeration.type(), namespace);
       add(rows, enumeration.type().array(), namespace);
@@ -74,7 +74,7 @@ final class TypeRows {
   }
 
   static void labels(Visible visible, Rows rows) {
-    for (Schema.Enumeration enumeration : visible.schema().enumerations()) {
+    for (Schema.UserType enumeration : visible.schema().userTypes()) {
       Type type = enumeration.type();
       for (int i = 0; i < type.labels().size(); i++) {
         rows.add()

@@ -81,20 +81,21 @@ record Visible(Context context) {
         .findFirst();
   }
 
-  /** A built-in type, an enum, or an array of one. Types need no right, as in PostgreSQL. */
+  /** Any type. Only a row type needs a right: one to its relation. */
   Optional<Type> type(long oid) {
-    return Types.withOid((int) oid).or(() -> schema().type((int) oid));
+    return Types.withOid((int) oid)
+        .or(
+            () ->
+                schema()
+                    .type((int) oid)
+                    .filter(
+                        any ->
+                            schema().relation(SqlObject.oidOfOwner((int) oid)).stream()
+                                .allMatch(this::canSee)));
   }
 
   String schemaOf(Type type) {
-    int oid = type.element().orElse(type).oid();
-    return oid < SqlObject.FIRST_OID
-        ? CATALOG
-        : schema().enumerations().stream()
-            .filter(each -> each.type().oid() == oid)
-            .map(each -> each.object().schema())
-            .findFirst()
-            .orElse(CATALOG);
+    return schema().objectWithOid(type.catalogOid()).map(SqlObject::schema).orElse(CATALOG);
   }
 
   /** The OIDs of all schemas, by name. */

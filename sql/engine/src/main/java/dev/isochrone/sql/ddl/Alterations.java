@@ -56,7 +56,7 @@ final class Alterations {
 
   static void run(Editor editor, Definition.Alter alter) {
     Edit view = editor.view();
-    boolean isRelation = alter.kind() != Kind.TYPE && alter.kind() != Kind.SCHEMA;
+    boolean isRelation = !alter.kind().isType() && alter.kind() != Kind.SCHEMA;
     if (isRelation && alter.ifExists() && view.resolver().find(alter.name()).isEmpty()) {
       editor
           .context()
@@ -101,7 +101,7 @@ final class Alterations {
   private static void checkExists(Edit view, Definition.Alter alter) {
     Object unused =
         switch (alter.kind()) {
-          case TYPE -> EnumTypes.get(view, alter.name());
+          case TYPE, DOMAIN -> UserTypes.get(view, alter.name());
           case SCHEMA -> view.namespace(alter.name().name());
           case TABLE, VIEW, MATERIALIZED_VIEW, INDEX, SEQUENCE ->
               view.resolver().relation(alter.name());

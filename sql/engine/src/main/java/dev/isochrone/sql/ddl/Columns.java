@@ -155,7 +155,7 @@ final class Columns {
 
   private static Optional<RowExpression> constantDefault(Edit edit, Table table, SqlColumn column) {
     return column
-        .defaultText()
+        .effectiveDefault()
         .map(text -> Defaults.bind(edit.library(), edit.context(), table, column))
         .filter(each -> !each.isVolatile());
   }
@@ -163,7 +163,9 @@ final class Columns {
   /** Evaluates the volatile default of a new column for each existing row. */
   static void fill(Edit edit, Table table, String name) {
     SqlColumn column = get(table, name);
-    if (column.defaultText().isPresent() && constantDefault(edit, table, column).isEmpty()) {
+    if (column.effectiveDefault().isPresent()
+        ? constantDefault(edit, table, column).isEmpty()
+        : Domains.refusesNull(edit, column.type())) {
       Context context = edit.context();
       RowExpression value = Defaults.bind(edit.library(), context, table, column);
       int at = table.position(column.number());
@@ -257,6 +259,7 @@ final class Columns {
     boolean isKept =
         isSameValue(source, old, edit, type)
             && cast.isPresent()
+            && (!type.hasDomains() || type.equals(old.type()))
             && keepsValues(old.type(), type, cast.get());
     checkRetypable(edit, table, old, type, isKept);
     SqlColumn column = old.withType(type);

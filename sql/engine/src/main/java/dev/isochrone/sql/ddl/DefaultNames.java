@@ -12,17 +12,18 @@ final class DefaultNames {
   private DefaultNames() {}
 
   static String ofRelation(Schema schema, Table table, List<String> columns, String label) {
-    return choose(table, columns, label, name -> schema.relation(table.schema(), name).isPresent());
+    return choose(
+        table.name(), columns, label, name -> schema.relation(table.schema(), name).isPresent());
   }
 
   static String ofConstraint(Schema schema, Table table, List<String> columns, String label) {
-    return choose(table, columns, label, name -> schema.hasConstraint(table.schema(), name));
+    return choose(table.name(), columns, label, name -> schema.hasConstraint(table.schema(), name));
   }
 
   /** For a constraint that is also an index. */
   static String ofKey(Schema schema, Table table, List<String> columns, String label) {
     return choose(
-        table,
+        table.name(),
         columns,
         label,
         name ->
@@ -30,11 +31,10 @@ final class DefaultNames {
                 || schema.hasConstraint(table.schema(), name));
   }
 
-  private static String choose(
-      Table table, List<String> columns, String label, Predicate<String> isUsed) {
-    String name = join(table.name(), String.join("_", columns), label);
+  static String choose(String table, List<String> columns, String label, Predicate<String> isUsed) {
+    String name = join(table, String.join("_", columns), label);
     for (int n = 1; isUsed.test(name); n++) {
-      name = join(table.name(), String.join("_", columns), label + n);
+      name = join(table, String.join("_", columns), label + n);
     }
     return name;
   }

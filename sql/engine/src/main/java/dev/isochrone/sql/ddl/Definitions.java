@@ -97,12 +97,8 @@ public final class Definitions {
     } else if (statement instanceof Definition.AlterSequence alter) {
       SequenceSettings.alter(editor, alter);
       return "ALTER SEQUENCE";
-    } else if (statement instanceof Definition.CreateEnum create) {
-      editor.run(edit -> EnumTypes.create(edit, create));
-      return "CREATE TYPE";
-    } else if (statement instanceof Definition.AddLabel add) {
-      editor.run(edit -> EnumTypes.addLabel(edit, add));
-      return "ALTER TYPE";
+    } else if (statement instanceof Definition.OfType ofType) {
+      return UserTypes.run(editor, ofType);
     } else if (statement instanceof Definition.CreateSchema create) {
       editor.run(edit -> createSchema(edit, create));
       return "CREATE SCHEMA";
@@ -150,8 +146,12 @@ public final class Definitions {
                   () ->
                       edit.createWithoutRows(
                           name, namespace.name(), new ObjectDefinition.Namespace()));
-    } else if (comment.kind() == Kind.TYPE) {
-      object = EnumTypes.get(edit, comment.name()).object();
+    } else if (comment.kind().isType()
+        || (comment.column().isPresent()
+            && edit.resolver().find(comment.name()).isEmpty()
+            && UserTypes.find(edit, comment.name()).isPresent())) {
+      object = UserTypes.get(edit, comment.kind(), comment.name()).object();
+      subject = UserTypes.subjectOf(object, comment);
     } else {
       Relation relation =
           comment.column().isPresent()

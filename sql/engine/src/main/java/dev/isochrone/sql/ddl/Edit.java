@@ -193,6 +193,7 @@ final class Edit {
     long id = definition.id() == 0 || isCopy ? editor.context().random() | 1 : definition.id();
     String name = isCopy ? spec.name().table() : definition.name();
     ObjectDefinition.Body body = definition.body();
+    UserTypes.checkColumns(this, definition);
     if (definition.hasNewTypes() && !store().isOn(FormatFeature.SQL_OBJECTS)) {
       throw SqlException.notSupported("storing this type during an upgrade")
           .withHint("Run 'isochrone upgrade finalize'.");

@@ -163,6 +163,8 @@ final class MultiMasterTables {
       return Optional.of("the table needs policy = 'merge'");
     } else if (table.codec().keyColumns().contains(table.position(column.number()))) {
       return Optional.of("it is in the primary key");
+    } else if (column.type().hasDomains() || column.type().needsSqlObjects()) {
+      return Optional.of("its type has rules that a merge could break");
     } else if (isCounter
         && Stream.of(Types.INT2, Types.INT4, Types.INT8).noneMatch(column.type()::is)) {
       return Optional.of("it needs an integer type");

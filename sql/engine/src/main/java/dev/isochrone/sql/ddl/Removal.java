@@ -18,6 +18,7 @@ import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.schema.TypeDefinition;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Definition.Kind;
@@ -52,8 +53,8 @@ final class Removal {
     Removal removal = new Removal(edit, drop.isCascade());
     if (drop.kind() == Kind.SCHEMA) {
       drop.names().forEach(name -> removal.dropSchema(name.name(), drop.ifExists()));
-    } else if (drop.kind() == Kind.TYPE) {
-      drop.names().forEach(name -> removal.dropType(name, drop.ifExists()));
+    } else if (drop.kind().isType()) {
+      removal.dropTypes(drop);
     } else {
       List<Relation> relations =
           drop.names().stream().flatMap(name -> removal.find(drop, name).stream()).toList();
@@ -127,6 +128,9 @@ final class Removal {
       if (edge.kind() == Dependency.Kind.OWNED
           && edit.schema().relation(edge.dependent().oid()).isEmpty()) {
         edit.draft().drop(edge.dependent().spec());
+      } else if (edge.dependent().definition().isType()
+          && !doomed.contains(edge.dependent().oid())) {
+        dropUseInType(edge, cause);
       } else if (!doomed.contains(edge.dependent().oid())) {
         edit.schema()
             .relation(edge.dependent().oid())
@@ -302,17 +306,48 @@ final class Removal {
     }
   }
 
-  private void dropType(QualifiedName name, boolean ifExists) {
-    if (EnumTypes.find(edit, name).isEmpty()) {
-      edit.skipIf(ifExists, EnumTypes.undefined(name));
-    } else {
-      subject = "type " + name;
-      dropType(EnumTypes.get(edit, name));
+  private void dropTypes(Definition.Drop drop) {
+    List<SqlObject> types = new ArrayList<>();
+    for (QualifiedName name : drop.names()) {
+      if (UserTypes.find(edit, name).isEmpty()) {
+        edit.skipIf(drop.ifExists(), UserTypes.undefined(name));
+      } else {
+        types.add(UserTypes.get(edit, drop.kind(), name).object());
+      }
+    }
+    types.forEach(type -> doomed.add(type.oid()));
+    for (SqlObject type : types) {
+      subject = "type " + SqlObject.textOf(type.schema(), type.name());
+      dropType(type);
     }
   }
 
-  private void dropType(Schema.Enumeration dropped) {
-    dropObject(dropped.object().oid(), "type " + dropped.type().name());
+  private void dropType(SqlObject type) {
+    if (edit.schema().objectWithOid(type.oid()).isPresent()) {
+      dropObject(type.oid(), "type " + type.name());
+    }
+  }
+
+  /** Drops a check of a domain, or else the domain. */
+  private void dropUseInType(Dependency edge, String cause) {
+    SqlObject user = edit.schema().objectWithOid(edge.dependent().oid()).orElseThrow();
+    TypeDefinition type = (TypeDefinition) user.definition().body();
+    if (edge.kind() == Dependency.Kind.CHECK) {
+      type.shape()
+          .part(edge.number())
+          .ifPresent(
+              check -> {
+                cascade("constraint " + check.name(), cause);
+                edit.put(user.spec(), Domains.without(user, check));
+              });
+      return;
+    }
+    cascade("type " + user.name(), cause);
+    if (!type.isDomain()) {
+      throw SqlException.notSupported("dropping an attribute of a composite type")
+          .withHint("Drop the type " + user.name() + " first.");
+    }
+    dropType(user);
   }
 
   /** The schema {@code public} loses its objects, but stays. */
@@ -332,13 +367,17 @@ final class Removal {
       cascade(describe(relation), subject);
       doomed.add(relation.oid());
     }
-    relations.forEach(relation -> dropRelation(relation.oid()));
-    for (Schema.Enumeration type : schema.enumerations()) {
-      if (type.object().schema().equals(name)) {
-        cascade("type " + type.type().name(), subject);
-        dropType(type);
-      }
+    List<SqlObject> types =
+        schema.userTypes().stream()
+            .map(Schema.UserType::object)
+            .filter(type -> type.schema().equals(name))
+            .toList();
+    for (SqlObject type : types) {
+      cascade("type " + type.name(), subject);
+      doomed.add(type.oid());
     }
+    relations.forEach(relation -> dropRelation(relation.oid()));
+    types.forEach(this::dropType);
     schema
         .namespace(name)
         .flatMap(Schema.Namespace::object)

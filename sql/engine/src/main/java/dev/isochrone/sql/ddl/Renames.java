@@ -25,9 +25,9 @@ final class Renames {
   static void object(Edit edit, Kind kind, QualifiedName name, String newName) {
     if (kind == Kind.SCHEMA) {
       throw SqlException.notSupported("renaming a schema");
-    } else if (kind == Kind.TYPE) {
-      Schema.Enumeration type = EnumTypes.get(edit, name);
-      EnumTypes.checkFree(edit, type.object().schema(), newName);
+    } else if (kind.isType()) {
+      Schema.UserType type = UserTypes.get(edit, kind, name);
+      UserTypes.checkFree(edit, type.object().schema(), newName);
       rename(edit, type.object(), newName, StoredNames.TYPE_PREFIX + newName);
     } else {
       // ALTER TABLE and ALTER INDEX rename any relation.

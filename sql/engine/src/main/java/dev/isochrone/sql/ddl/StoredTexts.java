@@ -6,6 +6,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.schema.Dependencies;
+import dev.isochrone.sql.schema.Dependency;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
@@ -38,7 +39,13 @@ final class StoredTexts {
   }
 
   static Optional<String> ofDefault(Edit edit, Table table, SqlColumn column, Expr expr) {
-    if (expr instanceof Expr.Literal literal && literal.kind() == Expr.Literal.Kind.NULL) {
+    return ofDefault(edit, table.name(), column, expr);
+  }
+
+  static Optional<String> ofDefault(Edit edit, String table, SqlColumn column, Expr expr) {
+    if (column.type().domain().isEmpty()
+        && expr instanceof Expr.Literal literal
+        && literal.kind() == Expr.Literal.Kind.NULL) {
       return Optional.empty();
     }
     try {
@@ -61,15 +68,20 @@ final class StoredTexts {
   /** Binds with the session's search path, and makes sure that the printed text binds, too. */
   static RowExpression bind(
       Edit edit, Table table, List<Type.Field> columns, Expr expr, Type type, String clause) {
+    return bind(edit, table.name(), columns, expr, type, clause);
+  }
+
+  static RowExpression bind(
+      Edit edit, String table, List<Type.Field> columns, Expr expr, Type type, String clause) {
     RowExpression bound =
-        Expressions.over(edit.library(), edit.context(), table.name(), columns, expr, type, clause);
+        Expressions.over(edit.library(), edit.context(), table, columns, expr, type, clause);
     Context stored = StoredContext.of(edit.context());
     if (!succeeds(
         () ->
             Expressions.over(
                 edit.library(),
                 stored,
-                table.name(),
+                table,
                 columns,
                 Parser.expression(bound.text(false)),
                 type,
@@ -97,7 +109,7 @@ final class StoredTexts {
   static void renameColumn(Edit edit, Table table, SqlColumn old, String newName) {
     respell(
         edit,
-        table,
+        table.object(),
         mention ->
             mention.kind() == Mention.Kind.COLUMN && mention.name().name().equals(old.name()),
         mention -> Names.quote(newName));
@@ -108,25 +120,25 @@ final class StoredTexts {
     Schema before = edit.draft().basis();
     Dependencies graph = before.dependencies();
     graph.on(object.oid()).stream()
-        .flatMap(edge -> before.asTable(edge.dependent()).stream())
+        .map(Dependency::dependent)
+        .filter(user -> user.definition().shape().isPresent())
         .distinct()
         .forEach(
-            table ->
+            user ->
                 respell(
                     edit,
-                    edit.current(table),
-                    mention -> graph.meaningOf(table.object(), mention).equals(Optional.of(object)),
+                    edit.schema().objectWithOid(user.oid()).orElseThrow(),
+                    mention -> graph.meaningOf(user, mention).equals(Optional.of(object)),
                     mention -> SqlObject.textOf(mention.kind(), object.schema(), newName)));
   }
 
   private static void respell(
-      Edit edit, Table table, Predicate<Mention> isRenamed, Function<Mention, String> spelling) {
+      Edit edit, SqlObject user, Predicate<Mention> isRenamed, Function<Mention, String> spelling) {
+    TableDefinition shape = user.definition().shape().orElseThrow();
     TableDefinition next =
-        table
-            .definition()
-            .respelled(mention -> Optional.of(mention).filter(isRenamed).map(spelling));
-    if (!next.equals(table.definition())) {
-      edit.put(table.object(), next);
+        shape.respelled(mention -> Optional.of(mention).filter(isRenamed).map(spelling));
+    if (!next.equals(shape)) {
+      edit.put(user.spec(), user.definition().withShape(next));
     }
   }
 

@@ -34,6 +34,6 @@ record DefaultValue(Library library, Table table, int position) implements Scala
 
   @Override
   public boolean isVolatile() {
-    return table.columns().get(position).defaultText().isPresent();
+    return table.columns().get(position).effectiveDefault().isPresent();
   }
 }

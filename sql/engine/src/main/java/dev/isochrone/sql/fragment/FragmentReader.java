@@ -179,6 +179,7 @@ final class FragmentReader {
       case ENUM ->
           Types.enumeration(in.u32(), in.u32(), in.string(), in.list(1, ByteReader::string));
       case ARRAY -> type().array();
+      case COMPOSITE -> Types.composite(in.u32(), in.string(), type().fields());
       case RECORD -> Types.record(in.list(1, same -> field(type(), in.string())));
     };
   }

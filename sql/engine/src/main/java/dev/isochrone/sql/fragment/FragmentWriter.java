@@ -333,6 +333,9 @@ final class FragmentWriter {
     } else if (type.category() == 'E') {
       tag(OfType.ENUM).out.u32(type.oid()).u32(type.arrayOid()).string(type.name());
       return list(type.labels(), out::string);
+    } else if (type.isComposite()) {
+      tag(OfType.COMPOSITE).out.u32(type.oid()).string(type.name());
+      return type(Types.record(type.fields()));
     } else if (type.is(Types.RECORD)) {
       return tag(OfType.RECORD)
           .list(type.fields(), field -> type(field.type()).out.string(field.name()));

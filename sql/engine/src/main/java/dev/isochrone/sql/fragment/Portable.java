@@ -54,7 +54,7 @@ public final class Portable {
                 ? is(each.operator())
                 : scalar instanceof ValueSlot
                     || scalar instanceof Scalar.Constant
-                    || scalar instanceof Scalar.Conversion
+                    || (scalar instanceof Scalar.Conversion && !scalar.type().hasDomains())
                     || scalar instanceof Scalar.Special
                     || scalar instanceof Scalar.Let
                     || scalar instanceof Subquery;

@@ -33,6 +33,7 @@ final class Tags {
   }
 
   enum OfType {
+    COMPOSITE,
     BUILT_IN,
     ENUM,
     ARRAY,

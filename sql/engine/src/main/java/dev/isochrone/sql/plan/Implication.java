@@ -101,7 +101,7 @@ public final class Implication {
           (known instanceof Quantified any && !any.isAll() && any.operator().isStrict())
               ? any.left()
               : known;
-      return !value.type().is(Types.RECORD) && isNullWith(needed, value);
+      return !value.type().isRow() && isNullWith(needed, value);
     }
     return Test.of(known).flatMap(test -> Test.of(wanted).filter(test::implies)).isPresent();
   }

@@ -99,7 +99,11 @@ public interface Scalar {
     @Override
     public @Nullable Object evaluate(Execution run) {
       Object value = operand.evaluate(run);
-      return value == null ? null : cast.apply(value, run.environment());
+      if (value == null) {
+        cast.checkNull(run.environment());
+        return null;
+      }
+      return cast.apply(value, run.environment());
     }
 
     @Override

@@ -151,7 +151,12 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
       case IS_DISTINCT ->
           enclose(join(operands, " IS DISTINCT FROM ", Level.ATOM), Level.NOT, around);
       case CASE -> cases(operands);
-      case COALESCE, GREATEST, LEAST, ROW -> form + "(" + of(operands, ", ") + ")";
+      case ROW ->
+          "ROW("
+              + of(operands, ", ")
+              + ")"
+              + (special.type().isComposite() ? "::" + typeName(special.type()) : "");
+      case COALESCE, GREATEST, LEAST -> form + "(" + of(operands, ", ") + ")";
       case ARRAY ->
           "ARRAY["
               + of(operands, ", ")
@@ -187,10 +192,10 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
         .toString();
   }
 
-  /** An enum may need its schema. */
+  /** A user's type may need its schema. */
   private String typeName(Type type) {
-    return type.element().orElse(type).category() == 'E'
-        ? environment.nameOf(Types.REGTYPE.oid(), type.oid())
+    return type.isUserDefined()
+        ? environment.nameOf(Types.REGTYPE.oid(), type.catalogOid())
         : type.displayName();
   }
 }

@@ -165,7 +165,7 @@ public final class Arrivals {
           .forEach(
               relation ->
                   names.add(fullName(live, relation.spec(), relation.schema(), relation.name())));
-      live.enumerations()
+      live.userTypes()
           .forEach(
               type ->
                   names.add(
@@ -280,6 +280,8 @@ public final class Arrivals {
         return table;
       } else if (definition.body() instanceof TableDefinition body) {
         definition = definition.with(fitParts(object, fitTexts(object, body)));
+      } else if (definition.body() instanceof TypeDefinition type) {
+        definition = definition.withShape(fitTexts(object, type.shape()));
       }
       if (object.isCopy()) { // The name of its original marks it as a copy.
         definition = definition.named(object.definition().storedName(), object.definition().name());

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
@@ -7,9 +8,12 @@ import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /** Describes tables and columns that were declared outside SQL. */
 final class DeclaredTables {
@@ -43,6 +47,38 @@ final class DeclaredTables {
       table = table.with(next(table, field, sqlType(spec.columns().get(i).type()), field));
     }
     return table.withKnownFields(spec.columns().size());
+  }
+
+  /** Keeps the columns readable whose types are gone, and which were therefore decoded as text. */
+  static ObjectDefinition withStoredTypes(ObjectDefinition definition, TableSpec spec) {
+    Map<String, Type> stored = new HashMap<>();
+    spec.key()
+        .forEach(key -> stored.put(key.name(), sqlType(ValueType.valueOf(key.type().name()))));
+    spec.columns().forEach(field -> stored.put(field.name(), sqlType(field.type())));
+    UnaryOperator<SqlColumn> retype =
+        column ->
+            column.type().equals(Types.TEXT)
+                ? column.withType(stored.getOrDefault(column.field(), Types.TEXT))
+                : column;
+    if (!(definition.body() instanceof TableDefinition table)) {
+      return definition;
+    }
+    TableDefinition next = table;
+    for (SqlColumn column : table.columns()) {
+      next = next.with(retype.apply(column));
+    }
+    return definition
+        .with(next)
+        .withDroppedColumns(
+            Lists.transform(
+                definition.droppedColumns(),
+                old ->
+                    new DroppedColumn(
+                        retype.apply(old.column()),
+                        old.tableId(),
+                        old.at(),
+                        old.lostParts(),
+                        old.successor())));
   }
 
   private static SqlColumn next(TableDefinition table, String wanted, Type type, String field) {

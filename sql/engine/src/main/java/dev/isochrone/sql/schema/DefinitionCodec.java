@@ -15,6 +15,7 @@ import dev.isochrone.sql.syntax.FunctionTrait;
 import dev.isochrone.sql.syntax.ParameterMode;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.nio.ByteBuffer;
 import java.time.ZoneId;
 import java.util.Collection;
 import java.util.List;
@@ -32,8 +33,6 @@ final class DefinitionCodec {
   /** See {@link #passOf}. */
   static final int PASSES = 3;
 
-  static final int ENUM_PASS = 1;
-
   private static final int FORMAT = 1;
   private static final int FORMAT_WITH_IDS = 2;
   private static final int FORMAT_WITH_DROPPED_COLUMNS = 3;
@@ -47,6 +46,7 @@ final class DefinitionCodec {
   private static final int SCHEMA = 6;
   private static final int MATERIALIZED = 7;
   private static final int DATABASE = 8;
+  private static final int TYPE = 9;
   private static final int FUNCTION = 20;
 
   private static final int INDEX = 1;
@@ -73,10 +73,10 @@ final class DefinitionCodec {
 
   private DefinitionCodec() {}
 
-  /** A definition depends only on those of earlier passes: schemas, then enums, then all others. */
+  /** Definitions are decoded in passes: schemas, then types, then all others. */
   static int passOf(Bytes bytes) {
     int kind = bytes.length() < 2 ? TABLE : bytes.at(1);
-    return kind == SCHEMA ? 0 : kind == ENUM ? ENUM_PASS : 2;
+    return kind == SCHEMA ? 0 : (kind == ENUM || kind == TYPE) ? 1 : 2;
   }
 
   /** The id by which definitions refer to a table; 0 if it has no definition, or a copied one. */
@@ -85,6 +85,11 @@ final class DefinitionCodec {
         .filter(found -> found.storedName().equals(table.name()))
         .map(ObjectDefinition::id)
         .orElse(0L);
+  }
+
+  /** The id in the header of a definition, also of a copied one; 0 if there is none. */
+  static long idIn(Bytes bytes) {
+    return bytes.length() < 2 + Long.BYTES ? 0 : ByteBuffer.wrap(bytes.shared()).getLong(2);
   }
 
   /** A table's definition, with text in the place of enums; empty if it can't be read. */
@@ -210,6 +215,10 @@ final class DefinitionCodec {
         out.string(stored.continuousIn().map(ZoneId::getId).orElse(""));
         flag(stored.isPopulated());
         return MATERIALIZED;
+      } else if (body instanceof TypeDefinition type) {
+        flag(type.isDomain());
+        int unused = body(type.shape());
+        return TYPE;
       } else if (body instanceof ObjectDefinition.Labels labels) {
         list(labels.labels(), out::string);
         return ENUM;
@@ -321,10 +330,9 @@ final class DefinitionCodec {
     }
 
     private void type(Type type) {
-      Type base = type.element().orElse(type);
-      if (base.category() == 'E') {
-        out.u32(0).u64(id(enumIds.applyAsLong(base)));
-        flag(type.element().isPresent());
+      if (type.isUserDefined()) {
+        out.u32(0).u64(id(enumIds.applyAsLong(type)));
+        flag(type.element().isPresent() && type.domain().isEmpty());
       } else {
         out.u32(type.oid()).u32(type.modifier());
       }
@@ -390,6 +398,7 @@ final class DefinitionCodec {
             new ObjectDefinition.Materialized(
                 in.u64(), view(), text().map(ZoneId::of), oneOf(FLAGS));
         case ENUM -> new ObjectDefinition.Labels(in.list(1, ByteReader::string));
+        case TYPE -> new TypeDefinition(oneOf(FLAGS), table());
         case SCHEMA -> new ObjectDefinition.Namespace();
         case DATABASE ->
             new ObjectDefinition.DatabaseState(oneOf(FLAGS), oneOf(FLAGS), oneOf(FLAGS));

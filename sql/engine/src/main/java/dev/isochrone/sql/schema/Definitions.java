@@ -13,14 +13,17 @@ import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -48,14 +51,21 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
   private static final Grouping<String, Decoded> BY_MENTION = by(Dependencies::mentions);
   private static final Grouping<Long, Decoded> BY_USED_ID =
       new Grouping<>(Decoded::rank, Decoded::usedIds);
+  private static final Grouping<Long, Decoded> BY_TYPE_ID =
+      new Grouping<>(Decoded::rank, decoded -> decoded.usedTypes().keySet());
 
   /**
    * An object with what its decoding has found.
    *
-   * @param type present for an enum type
+   * @param type the type that it defines
    * @param usedIds the ids in its definition, also those of objects that are gone
+   * @param usedTypes what the ids of its types meant when it was decoded
    */
-  record Decoded(SqlObject object, Optional<Type> type, Set<Long> usedIds) {
+  record Decoded(
+      SqlObject object,
+      Optional<Type> type,
+      Set<Long> usedIds,
+      Map<Long, Optional<Type>> usedTypes) {
     long rank() {
       return rankOf(object.spec());
     }
@@ -100,15 +110,55 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
     delta.added().forEach(spec -> due.put(rankOf(spec), spec));
 
     Set<Integer> oids = new HashSet<>();
+    // A restored table that has subjects shares the first id of its original.
+    ToIntFunction<TableSpec> freeOid =
+        spec -> oids.add(firstOid(spec)) ? firstOid(spec) : SqlObject.oidOf(spec.id());
     for (int pass = 0; pass < DefinitionCodec.PASSES; pass++) {
       Definitions earlier = new Definitions(next, namespaces); // Columns need their enum types.
       for (TableSpec spec : due.values()) {
         Optional<Decoded> decoded =
-            passOf(spec) == pass ? earlier.decode(spec, oids) : Optional.empty();
+            passOf(spec) == pass ? earlier.decode(spec, freeOid) : Optional.empty();
         next = decoded.isPresent() ? next.with(rankOf(spec), decoded.get()) : next;
       }
     }
-    return new Definitions(next, namespaces).withNewNamespaces();
+    return new Definitions(next, namespaces).withFinalTypes(due.keySet()).withNewNamespaces();
+  }
+
+  /**
+   * Decodes again what was decoded before one of its types. Each round completes a level of
+   * nesting.
+   */
+  private Definitions withFinalTypes(Set<Long> ranks) {
+    Definitions all = this;
+    for (int round = 0; round <= TypeDefinition.DEPTH_MAX; round++) {
+      List<Decoded> outdated =
+          ranks.stream()
+              .map(all.byRank::get)
+              .filter(Objects::nonNull)
+              .filter(all::hasOutdatedType)
+              .toList();
+      if (outdated.isEmpty()) {
+        break;
+      }
+      SharedMap<Long, Decoded> next = all.byRank;
+      for (Decoded old : outdated) {
+        next =
+            next.with(
+                old.rank(), all.decode(old.object().spec(), any -> old.object().oid()).orElse(old));
+      }
+      all = new Definitions(next, namespaces);
+    }
+    return all;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Equal types can differ in the checks of their domains.
+  private boolean hasOutdatedType(Decoded user) {
+    return user.usedTypes().entrySet().stream()
+        .anyMatch(used -> used.getValue().orElse(null) != typeWithId(used.getKey()).orElse(null));
+  }
+
+  private Optional<Type> typeWithId(long id) {
+    return withId(id).flatMap(this::typeOf);
   }
 
   /** The present tables whose objects may not stay as they are, by ascending rank. */
@@ -118,9 +168,7 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
     while (!causes.isEmpty()) {
       TableSpec cause = causes.remove();
       List<SqlObject> users =
-          passOf(cause) == DefinitionCodec.ENUM_PASS
-              ? using(DefinitionCodec.idOf(cause))
-              : List.of();
+          find(BY_TYPE_ID, DefinitionCodec.idIn(cause.attributes().definition()));
       for (SqlObject object : Iterables.concat(find(BY_FIRST_OID, firstOid(cause)), users)) {
         if (affected.put(rankOf(object.spec()), object.spec()) == null) {
           causes.add(object.spec());
@@ -131,46 +179,44 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
   }
 
   /** Empty if the definition is damaged or from a newer release. */
-  private Optional<Decoded> decode(TableSpec spec, Set<Integer> takenOids) {
+  private Optional<Decoded> decode(TableSpec spec, ToIntFunction<TableSpec> oids) {
     if (NotificationRows.isQueue(spec)) {
       return Optional.empty();
     }
-    Set<Long> usedIds = new HashSet<>();
+    Map<Long, Optional<Type>> usedTypes = new HashMap<>();
     ObjectDefinition definition;
     try {
-      definition = read(spec, usedIds);
+      definition = read(spec, usedTypes);
     } catch (FormatException | IllegalArgumentException unreadable) {
       return Optional.empty();
     }
+    Set<Long> usedIds = new HashSet<>(usedTypes.keySet());
     definition.owner().ifPresent(usedIds::add);
     usedIds.addAll(definition.namedIds().values());
     parts(definition)
         .filter(Part.ForeignKey.class::isInstance)
         .forEach(key -> usedIds.add(((Part.ForeignKey) key).parent()));
 
-    // A restored table that has subjects shares the first id of its original.
-    int oid = takenOids.add(firstOid(spec)) ? firstOid(spec) : SqlObject.oidOf(spec.id());
+    int oid = oids.applyAsInt(spec);
     SqlObject object =
         new SqlObject(spec, oid, namespaces.nameOf(spec.name().namespace()), definition);
-    Optional<Type> type =
-        definition.body() instanceof ObjectDefinition.Labels labels
-            ? Optional.of(Types.enumeration(oid, oid + 1, object.name(), labels.labels()))
-            : Optional.empty();
-    return Optional.of(new Decoded(object, type, Set.copyOf(usedIds)));
+    return Optional.of(
+        new Decoded(
+            object, TypeDefinition.typeOf(object), Set.copyOf(usedIds), Map.copyOf(usedTypes)));
   }
 
-  private ObjectDefinition read(TableSpec spec, Set<Long> enumIds) throws FormatException {
+  private ObjectDefinition read(TableSpec spec, Map<Long, Optional<Type>> usedTypes)
+      throws FormatException {
     if (!spec.attributes().hasDefinition()) {
       return DeclaredTables.describe(spec);
     }
     ObjectDefinition read =
         DefinitionCodec.decode(
             spec.attributes().definition(),
-            id -> {
-              enumIds.add(id);
-              // The labels are stored as text, so they remain readable without their type.
-              return withId(id).flatMap(this::typeOf).orElse(Types.TEXT);
-            });
+            id -> usedTypes.computeIfAbsent(id, this::typeWithId).orElse(Types.TEXT));
+    if (usedTypes.containsValue(Optional.<Type>empty())) {
+      read = DeclaredTables.withStoredTypes(read, spec);
+    }
     return read.body() instanceof TableDefinition table
         ? read.with(DeclaredTables.complete(table, spec))
         : read;
@@ -193,7 +239,11 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
           next =
               next.with(
                   member.rank(),
-                  new Decoded(member.object().in(name), member.type(), member.usedIds()));
+                  new Decoded(
+                      member.object().in(name),
+                      member.type(),
+                      member.usedIds(),
+                      member.usedTypes()));
         }
       }
     }

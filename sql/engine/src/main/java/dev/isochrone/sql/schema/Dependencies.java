@@ -90,7 +90,8 @@ public final class Dependencies {
             : object.definition().body();
     List<String> texts = new ArrayList<>();
     List<String> names = new ArrayList<>();
-    if (body instanceof TableDefinition table) {
+    if (object.definition().shape().isPresent()) {
+      TableDefinition table = object.definition().shape().get();
       table.columns().forEach(column -> column.defaultText().ifPresent(texts::add));
       table.parts().forEach(part -> texts.addAll(part.texts()));
     } else if (body instanceof ObjectDefinition.Query query) {
@@ -129,16 +130,16 @@ public final class Dependencies {
       add.to(name.kind(), name.number(), meaningOf(object, name));
     }
     Optional<Table> table = schema.asTable(object);
-    Optional<View> query = queryOf(object);
-    for (SqlColumn column :
-        table.map(Table::columns).or(() -> query.map(View::columns)).orElse(List.of())) {
-      add.to(Kind.COLUMN, column.number(), schema.objectWithOid(column.type().oid()));
+    for (SqlColumn column : object.definition().columns()) {
+      add.to(Kind.COLUMN, column.number(), schema.objectWithOid(column.type().catalogOid()));
     }
     for (Reference reference : table.map(schema::referencesFrom).orElse(List.of())) {
       add.to(Kind.FOREIGN_KEY, reference.key().number(), Optional.of(reference.parent().object()));
     }
     if (object.definition().body() instanceof FunctionDefinition function) {
-      function.types().forEach(type -> add.to(Kind.SIGNATURE, 0, schema.objectWithOid(type.oid())));
+      function
+          .types()
+          .forEach(type -> add.to(Kind.SIGNATURE, 0, schema.objectWithOid(type.catalogOid())));
     }
     return edges;
   }
@@ -221,7 +222,8 @@ public final class Dependencies {
 
   List<Name> namesIn(SqlObject object) {
     List<Name> names = new ArrayList<>();
-    if (object.definition().body() instanceof TableDefinition table) {
+    if (object.definition().shape().isPresent()) {
+      TableDefinition table = object.definition().shape().get();
       for (SqlColumn column : table.columns()) {
         column
             .defaultText()
@@ -313,7 +315,7 @@ public final class Dependencies {
           schema
               .type(inSchema, name)
               .filter(any -> mention.name().schema().isPresent() || !Types.isBuiltIn(name))
-              .map(Type::oid);
+              .map(Type::catalogOid);
       case RELATION ->
           schema
               .relation(inSchema, name)

@@ -55,6 +55,7 @@ public record ObjectDefinition(
           Query,
           Materialized,
           Labels,
+          TypeDefinition,
           Namespace,
           DatabaseState {}
 
@@ -174,16 +175,35 @@ public record ObjectDefinition(
         : locality().isPresent();
   }
 
-  /** The columns of a table or view. */
-  public List<SqlColumn> columns() {
-    if (body instanceof TableDefinition table) {
-      return table.columns();
+  /** The columns and parts of a table, composite type or domain. */
+  public Optional<TableDefinition> shape() {
+    if (body instanceof TypeDefinition type) {
+      return Optional.of(type.shape());
     }
-    return body instanceof Query view ? view.columns() : List.of();
+    return body instanceof TableDefinition table ? Optional.of(table) : Optional.empty();
+  }
+
+  public ObjectDefinition withShape(TableDefinition other) {
+    return with(
+        body instanceof TypeDefinition type ? new TypeDefinition(type.isDomain(), other) : other);
+  }
+
+  /** The columns of a view or a {@link #shape}. */
+  public List<SqlColumn> columns() {
+    return body instanceof Query view
+        ? view.columns()
+        : shape().map(TableDefinition::columns).orElse(List.of());
+  }
+
+  /** Whether it is an enum, a composite type or a domain. */
+  public boolean isType() {
+    return body instanceof Labels || body instanceof TypeDefinition;
   }
 
   public boolean hasNewTypes() {
-    return columns().stream().anyMatch(column -> column.type().needsSqlObjects());
+    return body instanceof TypeDefinition
+        || columns().stream()
+            .anyMatch(column -> column.type().needsSqlObjects() || column.type().hasDomains());
   }
 
   /** The lowest format level at which a cluster may store it. */

@@ -1,11 +1,13 @@
 package dev.isochrone.sql.schema;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Lists;
 import dev.isochrone.model.Delta;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -37,8 +39,8 @@ public final class Schema {
    */
   public record Namespace(int oid, String name, String stored, Optional<SqlObject> object) {}
 
-  /** An enum type. The OID of its array type is the next one. */
-  public record Enumeration(SqlObject object, Type type) {}
+  /** An enum, composite type or domain. The OID of its array type is the next one. */
+  public record UserType(SqlObject object, Type type) {}
 
   private final StoredTables stored;
   private final Formula.Binder binder;
@@ -310,24 +312,39 @@ public final class Schema {
     return relation(object.oid()).filter(Table.class::isInstance).map(Table.class::cast);
   }
 
-  public List<Enumeration> enumerations() {
-    return definitions.ofKind(ObjectDefinition.Labels.class).stream()
+  public List<UserType> userTypes() {
+    return Stream.of(ObjectDefinition.Labels.class, TypeDefinition.class)
+        .flatMap(kind -> definitions.ofKind(kind).stream())
         .filter(this::isListed)
-        .map(object -> new Enumeration(object, definitions.typeOf(object).orElseThrow()))
+        .flatMap(
+            object -> definitions.typeOf(object).map(type -> new UserType(object, type)).stream())
         .toList();
   }
 
-  /** An enum type. */
+  /** The row type of a table. It is anonymous if the table has no definition of its own. */
+  public Type rowType(Table table) {
+    return type(table.oid())
+        .orElseGet(
+            () ->
+                Types.record(
+                    Lists.transform(
+                        table.visibleColumns(),
+                        column -> new Type.Field(column.name(), column.type()))));
+  }
+
+  /** A {@link UserType}, or the row type of a table or view. */
   public Optional<Type> type(String schema, String name) {
     return named(schema, name).flatMap(object -> definitions.typeOf(object).stream()).findFirst();
   }
 
-  /** An enum type or its array. */
+  /** The same, or its array. A row type has the OID of its relation. */
   public Optional<Type> type(int oid) {
     return objectWithOid(oid)
         .flatMap(definitions::typeOf)
-        .filter(type -> type.oid() == oid || type.oid() + 1 == oid)
-        .map(type -> type.oid() == oid ? type : type.array());
+        .filter(
+            type ->
+                type.catalogOid() == oid || (type.catalogOid() + 1 == oid && type.arrayOid() != 0))
+        .map(type -> type.catalogOid() == oid ? type : type.array());
   }
 
   public List<UserFunction> functions() {
@@ -395,6 +412,6 @@ public final class Schema {
    */
   Bytes encode(ObjectDefinition definition, LongUnaryOperator ids) {
     return DefinitionCodec.encode(
-        definition, type -> objectWithOid(type.oid()).orElseThrow().id(), ids);
+        definition, type -> objectWithOid(type.catalogOid()).orElseThrow().id(), ids);
   }
 }

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.schema;
 
 import dev.isochrone.model.document.Value;
+import dev.isochrone.sql.type.Domain;
 import dev.isochrone.sql.type.Type;
 import java.util.Optional;
 
@@ -34,6 +35,11 @@ public record SqlColumn(
   public static SqlColumn of(String name, Type type, int number, String field) {
     return new SqlColumn(
         name, type, number, false, Optional.empty(), Identity.NONE, field, Value.Null.NULL);
+  }
+
+  /** Its own default, or else that of its domain. */
+  public Optional<String> effectiveDefault() {
+    return defaultText.or(() -> type.domain().flatMap(Domain::defaultText));
   }
 
   public boolean isGeneratedAlways() {

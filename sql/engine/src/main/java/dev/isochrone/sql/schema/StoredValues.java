@@ -24,6 +24,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +70,8 @@ public final class StoredValues {
       return new Value.Text(other.text());
     } else if (value instanceof Json json) {
       return new Value.Text(json.format());
+    } else if (value instanceof List<?> fields) {
+      return new Value.Listing(fields.stream().map(StoredValues::encode).toList());
     } else if (value instanceof SqlArray array) {
       if (array.size() > 0 && array.lowerBound() != 1) {
         throw SqlException.notSupported("storing arrays whose first subscript is not 1");
@@ -168,6 +171,10 @@ public final class StoredValues {
           && encode(decode(type, value)).equals(value);
     } else if (value instanceof Value.Listing list && type.element().isPresent()) {
       return list.values().stream().allMatch(element -> hasForm(type.element().get(), element));
+    } else if (value instanceof Value.Listing list && type.isComposite()) {
+      return list.values().size() == type.fields().size()
+          && IntStream.range(0, list.values().size())
+              .allMatch(i -> hasForm(type.fields().get(i).type(), list.values().get(i)));
     } else if (value instanceof Value.Int64 micros && type.is(Types.TIME)) {
       return micros.value() >= 0 && micros.value() <= MICROS_PER_DAY;
     }
@@ -175,7 +182,11 @@ public final class StoredValues {
   }
 
   private static Object list(Type type, List<Value> values) {
-    if (type.element().isPresent()) {
+    if (type.isComposite()) {
+      return IntStream.range(0, values.size())
+          .mapToObj(i -> decode(type.fields().get(i).type(), values.get(i)))
+          .toList();
+    } else if (type.element().isPresent()) {
       return SqlArray.of(values.stream().map(each -> decode(type.element().get(), each)).toList());
     }
     long[] parts = values.stream().mapToLong(part -> ((Value.Int64) part).value()).toArray();

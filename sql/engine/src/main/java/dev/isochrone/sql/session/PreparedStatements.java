@@ -61,7 +61,7 @@ final class PreparedStatements {
     if (!prepared.isCurrent(basis)) {
       List<Type> types = // An enum may have new labels.
           prepared.parameterTypes().stream()
-              .map(type -> basis.schema().type(type.oid()).orElse(type))
+              .map(type -> basis.schema().type(type.catalogOid()).orElse(type))
               .toList();
       prepared.replace(plan(prepared.statement().orElse(null), types), basis);
     }
@@ -89,7 +89,7 @@ final class PreparedStatements {
     return oid == 0
         ? Types.UNKNOWN
         : Types.withOid(oid)
-            .or(() -> context.schema().type(oid))
+            .or(() -> context.schema().type(oid).map(Type::withoutModifier))
             .orElseThrow(
                 () ->
                     SqlException.notSupported(

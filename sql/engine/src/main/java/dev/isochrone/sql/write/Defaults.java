@@ -30,7 +30,7 @@ public final class Defaults {
 
   /** The default of the column at a position, with the column's type. */
   public @Nullable Object of(Table table, int position) {
-    if (table.columns().get(position).defaultText().isEmpty()) {
+    if (table.columns().get(position).effectiveDefault().isEmpty()) {
       return null;
     }
     RowExpression expression =
@@ -62,7 +62,7 @@ public final class Defaults {
         StoredContext.of(context),
         table.name(),
         List.of(),
-        Parser.expression(column.defaultText().orElseThrow()),
+        Parser.expression(column.effectiveDefault().orElse("NULL")),
         column.type(),
         "DEFAULT expressions");
   }

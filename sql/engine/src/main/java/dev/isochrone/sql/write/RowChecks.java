@@ -1,5 +1,8 @@
 package dev.isochrone.sql.write;
 
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
+
+import dev.isochrone.sql.bind.DomainChecks;
 import dev.isochrone.sql.bind.Expressions;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
@@ -7,9 +10,12 @@ import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The constraints of a table that concern each row alone: {@code NOT NULL} and {@code CHECK}. */
@@ -19,8 +25,18 @@ public final class RowChecks {
   private final Table table;
   private final List<Bound> checks;
 
+  /** By the positions of the columns. */
+  private final Map<Integer, DomainChecks> domains = new TreeMap<>();
+
   private RowChecks(Library library, Context context, Table table) {
     this.table = table;
+    for (int i = 0; i < table.columns().size(); i++) {
+      Type type = table.columns().get(i).type();
+      if (type.hasDomains()) {
+        domains.put(i, new DomainChecks(library, context, type));
+      }
+    }
+
     // PostgreSQL tests checks in the order of their names.
     this.checks =
         table.parts(Part.Check.class).stream()
@@ -62,6 +78,12 @@ public final class RowChecks {
       }
     }
     RowEdit change = new RowEdit(before, row);
+    domains.forEach(
+        (at, domain) -> {
+          if (change.affects(List.of(at))) {
+            domain.check(row[at], context);
+          }
+        });
     for (Bound bound : checks) {
       if ((change.affects(bound.positions()) || !bound.check().isValid())
           && Boolean.FALSE.equals(bound.condition().evaluate(row, context))) {

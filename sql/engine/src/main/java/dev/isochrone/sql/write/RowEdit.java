@@ -43,7 +43,7 @@ record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable 
 
   /** Equal JSON values can have different texts, such as 1 and 1.0, and so can their arrays. */
   private static boolean isSame(@Nullable Object old, @Nullable Object next) {
-    return (old instanceof Json || old instanceof SqlArray)
+    return (old instanceof Json || old instanceof SqlArray || old instanceof List)
         ? old == next
         : Objects.equals(old, next);
   }

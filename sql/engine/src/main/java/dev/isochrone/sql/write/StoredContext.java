@@ -15,6 +15,7 @@ import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Styles;
@@ -80,11 +81,10 @@ public class StoredContext implements Context {
 
   @Override
   public String nameOf(int regTypeOid, long oid) {
-    for (Schema.Enumeration each : schema.enumerations()) {
-      boolean isArray = oid == each.type().arrayOid();
-      if (regTypeOid == Types.REGTYPE.oid() && (isArray || oid == each.type().oid())) {
-        return SqlObject.textOf(each.object().schema(), each.type().name()) + (isArray ? "[]" : "");
-      }
+    Optional<SqlObject> owner = schema.objectWithOid((int) oid);
+    if (regTypeOid == Types.REGTYPE.oid() && owner.isPresent()) {
+      return SqlObject.textOf(Mention.Kind.TYPE, owner.get().schema(), owner.get().name())
+          + (oid == owner.get().oid() ? "" : "[]");
     }
     return schema
         .relation((int) oid)

@@ -26,6 +26,7 @@ final class BuiltIns {
     ArrayFunctions.define(overloads);
     JsonBuilders.define(overloads);
     JsonReaders.define(overloads);
+    JsonRecords.define(overloads);
     JsonbFunctions.define(overloads);
     GeneralAggregates.define(overloads);
   }

@@ -58,6 +58,6 @@ public final class Immutability {
 
   /** False for arrays, dates and times, enums, records and intervals. */
   private static boolean hasFixedText(Type type) {
-    return "ADEPT".indexOf(type.category()) < 0;
+    return "ACDEPT".indexOf(type.category()) < 0;
   }
 }

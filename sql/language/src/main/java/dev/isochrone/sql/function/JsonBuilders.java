@@ -56,7 +56,7 @@ public final class JsonBuilders {
   }
 
   static boolean isContainer(Type type) {
-    return type.element().isPresent() || type.is(Types.RECORD);
+    return type.element().isPresent() || type.isRow();
   }
 
   /** The JSON text of any value. */

@@ -75,7 +75,7 @@ final class JsonReaders {
     return Ints.tryParse(step.stripLeading().replaceFirst("^\\+(?=\\d)", ""));
   }
 
-  private static String typeOf(Object json) {
+  static String typeOf(Object json) {
     if (json instanceof Json value) {
       return value.typeName();
     }
@@ -96,14 +96,14 @@ final class JsonReaders {
     }
   }
 
-  private static List<?> elements(Object json) {
+  static List<?> elements(Object json) {
     expect("array", json);
     return json instanceof Json.Array array
         ? array.elements()
         : JsonParser.children((String) json).stream().map(JsonParser.Child::text).toList();
   }
 
-  private static Stream<? extends Map.Entry<String, ?>> members(Object json) {
+  static Stream<? extends Map.Entry<String, ?>> members(Object json) {
     expect("object", json);
     return json instanceof Json.Struct struct
         ? struct.members().entrySet().stream()
@@ -150,7 +150,7 @@ final class JsonReaders {
     return List.of("array", "object").contains(typeOf(json)) ? json.strip() : json.stripTrailing();
   }
 
-  private static @Nullable String asText(Object json) {
+  static @Nullable String asText(Object json) {
     if (json instanceof Json.Text text) {
       return text.value();
     }

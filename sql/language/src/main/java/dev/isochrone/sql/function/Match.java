@@ -83,7 +83,9 @@ record Match(Overload overload, Type element, Type compatible) {
 
   private Type resolve(Parameter parameter, Type argument) {
     if (parameter instanceof Parameter.Concrete concrete) {
-      return parameter.is(argument) ? argument : concrete.type();
+      return parameter.is(argument) || (parameter.is(Types.RECORD) && argument.isRow())
+          ? argument
+          : concrete.type();
     }
     return switch ((Parameter.Pseudo) parameter) {
       case ANY -> argument.is(Types.UNKNOWN) ? Types.TEXT : argument;

@@ -37,6 +37,9 @@ final class AlterParser {
         || (kind == Definition.Kind.SEQUENCE && in.is("set") && in.peek(1).is("("))) {
       return new Definition.Alter(kind, name, ifExists, List.of(action(in)));
     }
+    if (kind == Definition.Kind.DOMAIN) {
+      return new Definition.AlterDomain(name, domainAction(in));
+    }
     if (kind == Definition.Kind.TYPE && in.accept("add", "value")) {
       return addLabel(in, name);
     }
@@ -56,6 +59,15 @@ final class AlterParser {
         label,
         in.after(isBefore ? "before" : "after", Tokens::string),
         isBefore);
+  }
+
+  private static Alteration domainAction(Tokens in) {
+    if (in.accept("add")) {
+      return TableParser.constraint(in);
+    } else if (in.peek(1).is("constraint")) {
+      return in.accept("rename") ? rename(in) : action(in);
+    }
+    return alterColumn(in, "value");
   }
 
   private static Alteration rename(Tokens in) {

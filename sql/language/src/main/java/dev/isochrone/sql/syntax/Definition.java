@@ -15,8 +15,13 @@ public sealed interface Definition extends Statement {
     VIEW,
     SEQUENCE,
     TYPE,
+    DOMAIN,
     SCHEMA,
     MATERIALIZED_VIEW;
+
+    public boolean isType() {
+      return this == TYPE || this == DOMAIN;
+    }
 
     @Override
     public String toString() {
@@ -139,7 +144,21 @@ public sealed interface Definition extends Statement {
   record AlterSequence(QualifiedName name, boolean ifExists, SequenceOptions options)
       implements Definition {}
 
-  record CreateEnum(QualifiedName name, List<String> labels) implements Definition {}
+  /** A statement that only types have. */
+  sealed interface OfType extends Definition {}
+
+  record CreateEnum(QualifiedName name, List<String> labels) implements OfType {}
+
+  /** A field of a composite type, or of a column definition list. */
+  record Attribute(String name, TypeName type) {}
+
+  record CreateComposite(QualifiedName name, List<Attribute> attributes) implements OfType {}
+
+  /** A domain is written like a column, and {@code ALTER DOMAIN} like a change of that column. */
+  record CreateDomain(QualifiedName name, Column value, List<Constraint.Check> checks)
+      implements OfType {}
+
+  record AlterDomain(QualifiedName name, Alteration action) implements OfType {}
 
   /** {@code ALTER TYPE ... ADD VALUE}. Without a neighbor, the label comes last. */
   record AddLabel(
@@ -148,7 +167,7 @@ public sealed interface Definition extends Statement {
       String label,
       Optional<String> neighbor,
       boolean isBefore)
-      implements Definition {}
+      implements OfType {}
 
   /** A statement about a database. */
   sealed interface OfDatabase extends Definition {

@@ -13,14 +13,14 @@ final class DefinitionParser {
   static final String ROLES_HINT = "Use the commands `isochrone user` and `isochrone role`.";
 
   private static final Set<String> KINDS =
-      Set.of("table", "index", "view", "sequence", "type", "schema");
+      Set.of("table", "index", "view", "sequence", "type", "domain", "schema");
 
   /** PostgreSQL's other kinds of objects, by their first word. */
   private static final Set<String> OTHER_KINDS =
       Set.copyOf(
           Keywords.words(
               """
-              access aggregate cast collation constraint conversion database default domain event
+              access aggregate cast collation constraint conversion database default event
               extension foreign function group language large operator owned policy
               procedural procedure publication recursive role routine rule server statistics
               subscription system tablespace text transform trigger trusted unlogged user
@@ -87,7 +87,8 @@ final class DefinitionParser {
       case INDEX -> index(in, isUnique);
       case VIEW -> view(in, newName(in, isTemporary), orReplace);
       case MATERIALIZED_VIEW -> TableParser.createMaterializedView(in);
-      case TYPE -> enumeration(in);
+      case TYPE -> UserTypeParser.createType(in);
+      case DOMAIN -> UserTypeParser.createDomain(in);
       case SCHEMA -> schema(in);
       case SEQUENCE -> {
         boolean ifNotExists = in.accept("if", "not", "exists");
@@ -182,15 +183,6 @@ final class DefinitionParser {
     return new Definition.Refresh(name);
   }
 
-  private static Definition enumeration(Tokens in) {
-    QualifiedName name = in.qualifiedName();
-    if (!in.accept("as", "enum")) {
-      throw in.notSupported("CREATE TYPE other than AS ENUM");
-    }
-    return new Definition.CreateEnum(
-        name, in.accept("(", ")") ? List.of() : in.listInParentheses(Tokens::string));
-  }
-
   private static Definition schema(Tokens in) {
     boolean ifNotExists = in.accept("if", "not", "exists");
     in.refuse("owners of schemas", "authorization");
@@ -235,6 +227,9 @@ final class DefinitionParser {
     QualifiedName name;
     if (constraint.isPresent()) {
       in.expect("on");
+      if (!in.peek(1).is("is") && !in.peek(1).is(".") && in.accept("domain")) {
+        kind = Definition.Kind.DOMAIN;
+      }
       name = in.qualifiedName();
     } else if (in.accept("column")) {
       int at = in.at();

@@ -106,6 +106,9 @@ public sealed interface Expr {
 
   record Slice(int at, Expr operand, Optional<Expr> from, Optional<Expr> to) implements Expr {}
 
+  /** {@code (row).*}. */
+  record AllFields(int at, Expr operand) implements Expr {}
+
   /** {@code (row).name}. */
   record Field(int at, Expr operand, String name) implements Expr {}
 }

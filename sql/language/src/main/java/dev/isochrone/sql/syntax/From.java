@@ -11,7 +11,11 @@ public sealed interface From {
 
   record Derived(Query query, boolean isLateral, Alias alias) implements From {}
 
-  record Function(Expr.Call call, boolean hasOrdinality, Optional<Alias> alias) implements From {}
+  /** A call with the column definitions of its records, if it has any. */
+  record Call(Expr.Call call, List<Definition.Attribute> columns) {}
+
+  /** Only {@code ROWS FROM} has several calls. */
+  record Function(List<Call> calls, boolean hasOrdinality, Optional<Alias> alias) implements From {}
 
   /** A cross join is an inner join without any condition. */
   record Join(

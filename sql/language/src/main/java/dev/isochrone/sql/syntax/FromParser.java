@@ -102,7 +102,9 @@ final class FromParser {
     if (in.is("(")) {
       return parenthesized(in, isLateral);
     }
-    in.refuse("ROWS FROM", "rows", "from");
+    if (in.accept("rows", "from")) {
+      return functions(in, in.listInParentheses(FromParser::definedCall));
+    }
     int at = in.at();
     Optional<Expr> special = CallParser.special(in);
     if (special.isPresent()) {
@@ -122,12 +124,36 @@ final class FromParser {
   }
 
   private static From function(Tokens in, Expr expr) {
-    if (!(expr instanceof Expr.Call call)) {
-      throw SqlException.notSupported("a cast in FROM").at(expr.at());
+    return functions(in, List.of(new From.Call(asCall(expr), List.of())));
+  }
+
+  private static From.Call definedCall(Tokens in) {
+    return new From.Call(
+        asCall(OperandParser.operand(in)),
+        in.after("as", UserTypeParser::attributes).orElse(List.of()));
+  }
+
+  private static Expr.Call asCall(Expr expr) {
+    if (expr instanceof Expr.Call call) {
+      return call;
     }
+    throw SqlException.notSupported("a cast or another expression in FROM").at(expr.at());
+  }
+
+  /** Reads what follows the calls. An alias can define the columns of a single call. */
+  private static From functions(Tokens in, List<From.Call> calls) {
     boolean hasOrdinality = in.accept("with", "ordinality");
-    in.refuse("column definitions in FROM", "as", "(");
-    return new From.Function(call, hasOrdinality, alias(in));
+    int name = in.is("as") ? 1 : 0;
+    if (!in.is("as", "(")
+        && !(in.peek(name).isName() && in.peek(name + 1).is("(") && in.peek(name + 3).isLabel())) {
+      return new From.Function(calls, hasOrdinality, alias(in));
+    }
+    in.require(!hasOrdinality && calls.size() == 1 && calls.get(0).columns().isEmpty());
+    in.accept("as");
+    Optional<From.Alias> alias =
+        in.is("(") ? Optional.empty() : Optional.of(new From.Alias(in.at(), in.name(), List.of()));
+    return new From.Function(
+        List.of(new From.Call(calls.get(0).call(), UserTypeParser.attributes(in))), false, alias);
   }
 
   private static From parenthesized(Tokens in, boolean isLateral) {
@@ -170,16 +196,8 @@ final class FromParser {
     if (!in.accept("as") && !in.peek().isName()) {
       return Optional.empty();
     }
-    From.Alias alias = new From.Alias(in.at(), in.name(), in.optionalList(FromParser::column));
+    From.Alias alias = new From.Alias(in.at(), in.name(), in.optionalList(Tokens::name));
     in.acceptAsOf();
     return Optional.of(alias);
-  }
-
-  private static String column(Tokens in) {
-    String name = in.name();
-    if (in.peek().isLabel()) {
-      throw in.notSupported("column definitions in FROM");
-    }
-    return name;
   }
 }

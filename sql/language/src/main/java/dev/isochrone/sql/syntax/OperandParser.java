@@ -124,8 +124,10 @@ final class OperandParser {
     Expr result = operand;
     while (in.is("[") || in.is(".")) {
       in.deepen();
-      in.refuse("(row).*", ".", "*");
       int at = operand.at();
+      if (in.accept(".", "*")) {
+        return new Expr.AllFields(at, result);
+      }
       result = in.accept(".") ? new Expr.Field(at, result, in.label()) : subscript(in, at, result);
     }
     return result;

@@ -115,8 +115,11 @@ final class TableParser {
 
   /** Reads a column, and adds its constraints to the list. */
   static Definition.Column column(Tokens in, List<Constraint> constraints) {
-    int at = in.at();
-    String name = in.name();
+    return column(in, in.at(), in.name(), constraints);
+  }
+
+  /** The same after the column's name. */
+  static Definition.Column column(Tokens in, int at, String name, List<Constraint> constraints) {
     TypeName type = TypeParser.type(in);
     ColumnClauses clauses = new ColumnClauses(name);
     String integer = type.name().schema().isEmpty() ? SERIALS.get(type.name().name()) : null;

@@ -8,6 +8,9 @@ public interface Cast {
   /** Converts a value that is not NULL. */
   Object apply(Object value, Environment environment);
 
+  /** Throws if the target type is a domain that refuses NULL. */
+  default void checkNull(Environment environment) {}
+
   default boolean isRelabel() {
     return equals(RELABEL);
   }

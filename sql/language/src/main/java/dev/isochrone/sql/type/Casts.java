@@ -1,5 +1,6 @@
 package dev.isochrone.sql.type;
 
+import com.google.common.collect.Streams;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.util.List;
@@ -18,21 +19,32 @@ public final class Casts {
 
   private Casts() {}
 
-  /** Finds the cast to a type and its modifier. */
-  public static Optional<Cast> find(Type from, Type to, Use use) {
+  /** Finds the cast to a type and its modifier. It ignores the constraints of domains. */
+  public static Optional<Cast> find(Type source, Type target, Use use) {
+    Type from = source.base();
+    Type to = target.base();
     if (from.equals(to)) {
       return Optional.of(Cast.RELABEL);
     } else if (to.element().isPresent() && to.arrayOid() == 0) {
       return toArray(from, to, use);
-    } else if (from.is(Types.RECORD) && to.is(Types.RECORD)) {
-      return Optional.of(Cast.RELABEL).filter(cast -> to.fields().isEmpty() || from.isLike(to));
+    } else if (from.isRow() && to.is(Types.RECORD)) {
+      return Optional.of(Cast.RELABEL)
+          .filter(cast -> to.fields().isEmpty() || Types.record(from.fields()).isLike(to));
+    } else if (from.is(Types.RECORD) && to.isComposite()) {
+      return forEachField(from.fields(), to.fields(), use);
     }
     return convert(from, to, use)
         .map(cast -> cast.andThen(Modifiers.enforce(to, use == Use.EXPLICIT)));
   }
 
+  /** The cast that enforces the modifier on a value that was just read. */
+  public static Cast fitting(Type type) {
+    return find(type.withoutModifier(), type, Use.ASSIGNMENT).orElseThrow();
+  }
+
+  /** Any record may fit a composite type, because its literals have no types yet. */
   public static boolean isImplicit(Type from, Type to) {
-    return find(from, to, Use.IMPLICIT).isPresent();
+    return (from.is(Types.RECORD) && to.isComposite()) || find(from, to, Use.IMPLICIT).isPresent();
   }
 
   /**
@@ -47,6 +59,8 @@ public final class Casts {
     for (Type type : types) {
       if (common.is(Types.UNKNOWN)) {
         common = type;
+      } else if (type.isRow() && common.isRow() && !type.is(common)) {
+        common = commonRow(common, type);
       } else if (!type.is(Types.UNKNOWN) && type.category() != common.category()) {
         throw SqlState.DATATYPE_MISMATCH.error(
             "%s types %s and %s cannot be matched", construct, common, type);
@@ -57,6 +71,14 @@ public final class Casts {
       }
     }
     return common.is(Types.UNKNOWN) ? Types.TEXT : common.withoutModifier();
+  }
+
+  /** Rows of two composite types meet as records. */
+  private static Type commonRow(Type left, Type right) {
+    if (left.isComposite() && right.isComposite()) {
+      return Types.record(left.fields());
+    }
+    return left.isComposite() ? left : right;
   }
 
   /** Finds a cast that leaves the modifier to the caller. */
@@ -92,6 +114,20 @@ public final class Casts {
     }
     Cast enforce = forEachElement(Modifiers.enforce(element, use == Use.EXPLICIT));
     return convert(from, to, use).map(cast -> cast.andThen(enforce));
+  }
+
+  private static Optional<Cast> forEachField(List<Type.Field> from, List<Type.Field> to, Use use) {
+    List<Cast> casts =
+        Streams.zip(from.stream(), to.stream(), (a, b) -> find(a.type(), b.type(), use))
+            .flatMap(Optional::stream)
+            .toList();
+    if (casts.size() != Math.max(from.size(), to.size())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        (value, environment) ->
+            Elements.map(
+                (List<?>) value, (index, field) -> casts.get(index).apply(field, environment)));
   }
 
   private static Cast forEachElement(Cast cast) {

@@ -34,8 +34,7 @@ final class Elements {
   }
 
   /** Maps the parts that are not NULL, by their index and value. */
-  static List<@Nullable Object> map(
-      List<@Nullable Object> parts, BiFunction<Integer, Object, Object> function) {
+  static List<@Nullable Object> map(List<?> parts, BiFunction<Integer, Object, Object> function) {
     List<@Nullable Object> results = new ArrayList<>(parts.size());
     for (Object part : parts) {
       results.add(part == null ? null : function.apply(results.size(), part));

@@ -25,7 +25,9 @@ final class Modifiers {
   static int encode(Type type, List<Integer> modifiers) {
     int first = modifiers.get(0);
     int count = modifiers.size();
-    if (type.is(Types.VARCHAR) || type.is(Types.BPCHAR)) {
+    if (type.domain().isPresent()) {
+      throw SqlState.SYNTAX_ERROR.error("type modifier is not allowed for type \"%s\"", type);
+    } else if (type.is(Types.VARCHAR) || type.is(Types.BPCHAR)) {
       require(count == 1, "invalid type modifier");
       require(
           first >= 1 && first <= LENGTH_MAX,

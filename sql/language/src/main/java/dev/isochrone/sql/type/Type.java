@@ -4,10 +4,12 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.syntax.Names;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +29,21 @@ public final class Type {
   private final int modifier;
   private final @Nullable Type element;
   private final List<Field> fields;
+  private final @Nullable Domain domain;
+
+  Type(Entry entry, Codec<?> codec, int modifier, @Nullable Type element, List<Field> fields) {
+    this(entry, codec, modifier, element, fields, null);
+  }
 
   @SuppressWarnings("unchecked") // Callers pass only values of this type.
-  Type(Entry entry, Codec<?> codec, int modifier, @Nullable Type element, List<Field> fields) {
+  private Type(
+      Entry entry,
+      Codec<?> codec,
+      int modifier,
+      @Nullable Type element,
+      List<Field> fields,
+      @Nullable Domain domain) {
+    this.domain = domain;
     this.entry = entry;
     this.codec = (Codec<Object>) codec;
     this.modifier = modifier;
@@ -37,8 +51,61 @@ public final class Type {
     this.fields = List.copyOf(fields);
   }
 
+  /** For a domain, that of its base type, as clients see it in results. */
   public int oid() {
     return entry.oid();
+  }
+
+  /** The OID in {@code pg_type}. It differs from {@link #oid} for domains and their arrays. */
+  public int catalogOid() {
+    if (domain != null) {
+      return domain.oid();
+    }
+    return element != null && element.domain != null ? element.domain.oid() + 1 : oid();
+  }
+
+  /** Whether it is an enum, a composite type, a domain, or an array of one. */
+  public boolean isUserDefined() {
+    return domain != null
+        || category() == 'E'
+        || isComposite()
+        || (element != null && element.isUserDefined());
+  }
+
+  /** Whether it is a row with a name: that of a table, a view or {@code CREATE TYPE}. */
+  public boolean isComposite() {
+    return category() == 'C';
+  }
+
+  /** Whether it is a composite type or an anonymous record. */
+  public boolean isRow() {
+    return isComposite() || is(Types.RECORD);
+  }
+
+  public Optional<Domain> domain() {
+    return Optional.ofNullable(domain);
+  }
+
+  Type withDomain(@Nullable Domain other) {
+    return new Type(entry, codec, modifier, element, fields, other);
+  }
+
+  /** The type below all domains, with its modifier. For an array, the array of that type. */
+  public Type base() {
+    return catalogOid() == oid()
+        ? this
+        : new Type(entry, codec, modifier, element == null ? null : element.base(), fields);
+  }
+
+  /** Whether this type passes a test, or that of an element or field at any depth. */
+  public boolean contains(Predicate<Type> test) {
+    return test.test(this)
+        || (element != null && element.contains(test))
+        || (!fields.isEmpty() && fields.stream().anyMatch(field -> field.type().contains(test)));
+  }
+
+  public boolean hasDomains() {
+    return contains(type -> type.domain != null);
   }
 
   /** The OID of {@link #array}, or 0 if there is none. */
@@ -53,7 +120,9 @@ public final class Type {
 
   /** As {@code format_type} prints it: {@code integer}, {@code character varying(10)[]}. */
   public String displayName() {
-    if (element != null && arrayOid() == 0) {
+    if (domain != null) {
+      return toString();
+    } else if (element != null && arrayOid() == 0) {
       return element.displayName() + "[]";
     }
     // A bare "character" would be read as character(1).
@@ -80,8 +149,9 @@ public final class Type {
     return Types.PREFERRED.contains(oid());
   }
 
+  /** The {@link #base} type without a modifier. */
   public Type withoutModifier() {
-    return withModifier(-1);
+    return base().withModifier(-1);
   }
 
   Type withModifier(int typmod) {
@@ -168,7 +238,9 @@ public final class Type {
 
   /** Whether nodes know it only with the format feature {@code SQL_OBJECTS}. */
   public boolean needsSqlObjects() {
-    return element != null ? element.needsSqlObjects() : Types.isRegistered(this);
+    return element != null
+        ? element.needsSqlObjects()
+        : (isComposite() || Types.isRegistered(this));
   }
 
   public int compare(Object left, Object right) {
@@ -218,7 +290,7 @@ public final class Type {
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Type type
-        && is(type)
+        && catalogOid() == type.catalogOid()
         && modifier == type.modifier
         && fields.equals(type.fields)
         && codec.equals(type.codec);
@@ -232,6 +304,9 @@ public final class Type {
   /** The name in messages, without the modifier. */
   @Override
   public String toString() {
+    if (domain != null) {
+      return Names.quote(domain.name());
+    }
     return element != null && arrayOid() == 0 ? element + "[]" : entry.sqlName();
   }
 }

@@ -222,7 +222,15 @@ public final class Types {
 
   public static Type record(List<Type.Field> fields) {
     Type.Entry entry = new Type.Entry(2249, 2287, "record", "record", -1, 'P');
-    return new Type(entry, new RecordCodec(List.copyOf(fields)), -1, null, fields);
+    return new Type(
+        entry, new RecordCodec(Optional.empty(), List.copyOf(fields)), -1, null, fields);
+  }
+
+  /** The OID of its array is the next one. */
+  public static Type composite(int oid, String name, List<Type.Field> fields) {
+    Type.Entry entry = new Type.Entry(oid, oid + 1, name, Names.quote(name), -1, 'C');
+    return new Type(
+        entry, new RecordCodec(Optional.of(name), List.copyOf(fields)), -1, null, fields);
   }
 
   public static Type enumeration(int oid, int arrayOid, String name, List<String> labels) {

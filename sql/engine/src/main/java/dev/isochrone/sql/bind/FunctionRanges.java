@@ -1,0 +1,116 @@
+package dev.isochrone.sql.bind;
+
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
+
+import com.google.common.collect.Iterables;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.Routine;
+import dev.isochrone.sql.operator.Expand;
+import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.From;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Binds the calls of functions in {@code FROM}. */
+record FunctionRanges(FromBinder from, ExprBinder exprs) {
+  private static final Pattern OF_JSON = Pattern.compile("jsonb?_(to|populate)_record(set)?");
+
+  FromBinder.Source bind(From.Function function) {
+    Expr.Call first = function.calls().get(0).call();
+    From.Alias alias =
+        function.alias().orElse(new From.Alias(first.at(), first.name().name(), List.of()));
+    List<Scalar> calls = new ArrayList<>();
+    List<ValueSlot> results = new ArrayList<>();
+    for (From.Call written : function.calls()) {
+      for (Scalar call : bind(written.call())) {
+        Scalar defined = define(call, written.columns());
+        calls.add(defined);
+        results.add(exprs.binding().slot(defined.type(), written.call().name().name()));
+      }
+    }
+    List<NamedValue> columns = new ArrayList<>();
+    for (ValueSlot result : results) {
+      String name = result.name();
+      if (result.type().isRow()) {
+        columns.addAll(Composites.spread(checked(exprs, name, result)));
+      } else {
+        columns.add(
+            new NamedValue(
+                name.contains("_array_elements")
+                    ? "value"
+                    : results.size() == 1 ? alias.name() : name,
+                result));
+      }
+    }
+    ValueSlot ordinality = exprs.binding().slot(Types.INT8, "ordinality");
+    if (function.hasOrdinality()) {
+      columns.add(new NamedValue("ordinality", ordinality));
+    }
+    FromBinder.Source source =
+        from.derived(
+            new Rows(new Expand(Values.oneRow(), calls, results, ordinality), columns), alias);
+    return columns.size() == 1 && !results.get(0).type().isRow()
+        ? new FromBinder.Source(source.node(), List.of(source.ranges().get(0).asScalar()))
+        : source.withRowType(Optional.of(results.get(0).type()));
+  }
+
+  /** {@code unnest} with several arrays is one call for each. */
+  private List<Scalar> bind(Expr.Call call) {
+    CallBinder binder = new CallBinder(exprs);
+    return call.name().name().equals("unnest") && call.arguments().size() > 1
+        ? exprs.bind(call.arguments()).stream()
+            .<Scalar>map(array -> binder.resolve("unnest", List.of(array)))
+            .toList()
+        : List.of(binder.inFrom(call));
+  }
+
+  /** Checks the domains in the result of a function that reads rows from JSON. */
+  static Scalar checked(ExprBinder exprs, String function, Scalar result) {
+    return result.type().isRow() && OF_JSON.matcher(function).matches()
+        ? exprs.coercions().checked(result, result.type(), /* isExplicit= */ false)
+        : result;
+  }
+
+  /** Applies a column definition list, if there is one. */
+  private Scalar define(Scalar value, List<Definition.Attribute> columns) {
+    if (columns.isEmpty() && value.type().equals(Types.RECORD)) {
+      throw SqlState.SYNTAX_ERROR.error(
+          "a column definition list is required for functions returning \"record\"");
+    } else if (columns.isEmpty()) {
+      return value;
+    } else if (!value.type().is(Types.RECORD)) {
+      throw SqlState.SYNTAX_ERROR.error(
+          "a column definition list is only allowed for functions returning \"record\"");
+    }
+    Resolver resolver = exprs.binding().resolver().within(exprs.scope());
+    Type type =
+        Types.record(
+            columns.stream()
+                .map(column -> new Type.Field(column.name(), resolver.type(column.type())))
+                .toList());
+    if (value instanceof Scalar.Call call
+        && OF_JSON.matcher(call.routine().name()).matches()
+        && call.type().equals(Types.RECORD)) {
+      return new CallBinder(exprs)
+          .resolve(
+              call.routine().name().replace("_to_", "_populate_"),
+              List.of(new Scalar.Constant(type, null), Iterables.getLast(call.operands())));
+    } else if (value instanceof Scalar.Call call && call.type().isLike(type)) {
+      Routine old = call.routine();
+      return new Scalar.Call(
+          new Routine(
+              old.name(), old.parameters(), type, old.isStrict(), old.isVolatile(), old.body()),
+          call.operands());
+    }
+    throw SqlState.DATATYPE_MISMATCH.error(
+        "function return row and query-specified return row do not match");
+  }
+}
