@@ -109,6 +109,7 @@
     <lincheck.version>3.7</lincheck.version>
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
+    <icu.version>79.1</icu.version>
     <nimbus.version>10.10</nimbus.version>
     <nullaway.version>0.13.8</nullaway.version>
     <password4j.version>1.8.4</password4j.version>
@@ -299,6 +300,11 @@
       </dependency>
 
       <!-- Others' -->
+      <dependency>
+        <groupId>com.ibm.icu</groupId>
+        <artifactId>icu4j</artifactId>
+        <version>${icu.version}</version>
+      </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>
         <artifactId>re2j</artifactId>

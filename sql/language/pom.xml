@@ -27,6 +27,10 @@
       <artifactId>re2j</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.ibm.icu</groupId>
+      <artifactId>icu4j</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.isochrone</groupId>
       <artifactId>isochrone-hlc</artifactId>
       <type>test-jar</type>

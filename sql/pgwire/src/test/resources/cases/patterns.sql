@@ -4,7 +4,7 @@ SELECT 'abc' LIKE 'a%', 'abc' LIKE '_b_', 'abc' LIKE 'b', '😀' LIKE '_', '' LI
 --> t | t | f | t | t | t | t | t | t | NULL
 SELECT 'ABC' ILIKE 'a%', 'É' ILIKE 'é', 'a' NOT ILIKE 'A', 'a'::char(2) LIKE 'a', 'a'::name LIKE 'a', 'a'::varchar LIKE 'a', '\xff00'::bytea LIKE '_\000';
 --> ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool
---> t | f | f | f | t | t | t
+--> t | t | f | f | t | t | t
 SELECT 'a%' LIKE 'a#%' ESCAPE '#', 'a\' LIKE 'a\' ESCAPE '', '#\' LIKE '##\' ESCAPE '#', 'a' LIKE 'a\', like_escape('a\\\%', '\');
 --> ?column? bool | ?column? bool | ?column? bool | ?column? bool | like_escape text
 --> t | t | t | f | a\\\%
@@ -28,10 +28,10 @@ SELECT substring('foobar' SIMILAR '%#"o_b#"%' ESCAPE '#');
 -- Regular expressions
 SELECT 'abc' ~ '^a.c$', 'ABC' ~* 'b', 'É' ~* 'é', 'abc' !~ 'd', 'abc' !~* 'B', E'a\nb' ~ 'a.b', E'a\n' ~ 'a$', E'a\nb' ~ '(?n)^b', 'a'::char(2) ~ 'a$', 'pg_x'::name ~ '^pg_';
 --> ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool
---> t | t | f | t | f | t | f | t | f | t
+--> t | t | t | t | f | t | f | t | f | t
 SELECT 'a b' ~ '\ma\M', 'ab' ~ 'a\y', 'é' ~ '\w', ']' ~ '[]a]', '-' ~ '[a-]', '5' ~ '[^\D]', 'a{b' ~ 'a{b', 'é' ~ '\u00e9', 'a.' ~ '***=a.', 'ab' ~ '(?x) a b # c', 'A' ~* '[[:lower:]]', '' ~ '';
 --> ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool | ?column? bool
---> t | f | f | t | t | t | t | t | t | t | t | t
+--> t | f | t | t | t | t | t | t | t | t | t | t
 SELECT repeat('a', 5000) ~ '^(a|aa)*(a*)*b';
 --> ?column? bool
 --> f

@@ -21,7 +21,7 @@ SELECT length(1);
 --> ERROR 42883
 SELECT lower('AÉb'), upper('aéß'), initcap('hELLO wORLD_x 1a éa'), reverse('a😀b'), repeat('ab', 2), repeat('a', -1);
 --> lower text | upper text | initcap text | reverse text | repeat text | repeat text
---> aÉb | Aéß | Hello World_X 1a éA | b😀a | abab | ''
+--> aéb | AÉß | Hello World_X 1a Éa | b😀a | abab | ''
 SELECT repeat('ab', 2000000000);
 --> ERROR 54000
 SELECT length(repeat('a', 17000000));

@@ -109,7 +109,7 @@ public final class Binding {
 
   public ValueSlot slot(Type type, String relation, String name) {
     countPart();
-    return new ValueSlot(slotCount++, type, relation, name);
+    return new ValueSlot(slotCount++, type.asColumn(), relation, name);
   }
 
   /** A slot for a computed value. */

@@ -122,7 +122,10 @@ record CallBinder(ExprBinder exprs) {
           type,
           choice == Form.COALESCE
               ? operands
-              : operands.stream().map(exprs.coercions()::ordered).toList());
+              : operands.stream()
+                  .map(exprs.coercions()::ordered)
+                  .map(exprs.coercions()::sorted)
+                  .toList());
     } else if (name.equals("nullif") && arguments.size() == 2) {
       return exprs.share(arguments.get(0), first -> nullIf(first, arguments.get(1)));
     } else if (name.equals("pg_typeof") && arguments.size() == 1) {
@@ -189,7 +192,8 @@ record CallBinder(ExprBinder exprs) {
                   order.add(new SortKey(exprs.coercions().ordered(argument), false, false)));
     }
     AggregateCall bound =
-        new AggregateCall(resolved, call.isDistinct(), order, filter(call, inner));
+        new AggregateCall(
+            resolved, call.isDistinct(), exprs.coercions().sorted(order), filter(call, inner));
     Set<ValueSlot> slots = Scalars.slots(bound.scalars());
     if (!slots.isEmpty() && Collections.disjoint(slots, exprs.scope().ownSlots())) {
       throw SqlException.notSupported("an aggregate of only the columns of an outer query");

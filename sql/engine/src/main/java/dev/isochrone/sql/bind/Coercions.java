@@ -2,11 +2,14 @@ package dev.isochrone.sql.bind;
 
 import com.google.common.collect.Streams;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.CollationUses;
 import dev.isochrone.sql.function.Routine;
+import dev.isochrone.sql.operator.SortKey;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.type.Cast;
 import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
@@ -57,7 +60,7 @@ public final class Coercions {
     Optional<Scalar> plain =
         Form.ROW.isOf(value) && value.type().is(Types.RECORD) && type.isComposite()
             ? Optional.of(row(value.operands(), type.base(), use))
-            : convert(value, type.base(), use);
+            : convertCollated(value, type.base(), use);
     if (!type.hasDomains()) {
       return plain;
     }
@@ -92,6 +95,38 @@ public final class Coercions {
       throw SqlState.CANNOT_COERCE.error("cannot cast type record to %s", type);
     }
     return Form.ROW.of(type, fields);
+  }
+
+  private Optional<Scalar> convertCollated(Scalar value, Type type, Casts.Use use) {
+    // A cast keeps the collation. The new one is a step of its own, so the printed text binds to an
+    // equal scalar.
+    Optional<Scalar> cast = convert(value, type.withCollation(value.type().collation()), use);
+    return type.collation().isEmpty()
+        ? cast
+        : cast.map(each -> relabel(each, each.type().withCollation(type.collation())));
+  }
+
+  private static Scalar relabel(Scalar value, Type type) {
+    if (value.type().equals(type)) {
+      return value;
+    }
+    return value instanceof Scalar.Constant constant
+        ? new Scalar.Constant(type, constant.value())
+        : new Scalar.Conversion(
+            type, Casts.relabel(value.type(), type), value, /* isExplicit= */ false);
+  }
+
+  /** A value whose order matters. Text without a collation gets the default. */
+  Scalar sorted(Scalar value) {
+    return relabel(value, value.type().sortedBy(defaultCollation()));
+  }
+
+  List<SortKey> sorted(List<SortKey> keys) {
+    return keys.stream().map(key -> key.with(sorted(key.value()))).toList();
+  }
+
+  Collation defaultCollation() {
+    return resolver.context().collation().orElse(Collation.C);
   }
 
   private Optional<Scalar> convert(Scalar value, Type type, Casts.Use use) {
@@ -170,6 +205,7 @@ public final class Coercions {
   }
 
   static void requireOrdered(Type type) {
+    type.rules().checkDetermined();
     if (!type.isOrdered()) {
       throw SqlState.UNDEFINED_FUNCTION.error(
           "could not identify an equality or ordering operator for type %s", type);
@@ -188,7 +224,8 @@ public final class Coercions {
     return values.stream().map(Scalar::type).toList();
   }
 
-  Scalar.Call call(Routine routine, List<Scalar> arguments) {
+  Scalar.Call call(Routine resolved, List<Scalar> arguments) {
+    Routine routine = CollationUses.withDefault(resolved, this::defaultCollation);
     List<Scalar> converted = new ArrayList<>();
     for (Scalar argument : arguments) {
       converted.add(implicit(argument, routine.parameters().get(converted.size())));

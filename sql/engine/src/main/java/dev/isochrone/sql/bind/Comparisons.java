@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.CollationUses;
 import dev.isochrone.sql.function.Routine;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Quantified;
@@ -158,7 +159,10 @@ record Comparisons(ExprBinder exprs) {
                     () ->
                         SqlState.WRONG_OBJECT_TYPE.error(
                             "op ANY/ALL (array) requires array on right side"));
-    Routine operator = exprs.binding().routines().operator(symbol, List.of(left.type(), element));
+    Routine operator =
+        CollationUses.withDefault(
+            exprs.binding().routines().operator(symbol, List.of(left.type(), element)),
+            exprs.coercions()::defaultCollation);
     if (!operator.result().is(Types.BOOL)) {
       throw SqlState.WRONG_OBJECT_TYPE.error(
           "op ANY/ALL (array) requires operator to yield boolean");
@@ -168,7 +172,9 @@ record Comparisons(ExprBinder exprs) {
         operator,
         isAll,
         exprs.coercions().implicit(left, operator.parameters().get(0)),
-        element.is(wanted) ? array : exprs.coercions().implicit(array, wanted.array()));
+        (element.is(wanted) && element.equatesLike(wanted))
+            ? array
+            : exprs.coercions().implicit(array, wanted.array()));
   }
 
   /** Like PostgreSQL, it turns {@code NOT IN} into {@code <> ALL}. */

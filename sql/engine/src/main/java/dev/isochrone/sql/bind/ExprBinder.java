@@ -13,6 +13,7 @@ import dev.isochrone.sql.plan.Subquery;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
+import dev.isochrone.sql.type.Casts;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ import java.util.function.UnaryOperator;
  */
 public record ExprBinder(
     Binding binding, Scope scope, String clause, SelectCalls calls, Set<SelectCalls.Kind> allowed) {
-  private static final Set<String> COLLATIONS = Set.of("C", "POSIX", "default", "ucs_basic");
+
   private static final int REPEATED_PARTS_MAX = 64;
 
   /** For a clause without aggregates, window functions and functions that return rows. */
@@ -265,10 +266,12 @@ public record ExprBinder(
   }
 
   private Scalar collate(Expr.Collate collate) {
-    if (!COLLATIONS.contains(collate.collation())) {
-      throw SqlException.notSupported("collations other than \"C\"");
-    }
-    return bind(collate.operand());
+    Scalar value = coercions().typed(bind(collate.operand()));
+    Type type = binding.resolver().within(scope).collated(value.type(), collate.collation());
+    return type.equals(value.type())
+        ? value
+        : new Scalar.Conversion(
+            type, Casts.relabel(value.type(), type), value, /* isExplicit= */ true);
   }
 
   /**

@@ -163,7 +163,7 @@ record Ordering(
     Node sort =
         new Sort(
             input,
-            map(once).keys,
+            binding.coercions().sorted(map(once).keys),
             kept,
             bounds.filter(
                 any ->

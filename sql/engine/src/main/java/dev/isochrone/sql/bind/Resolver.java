@@ -5,11 +5,14 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.SystemTable;
+import dev.isochrone.sql.schema.AddOn;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.TypeName;
+import dev.isochrone.sql.type.Collation;
+import dev.isochrone.sql.type.Collations;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
@@ -71,7 +74,50 @@ public record Resolver(Library library, Context context, List<String> searchPath
                 .findAny());
   }
 
+  /** Applies {@code COLLATE}. */
+  Type collated(Type type, QualifiedName name) {
+    if (!type.isCollatable()) {
+      throw SqlState.DATATYPE_MISMATCH
+          .error("collations are not supported by type %s", type)
+          .at(name.at());
+    }
+    Collation collation = collation(name).orElseThrow(() -> undefinedCollation(name).at(name.at()));
+    if (context.collation().isPresent()) {
+      return type.withCollation(Optional.of(collation.with(Collation.Derivation.EXPLICIT)));
+    } else if (!collation.isAscii()) {
+      throw SqlException.notSupported("collations other than \"C\" during an upgrade")
+          .withHint("Run 'isochrone upgrade finalize'.");
+    }
+    return type;
+  }
+
+  public Optional<Collation> collation(QualifiedName name) {
+    return search(
+        name,
+        schema -> {
+          if (!schema.equals(CATALOG)) {
+            return context
+                .schema()
+                .collationObject(schema, name.name())
+                .map(found -> ((AddOn.OfCollation) found.definition().body()).collation());
+          }
+          return name.name().equals(Collation.DEFAULT_NAME)
+              ? Optional.of(context.collation().orElse(Collation.C))
+              : Collations.named(name.name());
+        });
+  }
+
+  public static SqlException undefinedCollation(QualifiedName name) {
+    return SqlState.UNDEFINED_OBJECT.error(
+        "collation \"%s\" for encoding \"UTF8\" does not exist", name);
+  }
+
   public Type type(TypeName written) {
+    Type type = plainType(written);
+    return written.collation().map(name -> collated(type, name).asColumn()).orElse(type);
+  }
+
+  private Type plainType(TypeName written) {
     QualifiedName name = written.name();
     try {
       Type type =

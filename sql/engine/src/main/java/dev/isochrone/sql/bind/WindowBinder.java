@@ -53,7 +53,7 @@ record WindowBinder(ExprBinder exprs) {
         window.partitionBy().stream()
             .map(key -> exprs.bind(key, exprs.coercions()::ordered))
             .toList();
-    List<SortKey> order = CallBinder.sortKeys(window.orderBy(), exprs);
+    List<SortKey> order = exprs.coercions().sorted(CallBinder.sortKeys(window.orderBy(), exprs));
     Window.Frame frame = window.frame().orElse(DEFAULT_FRAME);
     if (frame.unit() == Window.Unit.GROUPS && order.isEmpty()) {
       throw SqlState.WINDOWING_ERROR.error("GROUPS mode requires an ORDER BY clause");

@@ -101,6 +101,8 @@ final class Alterations {
   private static void checkExists(Edit view, Definition.Alter alter) {
     Object unused =
         switch (alter.kind()) {
+          case COLLATION, EXTENSION ->
+              AddOns.find(view, alter.kind(), alter.name(), /* maySkip= */ false);
           case TYPE, DOMAIN -> UserTypes.get(view, alter.name());
           case SCHEMA -> view.namespace(alter.name().name());
           case TABLE, VIEW, MATERIALIZED_VIEW, INDEX, SEQUENCE ->

@@ -72,6 +72,7 @@ final class Columns {
   }
 
   static void checkConcrete(String column, Type type) {
+    type.rules().checkDetermined();
     if (type.category() == 'P' || type.category() == 'X') {
       throw SqlState.INVALID_TABLE_DEFINITION.error(
           "column \"%s\" has pseudo-type %s", column, type);
@@ -301,6 +302,9 @@ final class Columns {
 
   /** Whether every stored value, key and index entry stays as it is. */
   private static boolean keepsValues(Type from, Type to, Cast cast) {
+    if (!from.collation().equals(to.collation())) {
+      return false;
+    }
     boolean isLonger =
         from.is(Types.VARCHAR)
             && to.is(Types.VARCHAR)

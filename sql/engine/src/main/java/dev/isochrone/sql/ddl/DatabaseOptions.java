@@ -6,8 +6,12 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.schema.ObjectDefinition.DatabaseState;
 import dev.isochrone.sql.syntax.Option;
+import dev.isochrone.sql.type.Collation;
+import dev.isochrone.sql.type.Collations;
 import dev.isochrone.sql.type.Types;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -15,8 +19,10 @@ import java.util.Set;
  * The options of {@code CREATE} and {@code ALTER DATABASE}.
  *
  * @param template empty for an empty database
+ * @param collation empty for that of the template
  */
-record DatabaseOptions(DatabaseState state, Optional<String> template) {
+record DatabaseOptions(
+    DatabaseState state, Optional<String> template, Optional<Collation> collation) {
   private static final Set<String> ALTERABLE =
       Set.of("is_template", "allow_connections", "connection_limit");
 
@@ -37,6 +43,7 @@ record DatabaseOptions(DatabaseState state, Optional<String> template) {
     boolean isTemplate = before.isTemplate();
     boolean allowsConnections = before.allowsConnections();
     Optional<String> template = Optional.empty();
+    Map<String, String> locales = new HashMap<>();
     for (Option option : options) {
       String value = option.value();
       switch (option.name()) {
@@ -47,19 +54,43 @@ record DatabaseOptions(DatabaseState state, Optional<String> template) {
         case "encoding" -> require(option, "(?i)utf-?8|unicode|6");
         case "tablespace" -> require(option, "pg_default");
         case "connection_limit" -> require(option, "-1");
-        case "locale", "lc_collate", "lc_ctype", "icu_locale" -> {
-          if (!value.matches("C|POSIX")) {
-            context.notice(
-                SqlState.WARNING.error(
-                    "%s \"%s\" is ignored: all databases have the locale C", option.name(), value));
-          }
-        }
-        case "owner", "strategy", "locale_provider" -> {}
+        case "locale", "lc_collate", "lc_ctype", "icu_locale", "locale_provider" ->
+            locales.put(option.name(), value);
+        case "owner", "strategy" -> {}
         default -> throw unknown(option);
       }
     }
     return new DatabaseOptions(
-        new DatabaseState(/* isDropped= */ false, isTemplate, allowsConnections), template);
+        new DatabaseState(/* isDropped= */ false, isTemplate, allowsConnections),
+        template,
+        locales.isEmpty() ? Optional.empty() : Optional.of(collation(locales)));
+  }
+
+  private static Collation collation(Map<String, String> locales) {
+    String both = locales.getOrDefault("locale", Collation.UNICODE.locale());
+    boolean isIcu = AddOns.isIcu(locales.getOrDefault("locale_provider", "libc"));
+    if (isIcu != locales.containsKey("icu_locale") && !(isIcu && locales.containsKey("locale"))) {
+      throw SqlState.INVALID_OBJECT_DEFINITION.error(
+          "ICU_LOCALE and LOCALE_PROVIDER icu need each other");
+    }
+    Collation order =
+        Collations.of(
+            locales.getOrDefault(isIcu ? "icu_locale" : "lc_collate", both),
+            isIcu,
+            /* isDeterministic= */ true);
+    Collation cases =
+        isIcu
+            ? order
+            : Collations.of(
+                locales.getOrDefault("lc_ctype", both),
+                /* isIcu= */ false,
+                /* isDeterministic= */ true);
+    if (order.isBytewise()) {
+      return cases.isAscii() ? Collation.C : Collation.UNICODE;
+    } else if (cases.isAscii()) {
+      throw SqlException.notSupported("LC_CTYPE C with the order of a language");
+    }
+    return order;
   }
 
   private static void require(Option option, String pattern) {

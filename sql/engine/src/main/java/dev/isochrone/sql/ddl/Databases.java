@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -13,9 +14,11 @@ import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.schema.ObjectDefinition.DatabaseState;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Option;
+import dev.isochrone.sql.type.Collation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -78,6 +81,14 @@ public final class Databases {
 
   private void create(DatabaseOptions options) {
     String prefix = StoredNames.prefixFor(name);
+    Optional<Collation> inherited =
+        options.template().map(template -> context.schema().in(get(template)).collation());
+    Collation collation =
+        options.collation().or(() -> inherited).orElse(Collation.UNICODE).asDefault();
+    if (!inherited.stream().allMatch(collation::equals)) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "the new collation is incompatible with that of the template database");
+    }
     editor.run(
         edit -> {
           checkFree(edit.schema(), prefix);
@@ -85,7 +96,8 @@ public final class Databases {
               .database(name)
               .flatMap(Database::object)
               .ifPresent(dropped -> edit.draft().drop(dropped.spec()));
-          store(edit, prefix, options.state());
+          SqlObject object = store(edit, prefix, options.state());
+          edit.put(object.spec(), object.definition().withCollation(collation));
         });
     if (options.template().isPresent()) {
       Database template = get(options.template().get());
@@ -111,13 +123,14 @@ public final class Databases {
     }
   }
 
-  private void store(Edit edit, String prefix, DatabaseState state) {
+  @CanIgnoreReturnValue
+  private SqlObject store(Edit edit, String prefix, DatabaseState state) {
     String namespace = prefix + Schema.PUBLIC;
     String table =
         StoredNames.table(
             StoredNames.DATABASE_TABLE + (state.isDropped() ? "_dropped" : ""),
             each -> edit.draft().isUsed(new TableName(namespace, each)));
-    edit.createWithoutRows(new TableName(namespace, table), name, state);
+    return edit.createWithoutRows(new TableName(namespace, table), name, state);
   }
 
   private void alter(Edit edit, List<Option> options) {

@@ -102,6 +102,12 @@ public final class Definitions {
     } else if (statement instanceof Definition.CreateSchema create) {
       editor.run(edit -> createSchema(edit, create));
       return "CREATE SCHEMA";
+    } else if (statement instanceof Definition.CreateExtension create) {
+      editor.run(edit -> AddOns.create(edit, create));
+      return "CREATE EXTENSION";
+    } else if (statement instanceof Definition.CreateCollation create) {
+      editor.run(edit -> AddOns.create(edit, create));
+      return "CREATE COLLATION";
     } else if (statement instanceof Definition.Drop drop) {
       editor.run(edit -> Removal.drop(edit, drop));
       return "DROP " + drop.kind();
@@ -135,7 +141,10 @@ public final class Definitions {
   private static void comment(Edit edit, Definition.Comment comment) {
     SqlObject object;
     int subject = 0;
-    if (comment.kind() == Kind.SCHEMA) {
+    if (AddOns.has(comment.kind())) {
+      AddOns.comment(edit, comment);
+      return;
+    } else if (comment.kind() == Kind.SCHEMA) {
       Schema.Namespace namespace = edit.namespace(comment.name().name());
       TableName name = new TableName(namespace.stored(), StoredNames.SCHEMA_TABLE);
       object =

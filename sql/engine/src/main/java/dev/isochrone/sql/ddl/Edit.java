@@ -25,6 +25,7 @@ import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.Definition.Kind;
 import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.write.StoredContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -206,7 +207,14 @@ final class Edit {
       }
       body = isCopy ? withoutLinks(table) : table;
     }
-    draft.put(spec, definition.withId(id).named(spec.name(), name).with(body));
+    Collation collation =
+        (definition.id() == 0
+                && body instanceof TableDefinition
+                && store().isOn(FormatFeature.SQL_OBJECTS))
+            ? draft.basis().around(spec.name()).collation()
+            : definition.defaultCollation();
+    draft.put(
+        spec, definition.withCollation(collation).withId(id).named(spec.name(), name).with(body));
   }
 
   /** The indexes and foreign keys in a copied definition belong to the original. */

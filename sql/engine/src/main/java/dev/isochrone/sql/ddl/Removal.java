@@ -4,8 +4,10 @@ import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.AddOn;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Dependency;
+import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Locality;
 import dev.isochrone.sql.schema.ObjectDefinition;
@@ -51,7 +53,13 @@ final class Removal {
 
   static void drop(Edit edit, Definition.Drop drop) {
     Removal removal = new Removal(edit, drop.isCascade());
-    if (drop.kind() == Kind.SCHEMA) {
+    if (AddOns.has(drop.kind())) {
+      for (QualifiedName name : drop.names()) {
+        removal.subject = Edit.word(drop.kind()) + " " + name;
+        AddOns.find(edit, drop.kind(), name, drop.ifExists())
+            .ifPresent(object -> removal.dropObject(object.oid(), removal.subject));
+      }
+    } else if (drop.kind() == Kind.SCHEMA) {
       drop.names().forEach(name -> removal.dropSchema(name.name(), drop.ifExists()));
     } else if (drop.kind().isType()) {
       removal.dropTypes(drop);
@@ -378,6 +386,14 @@ final class Removal {
     }
     relations.forEach(relation -> dropRelation(relation.oid()));
     types.forEach(this::dropType);
+    for (SqlObject object : edit.schema().objectsIn(schema.namespace(name).orElseThrow())) {
+      if (object.definition().body() instanceof AddOn addOn) {
+        String described =
+            (addOn instanceof Extension ? "extension " : "collation ") + object.name();
+        cascade(described, subject);
+        dropObject(object.oid(), described);
+      }
+    }
     schema
         .namespace(name)
         .flatMap(Schema.Namespace::object)

@@ -35,6 +35,7 @@ import dev.isochrone.sql.schema.ColumnReader;
 import dev.isochrone.sql.spill.ValueCodec;
 import dev.isochrone.sql.type.Cast;
 import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -180,6 +181,10 @@ final class FragmentReader {
           Types.enumeration(in.u32(), in.u32(), in.string(), in.list(1, ByteReader::string));
       case ARRAY -> type().array();
       case COMPOSITE -> Types.composite(in.u32(), in.string(), type().fields());
+      case COLLATED -> {
+        Optional<Collation> collation = Optional.of(Collation.read(in));
+        yield type().withCollation(collation);
+      }
       case RECORD -> Types.record(in.list(1, same -> field(type(), in.string())));
     };
   }

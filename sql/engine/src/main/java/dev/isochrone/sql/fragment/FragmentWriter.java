@@ -328,6 +328,12 @@ final class FragmentWriter {
 
   @CanIgnoreReturnValue
   private FragmentWriter type(Type type) {
+    if (type.collation().isPresent()) {
+      if (!run.context().store().isOn(FormatFeature.SQL_OBJECTS)) {
+        throw new Unfit();
+      }
+      type.rules().write(tag(OfType.COLLATED).out);
+    }
     if (type.needsSqlObjects() && !run.context().store().isOn(FormatFeature.SQL_OBJECTS)) {
       throw new Unfit();
     } else if (type.category() == 'E') {

@@ -34,6 +34,7 @@ final class Tags {
 
   enum OfType {
     COMPOSITE,
+    COLLATED,
     BUILT_IN,
     ENUM,
     ARRAY,

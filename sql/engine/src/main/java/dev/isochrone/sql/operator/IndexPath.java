@@ -169,7 +169,7 @@ public record IndexPath(
       return new Lookup(
           index, Lists.cartesianProduct(choices), Optional.empty(), Optional.empty(), isCovered);
     }
-    List<Scalar> next = keys.subList(equalities.size(), keys.size());
+    List<Index.KeyPart> next = index.keys().subList(equalities.size(), keys.size());
     Optional<Bound> first = Side.LOWER.tightest(from, next, run);
     Optional<Bound> last = Side.UPPER.tightest(to, next, run);
     boolean hasNullBound = first.isEmpty() || last.isEmpty();

@@ -6,6 +6,7 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.schema.EntryCodec.Bound;
+import dev.isochrone.sql.schema.Index;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -67,7 +68,7 @@ public record PathBound(List<Alternative> alternatives) {
     }
 
     /** The tightest of some bounds of these columns; empty if no row meets them all. */
-    Optional<Bound> tightest(List<PathBound> bounds, List<Scalar> columns, Execution run) {
+    Optional<Bound> tightest(List<PathBound> bounds, List<Index.KeyPart> columns, Execution run) {
       Comparator<Bound> tightness = (left, right) -> compare(left, right, columns);
       Bound tightest = Lookup.NOT_NULL;
       for (PathBound bound : bounds) {
@@ -83,7 +84,7 @@ public record PathBound(List<Alternative> alternatives) {
       return Optional.of(tightest);
     }
 
-    private int compare(Bound left, Bound right, List<Scalar> columns) {
+    private int compare(Bound left, Bound right, List<Index.KeyPart> columns) {
       int shared = Math.min(left.values().size(), right.values().size());
       for (int i = 0; i < shared; i++) {
         int order = columns.get(i).type().compare(left.values().get(i), right.values().get(i));

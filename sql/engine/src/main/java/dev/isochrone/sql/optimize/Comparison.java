@@ -6,6 +6,7 @@ import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -123,6 +124,12 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
 
   boolean isEquality() {
     return symbol.equals("=") && !isAny;
+  }
+
+  /** Whether the values that meet it are next to each other in an index with this collation. */
+  boolean fitsOrderOf(Type stored) {
+    return isEquality()
+        || stored.sortsLike(symbol.equals(PathBound.LIKE) ? Types.TEXT : own.type());
   }
 
   boolean isOf(Scalar key) {

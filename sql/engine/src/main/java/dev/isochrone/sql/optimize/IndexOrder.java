@@ -57,6 +57,7 @@ final class IndexOrder {
     boolean isBackward = direction == ScanDirection.DESCENDING;
     List<Scalar> settled = new ArrayList<>(path.keys().subList(0, path.equalities().size()));
     List<SortKey> stored = storedOrder(scan, path.index());
+    List<Index.KeyPart> parts = Cursors.concat(path.index().keys(), scan.table().primary().keys());
     boolean movesNulls = false;
     int count = 0;
     for (SortKey key : wanted) {
@@ -69,6 +70,7 @@ final class IndexOrder {
         if (next == null
             || !Comparison.isKey(key.value(), next.value())
             || !KeyValues.keepsOrder(next.value().type())
+            || !key.value().type().sortsLike(parts.get(stored.indexOf(next)).type())
             || key.isDescending() != (next.isDescending() ^ isBackward)) {
           break;
         }

@@ -78,13 +78,14 @@ final class IndexPaths {
       equalities.add(equality.get());
     }
     List<Scalar> next = keys.subList(equalities.size(), keys.size());
+    List<Index.KeyPart> stored = index.keys().subList(equalities.size(), keys.size());
     IndexPath path =
         new IndexPath(
             index,
             keys,
             equalities,
-            bounds(next, Side.LOWER),
-            bounds(next, Side.UPPER),
+            bounds(next, stored, Side.LOWER),
+            bounds(next, stored, Side.UPPER),
             /* isCovered= */ false);
     boolean hasRows =
         !equalities.isEmpty()
@@ -155,14 +156,15 @@ final class IndexPaths {
   }
 
   /** A condition bounds the keys if each of its alternatives does. */
-  private List<PathBound> bounds(List<Scalar> keys, Side side) {
+  private List<PathBound> bounds(List<Scalar> keys, List<Index.KeyPart> stored, Side side) {
     if (keys.isEmpty()) {
       return List.of();
     }
     Scalar first = keys.get(0);
     List<PathBound> bounds = new ArrayList<>();
     for (List<List<Comparison>> condition : byAlternative.get()) {
-      List<Alternative> each = condition.stream().map(all -> bound(all, keys, side)).toList();
+      List<Alternative> each =
+          condition.stream().map(all -> bound(all, keys, stored, side)).toList();
       if (each.stream().noneMatch(bound -> bound.values().isEmpty())) {
         bounds.add(new PathBound(each));
       }
@@ -178,7 +180,8 @@ final class IndexPaths {
   }
 
   /** For example, {@code a = 1 AND b > 2} implies {@code (a, b) > (1, 2)}. */
-  private static Alternative bound(List<Comparison> all, List<Scalar> keys, Side side) {
+  private static Alternative bound(
+      List<Comparison> all, List<Scalar> keys, List<Index.KeyPart> stored, Side side) {
     List<Scalar> values = new ArrayList<>();
     String symbol = "=";
     for (Scalar key : keys) {
@@ -186,6 +189,7 @@ final class IndexPaths {
           all.stream()
               .filter(
                   each -> each.isOf(key) && (each.isEquality() || side.isBoundBy(each.symbol())))
+              .filter(each -> each.fitsOrderOf(stored.get(values.size()).type()))
               .findFirst();
       if (found.isEmpty() || !symbol.equals("=") || !KeyValues.keepsOrder(key.type())) {
         break;

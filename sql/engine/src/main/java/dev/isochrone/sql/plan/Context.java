@@ -1,6 +1,7 @@
 package dev.isochrone.sql.plan;
 
 import com.google.common.collect.Multiset;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
@@ -11,6 +12,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.workspace.Workspace;
 import java.util.List;
@@ -44,6 +46,13 @@ public interface Context extends Environment {
   /** The search path without {@code pg_temp}, unless the setting names that. */
   default List<String> explicitSearchPath() {
     return searchPath();
+  }
+
+  /** The default collation. Empty during an upgrade, while all text is C. */
+  default Optional<Collation> collation() {
+    return store().isOn(FormatFeature.SQL_OBJECTS)
+        ? Optional.of(schema().collation())
+        : Optional.empty();
   }
 
   String user();

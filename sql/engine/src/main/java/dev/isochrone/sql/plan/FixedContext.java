@@ -9,6 +9,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.workspace.Workspace;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -29,6 +30,11 @@ public record FixedContext(Runnable onCheck) implements Context {
   @Override
   public ZoneId timeZone() {
     return ZoneOffset.UTC;
+  }
+
+  @Override
+  public Optional<Collation> collation() {
+    return Optional.of(Collation.C.asDefault());
   }
 
   @Override

@@ -4,7 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import dev.isochrone.sql.plan.Scalar.Conversion;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.type.Type;
@@ -108,6 +111,18 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
   /** PostgreSQL has operators for mixed integers, so it shows no casts between them. */
   private String conversion(Conversion conversion, Level around) {
     Scalar operand = conversion.operand();
+    if (!conversion.type().equals(operand.type())
+        && conversion.type().withoutCollation().equals(operand.type().withoutCollation())) {
+      Collation collation = conversion.type().rules();
+      return conversion.isExplicit()
+          ? enclose(
+              print(operand, Level.ATOM)
+                  + " COLLATE "
+                  + SqlObject.textOf(Mention.Kind.COLLATION, collation.schema(), collation.name()),
+              Level.OPERATOR,
+              around)
+          : print(operand, around);
+    }
     if (!conversion.isExplicit()
         && conversion.type().category() == 'N'
         && conversion.cast().isRelabel()) {

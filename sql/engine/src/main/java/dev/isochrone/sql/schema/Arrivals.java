@@ -106,6 +106,25 @@ public final class Arrivals {
 
   /** A type that an earlier restore has brought may lack labels. */
   private Optional<SqlObject> liveFormOf(SqlObject object) {
+    if (object.definition().body() instanceof AddOn addOn) {
+      Optional<SqlObject> namesake =
+          live.in(saved.databaseOf(object.spec().name())).addOns(addOn.getClass()).stream()
+              .filter(
+                  each ->
+                      each.name().equals(object.name())
+                          && (addOn instanceof Extension || each.schema().equals(object.schema())))
+              .findAny();
+      if (namesake
+          .filter(
+              each ->
+                  !each.definition().body().equals(addOn) || !each.schema().equals(object.schema()))
+          .isPresent()) {
+        throw SqlState.DUPLICATE_OBJECT.error(
+            "the collation or extension %s has another definition now; drop that first",
+            object.name());
+      }
+      return namesake;
+    }
     return object.id() == 0 || object.isCopy()
         ? live.object(object.spec().name()).filter(found -> found.oid() == object.oid())
         : live.object(object.id()).filter(found -> labelsOf(found).containsAll(labelsOf(object)));

@@ -40,6 +40,7 @@ public final class CopyIndex {
     ByteWriter meaning = new ByteWriter().u32(index.spec().id()).u64(index.definition().entries());
     index.shape().texts().forEach(meaning::string);
     sources.forEach(each -> meaning.u32(each.type().oid()).u32(each.type().modifier()));
+    sources.forEach(each -> each.type().collation().ifPresent(own -> own.write(meaning)));
     this.id = Murmur3.of(meaning.toBytes()).low();
   }
 

@@ -13,6 +13,7 @@ import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Deferral;
 import dev.isochrone.sql.syntax.FunctionTrait;
 import dev.isochrone.sql.syntax.ParameterMode;
+import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.nio.ByteBuffer;
@@ -38,6 +39,14 @@ final class DefinitionCodec {
   private static final int FORMAT_WITH_DROPPED_COLUMNS = 3;
   private static final int FORMAT_WITH_LOCALITY = 4;
 
+  /** A flag of the kind: the body begins with a default collation. */
+  private static final int WITH_COLLATION = 0x80;
+
+  /** In place of the OID of a type: a collation and the type follow. */
+  private static final int COLLATED = -2;
+
+  private static final int COLLATION = 50;
+  private static final int EXTENSION = 51;
   private static final int TABLE = 1;
   private static final int ENTRIES = 2;
   private static final int SEQUENCE = 3;
@@ -113,7 +122,9 @@ final class DefinitionCodec {
   static Bytes encode(
       ObjectDefinition definition, ToLongFunction<Type> enumIds, LongUnaryOperator ids) {
     Writer body = new Writer(new ByteWriter(), enumIds, ids);
-    int kind = body.body(definition.body());
+    definition.collation().ifPresent(collation -> collation.write(body.out()));
+    int kind =
+        body.body(definition.body()) | (definition.collation().isPresent() ? WITH_COLLATION : 0);
     int format = formatOf(definition);
     if (format >= FORMAT_WITH_IDS) {
       body.references(definition);
@@ -159,9 +170,11 @@ final class DefinitionCodec {
     for (int left = in.count(1); left > 0; left--) {
       comments.put(in.u32(), in.string());
     }
+    Collation collation = (kind & WITH_COLLATION) == 0 ? Collation.C : Collation.read(in);
     Reader reader = new Reader(in, enums);
     ObjectDefinition definition =
-        new ObjectDefinition(id, storedName, name, comments, reader.body(kind));
+        new ObjectDefinition(id, storedName, name, comments, reader.body(kind & ~WITH_COLLATION))
+            .withCollation(collation);
     if (format >= FORMAT_WITH_IDS) {
       definition =
           definition
@@ -203,6 +216,12 @@ final class DefinitionCodec {
       } else if (body instanceof SequenceDefinition sequence) {
         sequence(sequence);
         return SEQUENCE;
+      } else if (body instanceof AddOn.OfCollation own) {
+        own.collation().write(out);
+        return COLLATION;
+      } else if (body instanceof Extension extension) {
+        out.string(extension.sqlName());
+        return EXTENSION;
       } else if (body instanceof ObjectDefinition.Query view) {
         view(view);
         return VIEW;
@@ -330,6 +349,7 @@ final class DefinitionCodec {
     }
 
     private void type(Type type) {
+      type.collation().ifPresent(collation -> collation.write(out.u32(COLLATED)));
       if (type.isUserDefined()) {
         out.u32(0).u64(id(enumIds.applyAsLong(type)));
         flag(type.element().isPresent() && type.domain().isEmpty());
@@ -392,6 +412,8 @@ final class DefinitionCodec {
         case TABLE -> table();
         case ENTRIES -> new ObjectDefinition.Entries(in.u64(), oneOf(FLAGS), Optional.empty());
         case SEQUENCE -> sequence();
+        case COLLATION -> new AddOn.OfCollation(Collation.read(in));
+        case EXTENSION -> Extension.named(in.string()).orElseThrow(() -> unknown(kind));
         case VIEW -> view();
         case FUNCTION -> function();
         case MATERIALIZED ->
@@ -525,6 +547,10 @@ final class DefinitionCodec {
 
     private Type type() throws FormatException {
       int oid = in.u32();
+      if (oid == COLLATED) {
+        Optional<Collation> collation = Optional.of(Collation.read(in));
+        return type().withCollation(collation);
+      }
       if (oid == 0) {
         Type base = enums.apply(in.u64());
         return oneOf(FLAGS) ? base.array() : base;

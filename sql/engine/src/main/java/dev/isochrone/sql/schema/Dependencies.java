@@ -11,6 +11,7 @@ import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.schema.Dependency.Kind;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.type.Collations;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
@@ -70,6 +71,8 @@ public final class Dependencies {
     TableName stored = target.spec().name();
     if (target.definition().body() instanceof ObjectDefinition.Namespace) {
       return definitions.inNamespace(stored.namespace()).stream();
+    } else if (target.definition().body() instanceof AddOn) {
+      return schema.around(stored).objects().stream();
     }
     return Stream.of(
             definitions.using(target.id()),
@@ -131,6 +134,13 @@ public final class Dependencies {
     }
     Optional<Table> table = schema.asTable(object);
     for (SqlColumn column : object.definition().columns()) {
+      add.to(
+          Kind.COLUMN,
+          column.number(),
+          column
+              .type()
+              .collation()
+              .flatMap(used -> own.collationObject(used.schema(), used.name())));
       add.to(Kind.COLUMN, column.number(), schema.objectWithOid(column.type().catalogOid()));
     }
     for (Reference reference : table.map(schema::referencesFrom).orElse(List.of())) {
@@ -215,6 +225,7 @@ public final class Dependencies {
     for (Name name : namesIn(object)) {
       name.holder()
           .filter(holder -> holder.id() != 0 && !holder.isCopy())
+          .filter(holder -> !(holder.definition().body() instanceof AddOn))
           .ifPresent(holder -> ids.put(name.key(), holder.id()));
     }
     return ids;
@@ -323,6 +334,11 @@ public final class Dependencies {
               .map(Relation::oid);
       case FUNCTION -> overloads(schema, mention, inSchema).map(SqlObject::oid).findFirst();
       case COLUMN -> Optional.empty();
+      case COLLATION ->
+          schema
+              .collationObject(inSchema, name)
+              .filter(any -> mention.name().schema().isPresent() || !Collations.isBuiltIn(name))
+              .map(SqlObject::oid);
     };
   }
 

@@ -146,9 +146,15 @@ public final class Index implements Relation {
   private KeyPart key(int key) {
     int at = columns.get(key);
     int order = (!isKey && definition.storedShape().isPresent()) ? definition.orders().get(key) : 0;
+    Type type = at < 0 ? expression(key).type() : table.columns().get(at).type();
+    boolean isBytewise =
+        (isKey || OperatorClasses.isForPatterns(shape.keys().get(key).operatorClass()))
+            && type.rules().isDeterministic();
     return new KeyPart(
         at,
-        at < 0 ? expression(key).type() : table.columns().get(at).type(),
+        isBytewise
+            ? type.withoutCollation()
+            : type.sortedBy(table.object().definition().defaultCollation()),
         (order & Part.Indexed.DESCENDING) != 0,
         (order & Part.Indexed.NULLS_FIRST) != 0);
   }
@@ -201,6 +207,12 @@ public final class Index implements Relation {
           at < 0
               ? expression(texts.size()).text(isPretty)
               : Names.quote(table.columns().get(at).name());
+      if (at < 0
+          && Parser.expression(text) instanceof Expr.Collate collate
+          && (collate.operand() instanceof Expr.Name || collate.operand() instanceof Expr.Call)) {
+        texts.add(isPretty ? text : text.substring(1, text.length() - 1));
+        continue;
+      }
       texts.add(
           (at >= 0 || Parser.expression(text) instanceof Expr.Call) ? text : "(" + text + ")");
     }

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.schema;
 
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
+
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Range;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -8,6 +10,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.sql.schema.EntryCodec.Bound;
+import dev.isochrone.sql.type.Type;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -87,7 +90,10 @@ record IndexValues(Supplier<List<Index.KeyPart>> keys) {
   }
 
   Bytes bytes(int position, Object value) {
-    return KeyTuple.encode(Key.of(part(position, value)));
+    Type type = keys.get().get(position).type();
+    boolean isCollated = value instanceof String && !type.rules().isBytewise();
+    return KeyTuple.encode(
+        Key.of(isCollated ? new KeyPart.Binary(type.sortKey(value)) : part(position, value)));
   }
 
   KeyPart part(int position, Object value) {

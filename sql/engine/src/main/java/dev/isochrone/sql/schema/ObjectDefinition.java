@@ -5,6 +5,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.type.Collation;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import java.util.function.UnaryOperator;
  *     {@link Dependencies}. Definitions of 0.3.0 have none
  * @param severed the foreign keys that the drops of their parents have removed, for an undrop
  * @param droppedColumns those that can be undropped, the oldest drop first
+ * @param collation the default of a database, or that under which a table was made; empty for C
  */
 public record ObjectDefinition(
     long id,
@@ -33,7 +35,8 @@ public record ObjectDefinition(
     Body body,
     SortedMap<String, Long> namedIds,
     List<Part.ForeignKey> severed,
-    List<DroppedColumn> droppedColumns) {
+    List<DroppedColumn> droppedColumns,
+    Optional<Collation> collation) {
   public ObjectDefinition {
     comments = ImmutableSortedMap.copyOf(comments);
     namedIds = ImmutableSortedMap.copyOf(namedIds);
@@ -43,12 +46,22 @@ public record ObjectDefinition(
 
   public ObjectDefinition(
       long id, TableName storedName, String name, SortedMap<Integer, String> comments, Body body) {
-    this(id, storedName, name, comments, body, ImmutableSortedMap.of(), List.of(), List.of());
+    this(
+        id,
+        storedName,
+        name,
+        comments,
+        body,
+        ImmutableSortedMap.of(),
+        List.of(),
+        List.of(),
+        Optional.empty());
   }
 
   /** The kind of the object, with its properties. */
   public sealed interface Body
-      permits TableDefinition,
+      permits AddOn,
+          TableDefinition,
           FunctionDefinition,
           SequenceDefinition,
           Entries,
@@ -132,26 +145,44 @@ public record ObjectDefinition(
 
   public ObjectDefinition with(Body other) {
     return new ObjectDefinition(
-        id, storedName, name, comments, other, namedIds, severed, droppedColumns);
+        id, storedName, name, comments, other, namedIds, severed, droppedColumns, collation);
   }
 
   public ObjectDefinition withId(long other) {
     return new ObjectDefinition(
-        other, storedName, name, comments, body, namedIds, severed, droppedColumns);
+        other, storedName, name, comments, body, namedIds, severed, droppedColumns, collation);
   }
 
   ObjectDefinition withNamedIds(SortedMap<String, Long> other) {
     return new ObjectDefinition(
-        id, storedName, name, comments, body, other, severed, droppedColumns);
+        id, storedName, name, comments, body, other, severed, droppedColumns, collation);
   }
 
   public ObjectDefinition withSevered(List<Part.ForeignKey> other) {
     return new ObjectDefinition(
-        id, storedName, name, comments, body, namedIds, other, droppedColumns);
+        id, storedName, name, comments, body, namedIds, other, droppedColumns, collation);
   }
 
   public ObjectDefinition withDroppedColumns(List<DroppedColumn> other) {
-    return new ObjectDefinition(id, storedName, name, comments, body, namedIds, severed, other);
+    return new ObjectDefinition(
+        id, storedName, name, comments, body, namedIds, severed, other, collation);
+  }
+
+  public Collation defaultCollation() {
+    return collation.orElse(Collation.C).asDefault();
+  }
+
+  public ObjectDefinition withCollation(Collation other) {
+    return new ObjectDefinition(
+        id,
+        storedName,
+        name,
+        comments,
+        body,
+        namedIds,
+        severed,
+        droppedColumns,
+        Optional.of(other).filter(any -> !other.isAscii()));
   }
 
   Optional<Locality> locality() {
@@ -203,7 +234,11 @@ public record ObjectDefinition(
   public boolean hasNewTypes() {
     return body instanceof TypeDefinition
         || columns().stream()
-            .anyMatch(column -> column.type().needsSqlObjects() || column.type().hasDomains());
+            .anyMatch(
+                column ->
+                    column.type().needsSqlObjects()
+                        || column.type().hasDomains()
+                        || column.type().collation().isPresent());
   }
 
   /** The lowest format level at which a cluster may store it. */
@@ -214,7 +249,7 @@ public record ObjectDefinition(
       return FormatFeature.SQL_OBJECTS.level();
     } else if (filledAt().isPresent()) {
       return FormatFeature.WEAK_READS.level();
-    } else if (hasNewTypes()) {
+    } else if (collation.isPresent() || body instanceof AddOn || hasNewTypes()) {
       return FormatFeature.SQL_OBJECTS.level();
     } else if (needsLocalities()) {
       return FormatFeature.LOCALITIES.level();
@@ -248,7 +283,15 @@ public record ObjectDefinition(
 
   public ObjectDefinition named(TableName otherStoredName, String otherName) {
     return new ObjectDefinition(
-        id, otherStoredName, otherName, comments, body, namedIds, severed, droppedColumns);
+        id,
+        otherStoredName,
+        otherName,
+        comments,
+        body,
+        namedIds,
+        severed,
+        droppedColumns,
+        collation);
   }
 
   /** The same with other stored names, and without what only an undrop needs. */
@@ -259,13 +302,14 @@ public record ObjectDefinition(
     } else if (body instanceof Materialized view) {
       renamed = view.with(view.query().renaming(names));
     }
-    return new ObjectDefinition(id, names.apply(storedName), name, comments, renamed);
+    return new ObjectDefinition(id, names.apply(storedName), name, comments, renamed)
+        .withCollation(defaultCollation());
   }
 
   public ObjectDefinition withComment(int subject, Optional<String> text) {
     SortedMap<Integer, String> changed = new TreeMap<>(comments);
     changed.compute(subject, (unused, before) -> text.orElse(null));
     return new ObjectDefinition(
-        id, storedName, name, changed, body, namedIds, severed, droppedColumns);
+        id, storedName, name, changed, body, namedIds, severed, droppedColumns, collation);
   }
 }

@@ -8,10 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The operator classes of indexes. Those of B-trees change no entry, because all text sorts by code
- * points.
- */
+/** The operator classes of indexes. */
 public final class OperatorClasses {
   private static final String SUFFIX = "_ops";
 
@@ -28,6 +25,11 @@ public final class OperatorClasses {
           "bpchar_ops");
 
   private OperatorClasses() {}
+
+  /** Whether a class sorts by code points, whatever the collation. */
+  public static boolean isForPatterns(Optional<String> name) {
+    return name.orElse("").endsWith("_pattern_ops");
+  }
 
   public static String defaultOf(Type type) {
     return switch (type.category()) {

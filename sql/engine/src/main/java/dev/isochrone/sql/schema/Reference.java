@@ -97,6 +97,9 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
 
   /** Whether the values of two types are compared and stored alike. */
   public static boolean canCompare(Type left, Type right) {
+    if (!left.equatesLike(right)) {
+      return false;
+    }
     return left.is(right)
         || Stream.of(
                 List.of(Types.INT2, Types.INT4, Types.INT8), List.of(Types.TEXT, Types.VARCHAR))

@@ -6,6 +6,7 @@ import dev.isochrone.model.Delta;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
@@ -58,6 +59,7 @@ public final class Schema {
   private final Map<Integer, List<Reference>> children = new ConcurrentHashMap<>();
 
   private final Supplier<List<Relation>> allRelations = Suppliers.memoize(this::listRelations);
+  private final Supplier<Collation> collation = Suppliers.memoize(this::findCollation);
 
   /** A schema for work on definitions alone. Its indexes can't compute their expressions. */
   public static Schema of(StoredTables stored) {
@@ -205,6 +207,49 @@ public final class Schema {
   /** The database whose names apply. */
   public Database database() {
     return definitions.namespaces().database(scope.orElse("")).orElseThrow();
+  }
+
+  /** The default collation of the database, once the cluster has collations. */
+  public Collation collation() {
+    return collation.get();
+  }
+
+  /** The default database has no definition. It is C if all its tables are, as those of 0.3.0. */
+  private Collation findCollation() {
+    if (database().object().isPresent()) {
+      return database().object().orElseThrow().definition().defaultCollation();
+    }
+    Collation found = Collation.UNICODE;
+    for (SqlObject table : definitions.ofKind(TableDefinition.class)) {
+      if (table.id() != 0 && isInDatabase(table)) {
+        if (table.definition().collation().isPresent()) {
+          return Collation.UNICODE.asDefault();
+        }
+        found = Collation.C;
+      }
+    }
+    return found.asDefault();
+  }
+
+  private boolean isInDatabase(SqlObject object) {
+    return scope.orElse("").equals(prefixOf(object.spec().name().namespace()));
+  }
+
+  /** The extensions or collations that the database has created. */
+  public List<SqlObject> addOns(Class<? extends AddOn> kind) {
+    return definitions.ofKind(kind).stream().filter(this::isInDatabase).toList();
+  }
+
+  public Optional<SqlObject> extension(Extension extension) {
+    return addOns(Extension.class).stream()
+        .filter(each -> each.definition().body() == extension)
+        .findAny();
+  }
+
+  public Optional<SqlObject> collationObject(String schema, String name) {
+    return named(schema, name)
+        .filter(each -> each.definition().body() instanceof AddOn.OfCollation)
+        .findAny();
   }
 
   /** Finds a database, also a dropped one. */

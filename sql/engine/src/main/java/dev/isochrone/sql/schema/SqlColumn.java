@@ -34,7 +34,14 @@ public record SqlColumn(
   /** A column without a default that may be null. */
   public static SqlColumn of(String name, Type type, int number, String field) {
     return new SqlColumn(
-        name, type, number, false, Optional.empty(), Identity.NONE, field, Value.Null.NULL);
+        name,
+        type.asColumn(),
+        number,
+        false,
+        Optional.empty(),
+        Identity.NONE,
+        field,
+        Value.Null.NULL);
   }
 
   /** Its own default, or else that of its domain. */

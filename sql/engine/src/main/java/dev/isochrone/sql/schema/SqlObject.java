@@ -4,6 +4,8 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.type.Collation;
+import dev.isochrone.sql.type.Collations;
 import dev.isochrone.sql.type.Types;
 import java.util.Optional;
 
@@ -57,6 +59,12 @@ public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition
 
   /** How a default or check mentions the object with this name. */
   public static String textOf(Mention.Kind kind, String schema, String name) {
+    if (kind == Mention.Kind.COLLATION) {
+      boolean isBare =
+          schema.equals(Collation.CATALOG)
+              || (schema.equals(Schema.PUBLIC) && !Collations.isBuiltIn(name));
+      return (isBare ? "" : Names.quote(schema) + ".") + Names.quote(name);
+    }
     boolean isHidden =
         kind == Mention.Kind.FUNCTION
             ? Routines.isBuiltIn(name)

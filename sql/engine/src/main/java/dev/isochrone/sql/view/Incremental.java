@@ -36,7 +36,6 @@ import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -76,9 +75,9 @@ public final class Incremental {
 
   /** Binds the query, and refuses one that can't be maintained. */
   public static Incremental of(Library library, Context session, Materialization view) {
-    ZoneId zone = view.definition().continuousIn().orElseThrow();
-    Context context = new ViewContext(session, zone, /* hasClock= */ false);
-    Context withClock = new ViewContext(session, zone, /* hasClock= */ true);
+
+    Context context = new ViewContext(session, view, /* hasClock= */ false);
+    Context withClock = new ViewContext(session, view, /* hasClock= */ true);
     return Binding.bind(
         library, context, List.of(), binding -> new Incremental(context, withClock, binding, view));
   }

@@ -1,10 +1,12 @@
 package dev.isochrone.sql.view;
 
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.write.StoredContext;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Optional;
 
 /** The context of a continuous view's expressions. A row must give the same values at any time. */
 final class ViewContext extends StoredContext {
@@ -12,9 +14,9 @@ final class ViewContext extends StoredContext {
   private final boolean hasClock;
 
   /** A fragment needs the clock, because it takes the transaction's start along. */
-  ViewContext(Context session, ZoneId timeZone, boolean hasClock) {
-    super(session, session.schema(), session.searchPath());
-    this.timeZone = timeZone;
+  ViewContext(Context session, Materialization view, boolean hasClock) {
+    super(session, session.schema(), session.searchPath(), Optional.of(view.query().object()));
+    this.timeZone = view.definition().continuousIn().orElseThrow();
     this.hasClock = hasClock;
   }
 

@@ -59,7 +59,7 @@ public final class Defaults {
       Library library, Context context, Table table, SqlColumn column) {
     return Expressions.over(
         library,
-        StoredContext.of(context),
+        StoredContext.of(context, table),
         table.name(),
         List.of(),
         Parser.expression(column.effectiveDefault().orElse("NULL")),

@@ -10,6 +10,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
+import java.util.Optional;
 
 /** Binds the stored expressions and predicates of indexes, alike for all sessions. */
 public final class IndexFormulas {
@@ -20,7 +21,8 @@ public final class IndexFormulas {
   public static RowExpression bind(Schema schema, Table table, String text) {
     return Expressions.over(
         LIBRARY,
-        new StoredContext(FixedContext.UNCANCELLED, schema, List.of(Schema.PUBLIC)),
+        new StoredContext(
+            FixedContext.UNCANCELLED, schema, List.of(Schema.PUBLIC), Optional.of(table.object())),
         table.name(),
         table.fields(),
         Parser.expression(text),

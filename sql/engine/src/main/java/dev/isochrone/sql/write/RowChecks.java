@@ -58,7 +58,7 @@ public final class RowChecks {
       Library library, Context context, Table table, Part.Check check) {
     return Expressions.over(
         library,
-        StoredContext.of(context),
+        StoredContext.of(context, table),
         table.name(),
         table.fields(),
         Parser.expression(check.text()),

@@ -18,6 +18,7 @@ import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.type.Types;
 import dev.isochrone.sql.workspace.Workspace;
@@ -36,7 +37,16 @@ public class StoredContext implements Context {
   private final Schema schema;
   private final List<String> searchPath;
 
+  /** The table that stores the texts. */
+  private final Optional<SqlObject> owner;
+
   public StoredContext(Context session, Schema schema, List<String> searchPath) {
+    this(session, schema, searchPath, Optional.empty());
+  }
+
+  public StoredContext(
+      Context session, Schema schema, List<String> searchPath, Optional<SqlObject> owner) {
+    this.owner = owner;
     this.session = session;
     this.schema = schema;
     this.searchPath = searchPath;
@@ -45,6 +55,21 @@ public class StoredContext implements Context {
   /** The context of defaults and checks. */
   public static StoredContext of(Context session) {
     return new StoredContext(session, session.schema(), List.of(Schema.PUBLIC));
+  }
+
+  /**
+   * The same for the texts of a table, which keep the default collation under which it was made.
+   */
+  public static StoredContext of(Context session, Table table) {
+    return new StoredContext(
+        session, session.schema(), List.of(Schema.PUBLIC), Optional.of(table.object()));
+  }
+
+  @Override
+  public Optional<Collation> collation() {
+    return owner
+        .map(table -> table.definition().defaultCollation())
+        .or(() -> session.collation().map(any -> schema.collation()));
   }
 
   @Override

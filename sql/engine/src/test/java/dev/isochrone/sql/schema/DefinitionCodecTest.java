@@ -148,7 +148,8 @@ class DefinitionCodecTest {
             TableDefinition.EMPTY,
             new TreeMap<>(Map.of("TYPE m", 6L)),
             List.of(key),
-            List.of());
+            List.of(),
+            Optional.empty());
 
     assertThat(DefinitionCodec.encode(definition, type -> 6).toHex()).isEqualTo(golden.toHex());
     assertThat(DefinitionCodec.decode(golden, id -> MOOD)).isEqualTo(definition);

@@ -41,6 +41,7 @@ final class Comparisons {
           "oid",
           "bool",
           "bpchar",
+          "citext",
           "char",
           "bytea",
           "uuid",

@@ -25,7 +25,7 @@ final class GeneralAggregates {
   static void define(Overloads o) {
     o.aggregate("count() int8", (types, environment) -> new Count());
     o.aggregate("count(any) int8", (types, environment) -> new Count());
-    for (String type : ORDERED_TYPES.split(" ", -1)) {
+    for (String type : (ORDERED_TYPES + " citext").split(" ", -1)) {
       o.aggregate(
           "min(" + type + ") " + type,
           (types, environment) -> new Fold((a, b) -> types.get(0).compare(a, b) < 0 ? a : b));

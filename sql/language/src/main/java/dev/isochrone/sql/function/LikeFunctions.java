@@ -1,9 +1,9 @@
 package dev.isochrone.sql.function;
 
-import com.google.common.base.Ascii;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.type.Collation;
 import java.util.List;
 import java.util.function.Function;
 
@@ -24,7 +24,12 @@ final class LikeFunctions {
             call -> matches(call, String.class::cast) == wanted);
         o.scalar(
             not + "~~*(" + type + ", text) bool",
-            call -> matches(call, text -> Ascii.toLowerCase((String) text)) == wanted);
+            call -> matches(call, text -> call.type(0).rules().lower((String) text)) == wanted);
+      }
+      for (String operator : List.of("~~", "~~*")) {
+        o.scalar(
+            not + operator + "(citext, text) bool",
+            call -> matches(call, text -> Collation.UNICODE.lower((String) text)) == wanted);
       }
       o.scalar(
           not + "~~(bytea, bytea) bool",

@@ -2,6 +2,7 @@ package dev.isochrone.sql.function;
 
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
@@ -71,7 +72,15 @@ record Match(Overload overload, Type element, Type compatible) {
     if (Comparisons.isComparison(signature.name())) {
       types = Comparisons.unify(types.get(0), types.get(1));
     }
-    Type result = resolve(signature.result(), Types.UNKNOWN);
+    Optional<Collation> collation = Collation.common(arguments);
+    types = types.stream().map(type -> type.withCollation(collation)).toList();
+    if (collation.filter(own -> !own.isDeterministic()).isPresent()) {
+      CollationUses.checkNoSearch(signature.name(), collation.get());
+    }
+    Type result =
+        resolve(signature.result(), Types.UNKNOWN)
+            .withCollation(
+                collation.filter(own -> own.derivation() != Collation.Derivation.DEFAULT));
     return new Routine(
         signature.name(),
         types,

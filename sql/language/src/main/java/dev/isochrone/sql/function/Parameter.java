@@ -14,6 +14,9 @@ sealed interface Parameter {
   }
 
   static Type type(String name) {
+    if (name.equals(Types.CITEXT.name())) {
+      return Types.CITEXT;
+    }
     return name.endsWith("[]")
         ? type(name.substring(0, name.length() - 2)).array()
         : Types.named(name).orElseThrow(() -> new IllegalArgumentException("no type " + name));

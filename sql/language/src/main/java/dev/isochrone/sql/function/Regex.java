@@ -5,26 +5,31 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.type.Environment;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A compiled regular expression. It refuses each question that RE2 might answer differently. */
 final class Regex {
   private final Pattern pattern;
-  private final boolean isMatchExact;
+
+  /** What keeps RE2 from finding the same ends of a match as PostgreSQL. */
+  private final Optional<String> inexactPart;
+
   private final boolean areGroupsExact;
 
-  Regex(String re2, boolean isLazy, boolean isMatchExact, boolean areGroupsExact) {
+  Regex(String re2, boolean isLazy, Optional<String> inexactPart, boolean areGroupsExact) {
     try {
       this.pattern = Pattern.compile(re2, isLazy ? 0 : Pattern.LONGEST_MATCH);
     } catch (PatternSyntaxException e) {
       throw SqlException.notSupported("this regular expression: " + e.getDescription());
     }
-    this.isMatchExact = isMatchExact;
+    this.inexactPart = inexactPart;
     this.areGroupsExact = areGroupsExact;
   }
 
   int size() {
-    return pattern.programSize();
+    // One instruction can hold a whole class of Unicode.
+    return pattern.programSize() + pattern.pattern().length() / 64;
   }
 
   int groupCount() {
@@ -37,9 +42,8 @@ final class Regex {
 
   /** Searches from an index of the text. */
   Search search(String text, int from, Environment environment) {
-    if (!isMatchExact) {
-      throw SqlException.notSupported(
-          "lazy quantifiers together with greedy ones, quantified groups or alternatives");
+    if (inexactPart.isPresent()) {
+      throw SqlException.notSupported(inexactPart.get());
     }
     return new Search(text, from, environment);
   }

@@ -1,11 +1,13 @@
 package dev.isochrone.sql.function;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Iterables;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.SqlArray;
+import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class RegexFunctions {
   private static final int CACHED_INSTRUCTIONS_MAX = 100_000;
 
-  private record Source(String pattern, String flags) {}
+  private record Source(String pattern, String flags, boolean isUnicode) {}
 
   private final Cache<Source, Regex> cache =
       CacheBuilder.newBuilder()
@@ -30,7 +32,7 @@ final class RegexFunctions {
 
   static void define(Overloads o) {
     RegexFunctions f = new RegexFunctions();
-    for (String type : List.of("text", "bpchar")) {
+    for (String type : List.of("text", "bpchar", "citext")) {
       o.scalar("~(" + type + ", text) bool", call -> f.isFound(call, ""));
       o.scalar("~*(" + type + ", text) bool", call -> f.isFound(call, "i"));
       o.scalar("!~(" + type + ", text) bool", call -> !f.isFound(call, ""));
@@ -44,6 +46,9 @@ final class RegexFunctions {
         });
     for (String parameters : optional("text, text", "text")) {
       o.scalar("regexp_like" + parameters + "bool", call -> f.isFound(call, flags(call, 2)));
+    }
+    for (String parameters :
+        Iterables.concat(optional("text, text", "text"), optional("citext, citext", "text"))) {
       o.scalar(
           "regexp_match" + parameters + "text[]",
           call -> Iterables.getFirst(f.matches(call, flags(call, 2), false), null));
@@ -61,7 +66,9 @@ final class RegexFunctions {
     for (String parameters : optional("text, text", "int4", "int4", "text", "int4")) {
       o.scalar("regexp_substr" + parameters + "text", f::nth);
     }
-    for (String parameters : optional("text, text, text", "text")) {
+    for (String parameters :
+        Iterables.concat(
+            optional("text, text, text", "text"), optional("citext, citext, text", "text"))) {
       o.scalar(
           "regexp_replace" + parameters + "text",
           call -> f.replace(call, 0, flags(call, 3).contains("g") ? 0 : 1, flags(call, 3)));
@@ -102,10 +109,16 @@ final class RegexFunctions {
   }
 
   private Regex compile(FunctionCall call, String flags) {
-    Source source = new Source(call.text(1), flags);
+    boolean isCitext = call.type(0).is(Types.CITEXT);
+    // Both translations agree on ASCII, and that for ASCII is much smaller.
+    boolean isUnicode =
+        (isCitext || !call.type(0).rules().isAscii())
+            && !(CharMatcher.ascii().matchesAllOf(call.text(0))
+                && CharMatcher.ascii().matchesAllOf(call.text(1)));
+    Source source = new Source(call.text(1), isCitext ? "i" + flags : flags, isUnicode);
     Regex regex = cache.getIfPresent(source);
     if (regex == null) {
-      regex = RegexTranslator.translate(source.pattern(), flags);
+      regex = RegexTranslator.translate(source.pattern(), source.flags(), isUnicode);
       cache.put(source, regex);
     }
     return regex;

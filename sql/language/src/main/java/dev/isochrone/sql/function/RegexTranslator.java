@@ -10,6 +10,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -38,7 +39,7 @@ final class RegexTranslator {
       Pattern.compile("(?:[*+?]|\\{(\\d{1,9})(?:,(\\d{0,9}))?})(\\?)?");
   private static final Pattern MISPLACED = Pattern.compile("[*+?]|\\{\\d");
   private static final Pattern ANCHOR = Pattern.compile("[$^]|\\\\[AZyYmM]");
-  private static final Pattern WORD_NEXT = Pattern.compile("(?:\\w|\\\\[wd])(?![*?{\\s])");
+  private static final Pattern WORD_NEXT = Pattern.compile("(?:[\\w\\p{L}]|\\\\[wd])(?![*?{\\s])");
   private static final Pattern SHORTHAND = Pattern.compile("\\\\([dswDSW])");
   private static final Pattern NAMED_CLASS = Pattern.compile("\\[:(\\w*):]");
   private static final Pattern COLLATING = Pattern.compile("\\[[.=]");
@@ -54,7 +55,15 @@ final class RegexTranslator {
           "alnum", "alpha", "ascii", "blank", "cntrl", "digit", "graph", "lower", "print", "punct",
           "space", "upper", "word", "xdigit");
 
+  private static final String BOUNDARY =
+      "this use of word boundaries beyond ASCII without COLLATE \"C\"";
+
+  /** Bounds the expanded classes of Unicode, of which the largest have 15,000 characters. */
+  private static final int TRANSLATION_LENGTH_MAX = 1 << 20;
+
   private final String source;
+  private final boolean isUnicode;
+  private Optional<String> inexactPart = Optional.empty();
   private final StringBuilder out = new StringBuilder();
   private int position;
   private String options;
@@ -69,19 +78,20 @@ final class RegexTranslator {
 
   private boolean areGroupsExact = true;
 
-  private RegexTranslator(String source, String options) {
+  private RegexTranslator(String source, String options, boolean isUnicode) {
+    this.isUnicode = isUnicode;
     this.source = source;
     this.options = options;
   }
 
   /** The flags are those of {@code regexp_match}. */
-  static Regex translate(String source, String flags) {
+  static Regex translate(String source, String flags, boolean isUnicode) {
     int unknown = CharMatcher.noneOf("bceimnpqstwx").indexIn(flags);
     if (unknown >= 0) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "invalid regular expression option: \"%s\"", flags.charAt(unknown));
     }
-    return new RegexTranslator(source, flags).regex();
+    return new RegexTranslator(source, flags, isUnicode).regex();
   }
 
   private Regex regex() {
@@ -107,8 +117,12 @@ final class RegexTranslator {
         throw invalid("parentheses () not balanced");
       }
     }
-    boolean isMatchExact = !(hasLazy && hasGreedy);
-    return new Regex(out.toString(), hasLazy, isMatchExact, isMatchExact && areGroupsExact);
+    if (hasLazy && hasGreedy) {
+      inexactPart =
+          Optional.of(
+              "lazy quantifiers together with greedy ones, quantified groups or alternatives");
+    }
+    return new Regex(out.toString(), hasLazy, inexactPart, areGroupsExact);
   }
 
   /** Like the other methods that translate a part, it returns the size of the part's program. */
@@ -211,6 +225,10 @@ final class RegexTranslator {
       return false;
     }
     boolean isBeforeWord = WORD_NEXT.matcher(source).region(position, source.length()).lookingAt();
+    if (isUnicode && CharMatcher.anyOf("yYmM").matchesAnyOf(anchor.get())) {
+      out.append(unicodeBoundary(anchor.get().charAt(1), isBeforeWord));
+      return true;
+    }
     out.append(
         switch (anchor.get()) {
           case "^", "$" -> isSet("nmw", "sp") ? "(?m:" + anchor.get() + ")" : anchor.get();
@@ -226,6 +244,21 @@ final class RegexTranslator {
           }
         });
     return true;
+  }
+
+  /**
+   * RE2's boundaries know only ASCII. At an end of the pattern, matching the neighbor does the
+   * same.
+   */
+  private String unicodeBoundary(char kind, boolean isBeforeWord) {
+    boolean isStart = (kind == 'y' || kind == 'm') && out.isEmpty() && isBeforeWord;
+    boolean isEnd =
+        (kind == 'y' || kind == 'M') && position == source.length() && wordEnd == position - 2;
+    if (!isStart && !isEnd) {
+      throw unsupported(BOUNDARY);
+    }
+    inexactPart = Optional.of(BOUNDARY);
+    return "(?:" + (isStart ? "\\A" : "\\z") + "|[" + members("word", /* isNegated= */ true) + "])";
   }
 
   /** Translates an atom that matches one character. */
@@ -272,7 +305,20 @@ final class RegexTranslator {
       throw invalid("invalid character class");
     }
     boolean isOneCase = name.equals("lower") || name.equals("upper");
-    return "[:" + (isOneCase && isSet("i", "c") ? "alpha" : name) + ":]";
+    return members(isOneCase && isSet("i", "c") ? "alpha" : name, /* isNegated= */ false);
+  }
+
+  private String members(String className, boolean isNegated) {
+    return (isUnicode && UnicodeClasses.has(className))
+        ? bounded(UnicodeClasses.members(className, isNegated))
+        : (isNegated ? "[:^" : "[:") + className + ":]";
+  }
+
+  private String bounded(String ranges) {
+    if (out.length() > TRANSLATION_LENGTH_MAX) {
+      throw invalid("regular expression is too complex");
+    }
+    return ranges;
   }
 
   private Optional<String> shorthand() {
@@ -280,13 +326,16 @@ final class RegexTranslator {
         .map(match -> match.group(1))
         .map(
             letter ->
-                (SHORTHANDS.containsKey(letter) ? "[:" : "[:^")
-                    + SHORTHANDS.get(Ascii.toLowerCase(letter))
-                    + ":]");
+                members(
+                    Objects.requireNonNull(SHORTHANDS.get(Ascii.toLowerCase(letter))),
+                    !SHORTHANDS.containsKey(letter)));
   }
 
-  /** Adds the other case itself, because RE2 would fold more than ASCII. */
+  /** Adds the other case itself, because RE2 would fold more than PostgreSQL. */
   private String range(int from, int to) {
+    if (isUnicode && isSet("i", "c")) {
+      return bounded(UnicodeClasses.withCases(from, to));
+    }
     StringBuilder range =
         new StringBuilder(String.format(Locale.ROOT, "\\x{%x}-\\x{%x}", from, to));
     for (int c = from; c <= Math.min(to, 'z') && isSet("i", "c"); c++) {

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.function;
 
-import com.google.common.base.Ascii;
 import com.google.common.base.Utf8;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.syntax.Names;
@@ -19,7 +18,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Functions of text. Under the C collation only the letters of ASCII have a case. */
+/** Functions of text. */
 final class TextFunctions {
   private TextFunctions() {}
 
@@ -35,9 +34,9 @@ final class TextFunctions {
         call -> call.orNull(0) == null ? null : join(call, call.text(0), 1));
     o.scalar("format(text) text nonstrict", TextFormat::format);
     o.scalar("format(text, any...) text nonstrict", TextFormat::format);
-    o.add("lower(text) text", (String text) -> Ascii.toLowerCase(text));
-    o.add("upper(text) text", (String text) -> Ascii.toUpperCase(text));
-    o.add("initcap(text) text", TextFunctions::initcap);
+    o.scalar("lower(text) text", call -> call.type(0).rules().lower(call.text(0)));
+    o.scalar("upper(text) text", call -> call.type(0).rules().upper(call.text(0)));
+    o.scalar("initcap(text) text", call -> call.type(0).rules().initcap(call.text(0)));
     o.add("reverse(text) text", (String text) -> new StringBuilder(text).reverse().toString());
     o.add("repeat(text, int4) text", TextFunctions::repeat);
     o.add("lpad(text, int4) text", (String text, Long length) -> padLeft(text, length, " "));
@@ -162,16 +161,6 @@ final class TextFunctions {
         IntStream.range(first, call.size())
             .filter(i -> call.orNull(i) != null)
             .mapToObj(i -> call.type(i).format(call.get(i), call.environment())));
-  }
-
-  private static String initcap(String text) {
-    char[] letters = text.toCharArray();
-    boolean isInWord = false;
-    for (int i = 0; i < letters.length; i++) {
-      letters[i] = isInWord ? Ascii.toLowerCase(letters[i]) : Ascii.toUpperCase(letters[i]);
-      isInWord = letters[i] <= Ascii.MAX && Character.isLetterOrDigit(letters[i]);
-    }
-    return new String(letters);
   }
 
   private static String repeat(String text, long times) {

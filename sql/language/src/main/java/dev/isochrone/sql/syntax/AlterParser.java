@@ -23,6 +23,10 @@ final class AlterParser {
   static Definition alter(Tokens in, Definition.Kind kind) {
     boolean ifExists = in.accept("if", "exists");
     QualifiedName name = DefinitionParser.name(in, kind);
+    if (kind == Definition.Kind.EXTENSION
+        || (kind == Definition.Kind.COLLATION && !in.is("owner"))) {
+      throw in.notSupported("ALTER " + kind);
+    }
     if (in.accept("rename", "to")) {
       return new Definition.Alter(kind, name, ifExists, List.of(new Alteration.Rename(in.name())));
     }
@@ -139,8 +143,7 @@ final class AlterParser {
     if (!in.accept("type") && !in.accept("set", "data", "type")) {
       throw otherAction(in, "ALTER COLUMN");
     }
-    TypeName type = TypeParser.type(in);
-    TableParser.collation(in);
+    TypeName type = TypeParser.type(in).collated(TableParser.collation(in));
     return new Alteration.SetType(column, type, in.after("using", ExprParser::expression));
   }
 

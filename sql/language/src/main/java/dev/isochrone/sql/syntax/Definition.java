@@ -10,6 +10,8 @@ public sealed interface Definition extends Statement {
   record Source(Expr expr, String text) {}
 
   enum Kind {
+    COLLATION,
+    EXTENSION,
     TABLE,
     INDEX,
     VIEW,
@@ -186,6 +188,14 @@ public sealed interface Definition extends Statement {
     DELETE_ROWS,
     DROP
   }
+
+  /** It copies another collation, or has options. */
+  record CreateCollation(
+      QualifiedName name, boolean ifNotExists, Optional<QualifiedName> from, List<Option> options)
+      implements Definition {}
+
+  record CreateExtension(QualifiedName name, boolean ifNotExists, Optional<String> version)
+      implements Definition {}
 
   record CreateSchema(String name, boolean ifNotExists) implements Definition {}
 

@@ -13,15 +13,24 @@ final class DefinitionParser {
   static final String ROLES_HINT = "Use the commands `isochrone user` and `isochrone role`.";
 
   private static final Set<String> KINDS =
-      Set.of("table", "index", "view", "sequence", "type", "domain", "schema");
+      Set.of(
+          "table",
+          "index",
+          "view",
+          "sequence",
+          "type",
+          "domain",
+          "schema",
+          "collation",
+          "extension");
 
   /** PostgreSQL's other kinds of objects, by their first word. */
   private static final Set<String> OTHER_KINDS =
       Set.copyOf(
           Keywords.words(
               """
-              access aggregate cast collation constraint conversion database default event
-              extension foreign function group language large operator owned policy
+              access aggregate cast constraint conversion database default event
+              foreign function group language large operator owned policy
               procedural procedure publication recursive role routine rule server statistics
               subscription system tablespace text transform trigger trusted unlogged user
               """));
@@ -90,6 +99,8 @@ final class DefinitionParser {
       case TYPE -> UserTypeParser.createType(in);
       case DOMAIN -> UserTypeParser.createDomain(in);
       case SCHEMA -> schema(in);
+      case COLLATION -> AddOnParser.collation(in);
+      case EXTENSION -> AddOnParser.extension(in);
       case SEQUENCE -> {
         boolean ifNotExists = in.accept("if", "not", "exists");
         yield new Definition.CreateSequence(
@@ -145,7 +156,9 @@ final class DefinitionParser {
     } else {
       expr = new Expr.Name(in.at(), List.of(in.name()));
     }
-    TableParser.collation(in);
+    if (in.is("collate")) {
+      expr = new Expr.Collate(in.next().at(), expr, in.qualifiedName());
+    }
     in.accept("pg_catalog", ".");
     Optional<String> operatorClass =
         (in.peek().isName() && !in.is("nulls")) ? Optional.of(in.name()) : Optional.empty();
@@ -202,7 +215,7 @@ final class DefinitionParser {
 
   static QualifiedName name(Tokens in, Definition.Kind kind) {
     return switch (kind) {
-      case SCHEMA -> QualifiedName.of(in.at(), in.name());
+      case SCHEMA, EXTENSION -> QualifiedName.of(in.at(), in.name());
       case TABLE -> FromParser.table(in);
       default -> in.qualifiedName();
     };

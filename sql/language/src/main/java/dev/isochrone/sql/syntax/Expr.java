@@ -80,7 +80,7 @@ public sealed interface Expr {
 
   record Cast(int at, Expr operand, TypeName type) implements Expr {}
 
-  record Collate(int at, Expr operand, String collation) implements Expr {}
+  record Collate(int at, Expr operand, QualifiedName collation) implements Expr {}
 
   /**
    * A call of a function or aggregate; also {@code COALESCE}, {@code CURRENT_DATE} and their like.

@@ -64,7 +64,7 @@ final class ExprParser {
               in.expect("at", "time", "zone");
               yield CallParser.call(at, "timezone", List.of(above(in, level, false), left));
             }
-            case COLLATE -> new Expr.Collate(in.next().at(), left, in.qualifiedName().name());
+            case COLLATE -> new Expr.Collate(in.next().at(), left, in.qualifiedName());
             case CAST -> new Expr.Cast(in.next().at(), left, TypeParser.type(in));
             default -> binary(in, at, left, symbol(in), level, isRestricted);
           };

@@ -27,6 +27,8 @@ public record Mention(Kind kind, QualifiedName name, int end) {
   private static final Set<String> NO_TYPES = Set.of("zone", "escape", "between", "by");
 
   public enum Kind {
+    /** The name after {@code COLLATE}. */
+    COLLATION,
     /** The type of a cast or of a literal. */
     TYPE,
     /** A string that is read as a {@code regclass}. */
@@ -108,7 +110,9 @@ public record Mention(Kind kind, QualifiedName name, int end) {
       Optional<String> schema =
           last == first ? Optional.empty() : Optional.of(get(last - 2).text());
       QualifiedName name = new QualifiedName(get(first).at(), schema, get(last).text());
-      if (before.is("::")
+      if (before.is("collate")) {
+        return Optional.of(new Mention(Kind.COLLATION, name, get(last).end()));
+      } else if (before.is("::")
           || (isInCast && before.is("as"))
           || (get(first).isName()
               && !NO_TYPES.contains(get(first).key())

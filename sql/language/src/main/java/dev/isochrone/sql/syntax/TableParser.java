@@ -1,7 +1,6 @@
 package dev.isochrone.sql.syntax;
 
 import com.google.common.base.Ascii;
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.util.ArrayList;
@@ -21,7 +20,7 @@ final class TableParser {
           "serial4", "int4",
           "bigserial", "int8",
           "serial8", "int8");
-  private static final Set<String> COLLATIONS = Set.of("C", "POSIX", "default", "ucs_basic");
+
   private static final Set<String> CONSTRAINTS =
       Set.of("constraint", "primary", "unique", "check", "foreign");
 
@@ -139,7 +138,7 @@ final class TableParser {
     return new Definition.Column(
         at,
         name,
-        type,
+        type.collated(clauses.collation),
         clauses.isNotNull.orElse(false),
         clauses.defaultValue,
         clauses.generation,
@@ -149,6 +148,7 @@ final class TableParser {
   /** What the clauses after a column's type have said so far, apart from constraints. */
   private static final class ColumnClauses {
     private final String column;
+    private Optional<QualifiedName> collation = Optional.empty();
     private Optional<Boolean> isNotNull = Optional.empty();
     private Optional<Definition.Source> defaultValue = Optional.empty();
     private Definition.Generation generation = Definition.Generation.NONE;
@@ -170,8 +170,10 @@ final class TableParser {
         defaultValue = Optional.of(source(in, ExprParser::restricted));
       } else if (in.accept("generated")) {
         identity(in, at);
+      } else if (in.is("collate") && collation.isEmpty()) {
+        collation = collation(in);
       } else {
-        return collation(in);
+        return false;
       }
       return true;
     }
@@ -213,14 +215,8 @@ final class TableParser {
     }
   }
 
-  /** Skips a {@code COLLATE} that names the only order that we have. */
-  @CanIgnoreReturnValue
-  static boolean collation(Tokens in) {
-    Optional<QualifiedName> name = in.after("collate", Tokens::qualifiedName);
-    if (name.isPresent() && !COLLATIONS.contains(name.get().name())) {
-      throw SqlException.notSupported("collations other than \"C\"").at(name.get().at());
-    }
-    return name.isPresent();
+  static Optional<QualifiedName> collation(Tokens in) {
+    return in.after("collate", Tokens::qualifiedName);
   }
 
   static Definition.Source source(Tokens in, Function<Tokens, Expr> expression) {

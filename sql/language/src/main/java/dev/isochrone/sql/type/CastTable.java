@@ -139,6 +139,10 @@ final class CastTable {
       add(Types.BOOL, string, ASSIGNMENT, (value, environment) -> value.toString());
     }
     add(Types.PG_NODE_TREE, Types.TEXT, IMPLICIT, Cast.RELABEL);
+    add(Types.CITEXT, Types.TEXT, IMPLICIT, Cast.RELABEL);
+    add(Types.CITEXT, Types.VARCHAR, IMPLICIT, Cast.RELABEL);
+    add(Types.BPCHAR, Types.CITEXT, ASSIGNMENT, trim);
+    add(Types.BOOL, Types.CITEXT, ASSIGNMENT, (value, environment) -> value.toString());
     add(
         Types.CHAR,
         Types.INT4,

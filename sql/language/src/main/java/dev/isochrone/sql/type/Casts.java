@@ -34,7 +34,15 @@ public final class Casts {
       return forEachField(from.fields(), to.fields(), use);
     }
     return convert(from, to, use)
+        .map(cast -> cast.isRelabel() ? relabel(from, to) : cast)
         .map(cast -> cast.andThen(Modifiers.enforce(to, use == Use.EXPLICIT)));
+  }
+
+  /**
+   * A cast that keeps the value. Plans look through relabels, so it is none if equality changes.
+   */
+  public static Cast relabel(Type from, Type to) {
+    return from.equatesLike(to) ? Cast.RELABEL : (value, environment) -> value;
   }
 
   /** The cast that enforces the modifier on a value that was just read. */
@@ -70,7 +78,9 @@ public final class Casts {
         common = type;
       }
     }
-    return common.is(Types.UNKNOWN) ? Types.TEXT : common.withoutModifier();
+    return common.is(Types.UNKNOWN)
+        ? Types.TEXT
+        : common.withoutModifier().withCollation(Collation.common(types));
   }
 
   /** Rows of two composite types meet as records. */

@@ -30,6 +30,14 @@ enum TextCodec implements Codec<String> {
     }
   },
 
+  /** The type {@code citext}, in which cases don't count. */
+  FOLDED {
+    @Override
+    public String hashKey(String value) {
+      return Collation.UNICODE.lower(value);
+    }
+  },
+
   JSON {
     @Override
     public String parse(String text, Environment environment) {

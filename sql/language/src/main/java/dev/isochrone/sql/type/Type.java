@@ -1,5 +1,6 @@
 package dev.isochrone.sql.type;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.ValueType;
@@ -177,6 +178,78 @@ public final class Type {
         array, new ArrayCodec(withoutModifier(), /* isVector= */ false), modifier, this, List.of());
   }
 
+  public boolean isCollatable() {
+    return element != null ? element.isCollatable() : category() == 'S';
+  }
+
+  /** Empty if text has the default collation. The binder then adds that where it matters. */
+  public Optional<Collation> collation() {
+    Codec<?> own = element != null ? element.codec : codec;
+    return own instanceof CollatedCodec collated ? collated.collation() : Optional.empty();
+  }
+
+  /** The collation by which it computes. */
+  public Collation rules() {
+    return collation().orElse(Collation.C);
+  }
+
+  /** A type that is not collatable stays as it is. */
+  public Type withCollation(Optional<Collation> other) {
+    if (!isCollatable() || collation().equals(other)) {
+      return this;
+    }
+    Type part = element == null ? null : element.withCollation(other);
+    Codec<?> next =
+        part == null
+            ? CollatedCodec.of(codec, other)
+            : new ArrayCodec(part.withoutModifier(), /* isVector= */ false);
+    return new Type(entry, next, modifier, part, fields, domain);
+  }
+
+  public Type withoutCollation() {
+    return withCollation(Optional.empty());
+  }
+
+  /** The type of a column that is computed from such values. Its collation is not explicit. */
+  public Type asColumn() {
+    return withCollation(
+        collation()
+            .filter(own -> !own.isDefault())
+            .map(
+                own ->
+                    own.derivation() == Collation.Derivation.EXPLICIT
+                        ? own.with(Collation.Derivation.IMPLICIT)
+                        : own));
+  }
+
+  /** The type as which its values sort in a database with this default. */
+  public Type sortedBy(Collation byDefault) {
+    if (byDefault.isBytewise() || is(Types.NAME) || collation().isPresent()) {
+      return this;
+    }
+    return fields.isEmpty()
+        ? withCollation(Optional.of(byDefault))
+        : Types.record(
+            Lists.transform(
+                fields, field -> new Field(field.name(), field.type().sortedBy(byDefault))));
+  }
+
+  /** Whether the collations of both types give one order. */
+  public boolean sortsLike(Type other) {
+    return rules().sortsLike(other.rules());
+  }
+
+  /** Whether texts with different letters can be equal. */
+  public boolean hasLooseEquality() {
+    return is(Types.CITEXT) || !rules().isDeterministic();
+  }
+
+  /** Whether both types ignore the same differences of letters. */
+  public boolean equatesLike(Type other) {
+    return is(Types.CITEXT) == other.is(Types.CITEXT)
+        && ((rules().isDeterministic() && other.rules().isDeterministic()) || sortsLike(other));
+  }
+
   /** The fields of a record. */
   public List<Field> fields() {
     return fields;
@@ -229,7 +302,7 @@ public final class Type {
 
   /** Whether {@link #sortKey} makes its keys. Such a key does not give the value back. */
   public boolean hasSortKey() {
-    return codec instanceof Codec.Keyed;
+    return category() == 'S' ? hasLooseEquality() : codec instanceof Codec.Keyed;
   }
 
   public Bytes sortKey(Object value) {
@@ -240,7 +313,7 @@ public final class Type {
   public boolean needsSqlObjects() {
     return element != null
         ? element.needsSqlObjects()
-        : (isComposite() || Types.isRegistered(this));
+        : (isComposite() || Types.isRegistered(this) || hasLooseEquality());
   }
 
   public int compare(Object left, Object right) {

@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.sql.error.SqlException;
@@ -49,6 +50,11 @@ public final class Types {
   public static final Type BPCHAR =
       base(1042, 1014, "bpchar", "character", -1, 'S', TextCodec.PADDED);
   public static final Type NAME = base(19, 1003, "name", 64, 'S', TextCodec.NAME);
+
+  /** Not one of {@link #all}: its name is in the schema of its extension. */
+  public static final Type CITEXT =
+      base(16_000, 16_001, "citext", -1, 'S', CollatedCodec.of(TextCodec.FOLDED, Optional.empty()));
+
   public static final Type CHAR = base(18, 1002, "char", "\"char\"", 1, 'Z', new CharCodec());
   public static final Type BYTEA = base(17, 1001, "bytea", -1, 'U', new ByteaCodec());
   public static final Type UUID = base(2950, 2951, "uuid", 16, 'U', new UuidCodec());
@@ -168,7 +174,8 @@ public final class Types {
           .flatMap(type -> type.arrayOid() == 0 ? Stream.of(type) : Stream.of(type, type.array()))
           .collect(ImmutableList.toImmutableList());
   private static final ImmutableMap<String, Type> BY_NAME = Maps.uniqueIndex(ALL, Type::name);
-  private static final ImmutableMap<Integer, Type> BY_OID = Maps.uniqueIndex(ALL, Type::oid);
+  private static final ImmutableMap<Integer, Type> BY_OID =
+      Maps.uniqueIndex(Iterables.concat(ALL, List.of(CITEXT, CITEXT.array())), Type::oid);
 
   /** The types of PostgreSQL's manual that we lack. */
   private static final ImmutableSet<String> MISSING =

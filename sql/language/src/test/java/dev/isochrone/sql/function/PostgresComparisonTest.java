@@ -22,6 +22,7 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -98,7 +99,7 @@ class PostgresComparisonTest {
 
   PostgresComparisonTest() throws IOException, SQLException {
     postgres = Postgres.start();
-    connection = postgres.connect();
+    connection = DriverManager.getConnection(postgres.newDatabase("C"));
   }
 
   private void begin(long seed) throws IOException, SQLException {
@@ -226,6 +227,7 @@ class PostgresComparisonTest {
   private static List<Overload> overloads() {
     return Routines.BUILT_IN.overloads().stream()
         .filter(overload -> !overload.signature().isVolatile())
+        .filter(overload -> !overload.signature().parameters().contains(Parameter.named("citext")))
         .filter(overload -> !NOT_CALLED.matcher(overload.signature().name()).matches())
         .filter(
             overload -> overload.signature().name().matches(System.getProperty("routines", ".*")))

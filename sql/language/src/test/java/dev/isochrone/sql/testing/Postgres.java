@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A real PostgreSQL 15 on loopback, with the C collation, UTF-8 and UTC. With {@code
+ * A real PostgreSQL 15 on loopback, with the locale C.UTF-8 and UTC. With {@code
  * -Dpostgres.url=jdbc:postgresql://HOST:PORT/postgres?user=postgres} it uses a running server. Not
  * thread-safe.
  */
@@ -82,8 +82,13 @@ public final class Postgres implements AutoCloseable {
 
   /** Creates an empty database, and returns its JDBC URL. */
   public String newDatabase() throws SQLException {
+    return newDatabase("C.UTF-8");
+  }
+
+  public String newDatabase(String locale) throws SQLException {
     String name = "test_" + UUID.randomUUID().toString().replace("-", "");
-    execute("CREATE DATABASE " + name + " TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C'");
+    execute(
+        "CREATE DATABASE " + name + " TEMPLATE template0 ENCODING 'UTF8' LOCALE '" + locale + "'");
     databases.add(name);
     return url.replaceFirst("/\\w*\\?", "/" + name + "?");
   }
