@@ -13,6 +13,7 @@ import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -32,6 +33,7 @@ public final class Binding {
   private int slotCount;
   private int partCount;
   private boolean isLocking;
+  private Optional<ViewText> viewText = Optional.empty();
 
   Binding(Resolver resolver, List<Type> parameterTypes, Set<Integer> distantTables) {
     this.resolver = resolver;
@@ -101,6 +103,15 @@ public final class Binding {
 
   void onForUpdate() {
     isLocking = true;
+  }
+
+  void report(ViewText listener) {
+    viewText = Optional.of(listener);
+  }
+
+  /** The listener for the names in a scope, while its view is being printed. */
+  Optional<ViewText> textOf(Scope scope) {
+    return viewText.filter(text -> text.isOf(scope));
   }
 
   public int slotCount() {

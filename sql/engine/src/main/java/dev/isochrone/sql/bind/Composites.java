@@ -108,6 +108,10 @@ record Composites(ExprBinder exprs) {
   }
 
   private Scalar subscript(Scalar container, Expr index) {
+    if (container.type().is(Types.NAME)) {
+      return new CallBinder(exprs).resolve("isochrone_name_char", List.of(container, index(index)));
+    }
+
     if (!container.type().is(Types.JSONB)) {
       return Form.SUBSCRIPT.of(elementType(container), List.of(container, index(index)));
     }

@@ -101,9 +101,7 @@ public record ExprBinder(
             .forEach(column -> columns.add(binding.use(column, scope)));
       } else {
         NamedValue column =
-            expr instanceof Expr.Name name
-                ? at(expr, () -> binding.use(scope.resolve(name.parts()), scope))
-                : named(expr, bind(expr));
+            expr instanceof Expr.Name name ? at(expr, () -> column(name)) : named(expr, bind(expr));
         columns.add(item.alias().map(column::named).orElse(column));
       }
     }
@@ -123,9 +121,16 @@ public record ExprBinder(
     if (star.qualifier().isEmpty() && scope.ranges().isEmpty()) {
       throw SqlState.SYNTAX_ERROR.error("SELECT * with no tables specified is not valid");
     }
-    return star.qualifier().isEmpty()
-        ? scope.ownColumns()
-        : scope.range(star.qualifier()).columns();
+    List<NamedValue> columns =
+        star.qualifier().isEmpty() ? scope.ownColumns() : scope.range(star.qualifier()).columns();
+    binding.textOf(scope).ifPresent(text -> text.onStar(star, columns, scope));
+    return columns;
+  }
+
+  private NamedValue column(Expr.Name name) {
+    NamedValue column = binding.use(scope.resolve(name.parts()), scope);
+    binding.textOf(scope).ifPresent(text -> text.onColumn(name, column, scope));
+    return column;
   }
 
   Coercions coercions() {
@@ -138,7 +143,7 @@ public record ExprBinder(
 
   private Scalar bindValue(Expr expr) {
     if (expr instanceof Expr.Name name) {
-      return binding.use(scope.resolve(name.parts()), scope).value();
+      return column(name).value();
     } else if (expr instanceof Expr.Literal literal) {
       return literal(literal);
     } else if (expr instanceof Expr.Parameter parameter) {

@@ -12,6 +12,7 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.SystemTable;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
@@ -27,6 +28,7 @@ import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -112,14 +114,13 @@ public record FromBinder(Binding binding, Scope outer) {
     }
     Relation relation =
         outer.view().map(view -> usedBy(view, name)).orElseGet(() -> resolver.relation(name));
+    binding.textOf(outer).ifPresent(text -> text.onRelation(name, relation));
     if (relation instanceof Table table) {
-      if (table.materialization().filter(view -> !view.definition().isPopulated()).isPresent()) {
-        throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
-            .error("materialized view \"%s\" has not been populated", table.name())
-            .withHint("Use the REFRESH MATERIALIZED VIEW command.");
-      }
       binding.reads().add(table);
-      return table(table, width(table, table.columns().size()), alias);
+      Source source = table(table, width(table, table.columns().size()), alias);
+      return table.materialization().filter(view -> !view.definition().isPopulated()).isPresent()
+          ? unpopulated(table, source)
+          : source;
     } else if (relation instanceof View view) {
       Rows rows =
           new QueryBinder(binding, Scope.of(view)).bind((Query) Parser.parse(view.text()).get(0));
@@ -137,7 +138,41 @@ public record FromBinder(Binding binding, Scope outer) {
       return derived(new Rows(rows.node(), columns), alias)
           .withRowType(resolver.context().schema().type(view.oid()));
     }
-    throw SqlException.notSupported("reading an index or a sequence like a table").at(name.at());
+    return sequence(relation, alias);
+  }
+
+  private Source sequence(Relation relation, From.Alias alias) {
+    if (relation instanceof Index) {
+      throw SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is an index", relation.name()).at(alias.at());
+    }
+    int unused = width(relation, 0); // A view depends on the sequence.
+    var query =
+        (Query)
+            Parser.parse("SELECT * FROM pg_catalog.isochrone_sequence(" + relation.oid() + ")")
+                .get(0);
+    return derived(new QueryBinder(binding, Scope.EMPTY).bind(query), alias);
+  }
+
+  /** A restore defines views over materialized views before it fills those. */
+  private Source unpopulated(Table table, Source source) {
+    SqlException error =
+        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+            .error("materialized view \"%s\" has not been populated", table.name())
+            .withHint("Use the REFRESH MATERIALIZED VIEW command.");
+    if (!binding.resolver().context().isForDefinitions()) {
+      throw error;
+    }
+    var failing =
+        new SystemTable(
+            table.oid(),
+            table.schema(),
+            table.name(),
+            table.fields(),
+            Set.of(),
+            (context, keys) -> {
+              throw error;
+            });
+    return new Source(new CatalogScan(failing, source.node().outputs()), source.ranges());
   }
 
   /**

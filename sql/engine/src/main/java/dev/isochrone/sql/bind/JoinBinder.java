@@ -91,6 +91,10 @@ record JoinBinder(FromBinder from) {
                 .filter(name -> right.ownColumn(name).isPresent())
                 .toList()
             : join.using();
+    if (join.isNatural()) {
+      from.binding().textOf(left).ifPresent(text -> text.onNaturalJoin(left, right, using));
+    }
+
     if (Set.copyOf(using).size() < using.size()) {
       throw SqlState.DUPLICATE_COLUMN.error("a column name appears more than once in USING clause");
     }

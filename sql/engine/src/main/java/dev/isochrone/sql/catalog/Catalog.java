@@ -17,7 +17,16 @@ public final class Catalog {
           .put("pg_attribute", RelationRows::attributes)
           .put("pg_attrdef", RelationRows::defaults)
           .put("pg_sequence", RelationRows::sequences)
-          .put("pg_depend", RelationRows::dependencies)
+          .put("pg_sequences", StatisticRows::sequences)
+          .put("pg_stat_all_tables", StatisticRows::tables)
+          .put("pg_stat_user_tables", StatisticRows::tables)
+          .put("pg_statio_all_tables", StatisticRows::tables)
+          .put("pg_statio_user_tables", StatisticRows::tables)
+          .put("pg_stat_all_indexes", StatisticRows::indexes)
+          .put("pg_stat_user_indexes", StatisticRows::indexes)
+          .put("pg_depend", DependencyRows::dependencies)
+          .put("pg_rewrite", DependencyRows::rules)
+          .put("check_constraints", StandardConstraintRows::checks)
           .put("pg_tables", RelationRows::tables)
           .put("pg_views", RelationRows::views)
           .put("pg_matviews", RelationRows::materializedViews)
@@ -59,8 +68,7 @@ public final class Catalog {
             .with(ObjectFunctions::define)
             .with(ActivityRows::define)
             .with(SignalFunctions::define);
-    DefinitionTexts texts = new DefinitionTexts(new Library(routines, tables));
-    return new Library(routines.with(texts::define), tables);
+    return new DefinitionTexts(new Library(routines, tables)).library();
   }
 
   /** See {@link dev.isochrone.sql.type.Environment#oidOf}. */
@@ -80,9 +88,10 @@ public final class Catalog {
         declared.schema(),
         declared.name(),
         declared.columns().stream().map(each -> new Type.Field(each.name(), each.type())).toList(),
-        context -> {
+        declared.keys(),
+        (context, keys) -> {
           Rows rows = new Rows(declared, context.schema().database().name());
-          source.accept(new Visible(context), rows);
+          source.accept(new Visible(context, keys), rows);
           return rows.all();
         });
   }

@@ -18,10 +18,14 @@ final class Comments {
 
   private final List<Comment> all = new ArrayList<>();
 
-  private Comments() {}
+  private final DumpForm dump;
+
+  private Comments(Visible visible) {
+    this.dump = new DumpForm(visible);
+  }
 
   static void rows(Visible visible, Rows rows) {
-    Comments comments = new Comments();
+    Comments comments = new Comments(visible);
     visible.relations(Relation.class).forEach(comments::add);
     comments.addTypesAndSchemas(visible.schema());
     for (Comment comment : comments.all) {
@@ -35,7 +39,7 @@ final class Comments {
 
   /** Without the name of a catalog, all are searched. */
   static @Nullable String find(Visible visible, Optional<String> catalog, long oid, long column) {
-    Comments comments = new Comments();
+    Comments comments = new Comments(visible);
     visible.relation(oid, Relation.class).ifPresent(comments::add);
     visible.tableOfPart(oid).ifPresent(comments::add);
     comments.addTypesAndSchemas(visible.schema());
@@ -50,7 +54,7 @@ final class Comments {
   private void add(Relation relation) {
     int oid = relation.oid();
     if (!(relation instanceof Index index && index.isConstraint())) {
-      add("pg_class", oid, 0, relation.comment());
+      add("pg_class", oid, 0, dump.descriptionOf(relation));
     }
     if (relation instanceof View view) {
       view.columns().forEach(each -> add("pg_class", oid, each.number(), view.comment(each)));

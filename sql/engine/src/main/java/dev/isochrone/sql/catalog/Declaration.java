@@ -7,6 +7,7 @@ import com.google.common.io.Resources;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.Option;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.syntax.Statement;
@@ -22,6 +23,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,7 @@ record Declaration(
     String schema,
     String name,
     boolean isView,
+    Set<String> keys,
     List<SqlColumn> columns,
     Map<String, Integer> positions,
     List<@Nullable Object> defaults,
@@ -93,6 +97,10 @@ record Declaration(
         table.name().schema().orElseThrow(),
         table.name().name(),
         table.options().stream().anyMatch(option -> option.name().equals("view")),
+        table.options().stream()
+            .filter(option -> option.name().equals("key"))
+            .map(Option::value)
+            .collect(Collectors.toSet()),
         columns,
         positions,
         defaults,

@@ -2,7 +2,10 @@ package dev.isochrone.sql.catalog;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Lists;
 import dev.isochrone.sql.bind.Expressions;
+import dev.isochrone.sql.bind.ViewText;
 import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
@@ -12,6 +15,7 @@ import dev.isochrone.sql.schema.IndexShape;
 import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
@@ -24,6 +28,7 @@ import dev.isochrone.sql.write.StoredContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,23 +39,37 @@ import org.jspecify.annotations.Nullable;
 final class DefinitionTexts {
 
   private final Library library;
+  private final Supplier<Library> whole;
 
   /** The library binds the expressions whose pretty form is wanted. */
   DefinitionTexts(Library library) {
     this.library = library;
+    this.whole =
+        Suppliers.memoize(
+            () -> new Library(library.routines().with(this::define), library.tables()));
+  }
+
+  /** The library with the functions of this class, which views may call too. */
+  Library library() {
+    return whole.get();
   }
 
   void define(Overloads functions) {
-    functions.add("pg_get_expr(pg_node_tree, oid) text", (String text, Long table) -> text);
-    functions.scalar("pg_get_expr(pg_node_tree, oid, bool) text", this::expression);
+    functions.scalar("pg_get_expr(pg_node_tree, oid) text", call -> respell(call, call.text(0)));
+    functions.scalar(
+        "pg_get_expr(pg_node_tree, oid, bool) text", call -> respell(call, expression(call)));
     functions.scalar("pg_get_constraintdef(oid) text", call -> constraint(call, false));
     functions.scalar("pg_get_constraintdef(oid, bool) text", call -> constraint(call, call.get(1)));
     functions.scalar("pg_get_indexdef(oid) text", call -> index(call, 0, false));
     functions.scalar(
         "pg_get_indexdef(oid, int4, bool) text", call -> index(call, call.integer(1), call.get(2)));
     for (String arguments : List.of("oid", "oid, bool", "oid, int4", "text", "text, bool")) {
-      functions.scalar("pg_get_viewdef(" + arguments + ") text", DefinitionTexts::view);
+      functions.scalar("pg_get_viewdef(" + arguments + ") text", this::view);
     }
+  }
+
+  private static String respell(FunctionCall call, String text) {
+    return new ObjectNames(Visible.of(call)).respell(text);
   }
 
   private String expression(FunctionCall call) {
@@ -101,22 +120,27 @@ final class DefinitionTexts {
     if (table == null) {
       return null;
     }
+    DumpForm dump = new DumpForm(visible);
+    if (oid == table.oid() && dump.needsCarrier(table)) {
+      return "CHECK (true)" + dump.commentOf(table);
+    }
     for (Index key : PartRows.keys(table)) {
       if (key.oid() == oid) {
         return (key.kind() == Index.Kind.PRIMARY ? "PRIMARY KEY " : "UNIQUE ")
             + columns(table, key.definition().columns())
-            + deferral(key.definition());
+            + deferral(key.definition())
+            + (key.kind() == Index.Kind.PRIMARY ? dump.commentOf(table) : "");
       }
     }
     for (Part.Check check : table.parts(Part.Check.class)) {
       if (table.oid(check) == oid) {
         String text = isPretty ? pretty(visible, table, check.text(), Types.BOOL) : check.text();
-        return "CHECK (" + text + ")" + validity(check);
+        return "CHECK (" + respell(call, text) + ")" + validity(check);
       }
     }
     return visible.schema().referencesFrom(table).stream()
         .filter(reference -> table.oid(reference.key()) == oid)
-        .map(reference -> foreignKey(visible, reference))
+        .map(reference -> foreignKey(visible, reference) + dump.commentOf(reference))
         .findFirst()
         .orElse(null);
   }
@@ -176,7 +200,8 @@ final class DefinitionTexts {
   static String index(Visible visible, Index index, boolean isPretty) {
     Table table = index.table();
     IndexShape shape = index.shape();
-    List<String> keys = index.keyTexts(isPretty);
+    ObjectNames names = new ObjectNames(visible);
+    List<String> keys = Lists.transform(index.keyTexts(isPretty), names::respell);
     return "CREATE %sINDEX %s ON %s USING %s (%s)%s%s"
         .formatted(
             index.isUnique() ? "UNIQUE " : "",
@@ -193,7 +218,10 @@ final class DefinitionTexts {
                             + order(index.definition().orders().get(i)))
                 .collect(joining(", ")),
             shape.included().isEmpty() ? "" : " INCLUDE " + columns(table, shape.included()),
-            index.predicate().map(predicate -> " WHERE " + predicate.text(isPretty)).orElse(""));
+            index
+                .predicate()
+                .map(predicate -> " WHERE " + names.respell(predicate.text(isPretty)))
+                .orElse(""));
   }
 
   private static String order(int option) {
@@ -205,7 +233,7 @@ final class DefinitionTexts {
     };
   }
 
-  private static @Nullable String view(FunctionCall call) {
+  private @Nullable String view(FunctionCall call) {
     Visible visible = Visible.of(call);
     long oid =
         call.type(0).is(Types.TEXT)
@@ -219,8 +247,29 @@ final class DefinitionTexts {
                     .relation(oid, Table.class)
                     .flatMap(Table::materialization)
                     .map(Materialization::query))
-        .map(DefinitionTexts::view)
+        .map(view -> view(visible, view))
         .orElse(null);
+  }
+
+  /** A text that defines the same view in this session. */
+  private String view(Visible visible, View view) {
+    Context context = visible.context();
+    Schema schema = visible.schema();
+    DumpForm dump = new DumpForm(visible);
+    if (!dump.isOn()
+        && !schema.dependencies().sourcesOf(view).stream()
+            .allMatch(table -> context.store().canSee(table.spec()))) {
+      return view(view);
+    }
+    ObjectNames names = new ObjectNames(visible);
+    String text =
+        new ViewText(
+                view, schema, each -> names.isOnPath(each.schema(), each.name()), dump::showsHome)
+            .print(whole.get(), new StoredContext(context, schema, view.searchPath()));
+    return schema.asTable(view.object()).map(dump::commentOf).orElse("")
+        + " "
+        + names.respell(text, view.searchPath())
+        + ";";
   }
 
   /** The query as it was written; PostgreSQL prints it anew. */

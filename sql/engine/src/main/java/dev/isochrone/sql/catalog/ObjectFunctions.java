@@ -16,7 +16,9 @@ import java.math.RoundingMode;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +67,27 @@ final class ObjectFunctions {
       functions.generator(
           "_pg_expandarray(%s[]) (x %s, n int4)".formatted(type, type), ObjectFunctions::expand);
     }
+    functions.add(
+        "isochrone_name_char(name, int4) char",
+        (String name, Long at) ->
+            (at >= 0 && at < name.length())
+                ? name.substring(at.intValue(), at.intValue() + 1)
+                : "");
+    functions.generator(
+        "pg_options_to_table(text[]) (option_name text, option_value text)",
+        call ->
+            call.<SqlArray>get(0).elements().stream()
+                .map(
+                    option -> Arrays.asList(Arrays.copyOf(String.valueOf(option).split("=", 2), 2)))
+                .iterator());
+    functions.scalar(
+        "oidvectortypes(oidvector) text",
+        call ->
+            call.<SqlArray>get(0).elements().stream()
+                .map(
+                    oid ->
+                        names(call).nameOf(Types.REGTYPE.oid(), (Long) Objects.requireNonNull(oid)))
+                .collect(Collectors.joining(", ")));
     defineLookups(functions);
     defineComments(functions);
   }

@@ -2,14 +2,18 @@ package dev.isochrone.sql.catalog;
 
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.TypeName;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -88,6 +92,35 @@ record ObjectNames(Visible visible) {
     return type.catalogOid() < SqlObject.FIRST_OID || isOnPath(type)
         ? printed
         : Names.quote(visible.schemaOf(type)) + "." + printed;
+  }
+
+  /** A stored expression with the schemas that the session's search path makes necessary. */
+  String respell(String text) {
+    return respell(text, List.of(Schema.PUBLIC));
+  }
+
+  /** The same for a text that was written with another search path. */
+  String respell(String text, List<String> writtenWith) {
+    Dependencies graph = visible.schema().dependencies();
+    List<String> path = visible.path(/* withImplicit= */ true);
+    return Mention.replace(
+        text,
+        mention -> {
+          String written = text.substring(mention.name().at(), mention.end());
+          boolean isString =
+              mention.kind() == Mention.Kind.RELATION || mention.kind() == Mention.Kind.REGTYPE;
+          return graph
+              .schemaOf(mention, writtenWith)
+              .filter(
+                  schema ->
+                      mention.name().schema().isEmpty()
+                          && !graph.schemaOf(mention, path).equals(Optional.of(schema)))
+              .map(
+                  schema ->
+                      isString
+                          ? "'" + qualified(schema, mention.name().name()).replace("'", "''") + "'"
+                          : Names.quote(schema) + "." + written);
+        });
   }
 
   static String qualified(String schema, String name) {

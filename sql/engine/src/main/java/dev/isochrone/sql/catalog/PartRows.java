@@ -8,6 +8,7 @@ import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Constraint;
+import dev.isochrone.sql.syntax.PlacementComment;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,9 @@ final class PartRows {
 
   static void indexes(Visible visible, Rows rows) {
     for (Index index : visible.relations(Index.class)) {
+      if (new DumpForm(visible).isInline(index)) {
+        continue;
+      }
       List<Type> types = index.keys().stream().map(Index.KeyPart::type).toList();
       IndexShape shape = index.shape();
       List<Integer> columns =
@@ -62,9 +66,20 @@ final class PartRows {
 
   static void constraints(Visible visible, Rows rows) {
     for (Table table : visible.relations(Table.class)) {
+      DumpForm dump = new DumpForm(visible);
+      if (dump.needsCarrier(table)) {
+        add(
+                visible,
+                rows,
+                table,
+                new Part.Check(0, PlacementComment.CARRIER, List.of(), /* isValid= */ true, "true"))
+            .set("contype", 'c');
+      }
       for (Index index : keys(table)) {
         add(visible, rows, table, index.definition())
-            .set("contype", index.kind() == Index.Kind.PRIMARY ? 'p' : 'u')
+            .set(
+                "contype",
+                dump.isInline(index) ? 'c' : index.kind() == Index.Kind.PRIMARY ? 'p' : 'u')
             .set("conindid", index.oid());
       }
       for (Part.Check check : table.parts(Part.Check.class)) {

@@ -72,7 +72,7 @@ final class PlacementOptions {
     return options;
   }
 
-  private static List<String> ofLocality(Table table, Locality locality) {
+  static List<String> ofLocality(Table table, Locality locality) {
     List<String> options =
         new ArrayList<>(List.of(locality.isGlobal() ? "locality=global" : "locality=by-row"));
     table

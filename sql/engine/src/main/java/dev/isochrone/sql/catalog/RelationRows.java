@@ -17,6 +17,7 @@ final class RelationRows {
   private RelationRows() {}
 
   static void classes(Visible visible, Rows rows) {
+    new DumpForm(visible).warnIfPartial();
     for (RelationEntry entry : visible.entries()) {
       char kind = entry.kind();
       Rows.Row row =
@@ -39,14 +40,15 @@ final class RelationRows {
   }
 
   private static void describe(Visible visible, Table table, Rows.Row row) {
+    DumpForm dump = new DumpForm(visible);
     row.set("relnatts", table.definition().lastNumber())
         .set("relhasindex", !table.allIndexes().isEmpty())
-        .set("relchecks", table.parts(Part.Check.class).size())
+        .set("relchecks", table.parts(Part.Check.class).size() + dump.addedChecks(table))
         .set("relhastriggers", hasTriggers(visible, table))
         .set(
             "relispopulated",
             table.materialization().stream().allMatch(view -> view.definition().isPopulated()))
-        .set("reloptions", PlacementOptions.of(table));
+        .set("reloptions", dump.isOn() ? Optional.empty() : PlacementOptions.of(table));
   }
 
   /** PostgreSQL enforces foreign keys by triggers, so clients only look for them if this holds. */
@@ -57,7 +59,12 @@ final class RelationRows {
 
   static void attributes(Visible visible, Rows rows) {
     for (RelationEntry entry : visible.entries()) {
-      for (SqlColumn column : entry.columns()) {
+      int last = 0;
+      for (SqlColumn column : new DumpForm(visible).columnsOf(entry)) {
+        while (++last < column.number()) {
+          addDropped(rows, entry, last);
+        }
+
         Type type = column.type();
         rows.add()
             .set("attrelid", entry.oid())
@@ -82,6 +89,15 @@ final class RelationRows {
                 });
       }
     }
+  }
+
+  /** pg_dump expects a row for each number. */
+  private static void addDropped(Rows rows, RelationEntry entry, int number) {
+    rows.add()
+        .set("attrelid", entry.oid())
+        .set("attname", "........pg.dropped." + number + "........")
+        .set("attnum", number)
+        .set("attisdropped", true);
   }
 
   /** An identity column has no default in PostgreSQL. */
@@ -121,23 +137,6 @@ final class RelationRows {
           .set("seqmax", definition.max())
           .set("seqcache", 1)
           .set("seqcycle", definition.isCycle());
-    }
-  }
-
-  /** Only the dependencies of sequences on their columns. */
-  static void dependencies(Visible visible, Rows rows) {
-    int classes = Declaration.named("pg_class").oid();
-    for (Sequence sequence : visible.relations(Sequence.class)) {
-      Optional<Table> table = visible.owner(sequence);
-      if (table.isPresent()) {
-        rows.add()
-            .set("classid", classes)
-            .set("objid", sequence.oid())
-            .set("refclassid", classes)
-            .set("refobjid", table.get().oid())
-            .set("refobjsubid", sequence.definition().owner().orElseThrow().column())
-            .set("deptype", isIdentity(visible, sequence) ? 'i' : 'a');
-      }
     }
   }
 

@@ -9,6 +9,7 @@ import dev.isochrone.sql.schema.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /** The rows of {@code information_schema} about constraints. */
 final class StandardConstraintRows {
@@ -28,13 +29,37 @@ final class StandardConstraintRows {
       for (Part.Check check : table.parts(Part.Check.class)) {
         add(rows, table, check.name(), table).set("constraint_type", "CHECK");
       }
-      int namespace = visible.namespace(table.schema());
+
       for (SqlColumn column : table.visibleColumns()) {
         if (column.isNotNull()) {
-          String name = namespace + "_" + table.oid() + "_" + column.number() + "_not_null";
-          add(rows, table, name, table).set("constraint_type", "CHECK");
+          add(rows, table, notNullName(visible, table, column), table)
+              .set("constraint_type", "CHECK");
         }
       }
+    }
+  }
+
+  private static String notNullName(Visible visible, Table table, SqlColumn column) {
+    return "%s_%s_%s_not_null"
+        .formatted(visible.namespace(table.schema()), table.oid(), column.number());
+  }
+
+  static void checks(Visible visible, Rows rows) {
+    for (Table table : visible.relations(Table.class)) {
+      BiConsumer<String, String> add =
+          (name, clause) ->
+              rows.add()
+                  .set("constraint_schema", table.schema())
+                  .set("constraint_name", name)
+                  .set("check_clause", clause);
+      table
+          .parts(Part.Check.class)
+          .forEach(check -> add.accept(check.name(), "(" + check.text() + ")"));
+      table.visibleColumns().stream()
+          .filter(SqlColumn::isNotNull)
+          .forEach(
+              column ->
+                  add.accept(notNullName(visible, table, column), column.name() + " IS NOT NULL"));
     }
   }
 

@@ -15,14 +15,21 @@ import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/** The objects that a session may see: those of the system, and those to which it has a right. */
-record Visible(Context context) {
+/**
+ * The objects that a session may see: those of the system, and those to which it has a right.
+ *
+ * @param keys in a lookup, OIDs or names. The lists of relations then have only the relations that
+ *     have such an OID or name themselves or in a part, with their indexes
+ */
+record Visible(Context context, Optional<Set<Object>> keys) {
   static final String CATALOG = "pg_catalog";
 
   private static final ImmutableMap<String, Integer> SYSTEM_SCHEMAS =
@@ -30,6 +37,10 @@ record Visible(Context context) {
   private static final ImmutableMap<Integer, RelationEntry> SYSTEM_TABLES =
       Maps.uniqueIndex(
           Declaration.ALL.values().stream().map(RelationEntry::of).toList(), RelationEntry::oid);
+
+  Visible(Context context) {
+    this(context, Optional.empty());
+  }
 
   static Visible of(FunctionCall call) {
     return new Visible((Context) call.environment());
@@ -40,7 +51,29 @@ record Visible(Context context) {
   }
 
   <T extends Relation> List<T> relations(Class<T> kind) {
-    return schema().relations(kind).stream().filter(this::canSee).toList();
+    return keys.map(this::find)
+        .orElseGet(() -> schema().relations().stream())
+        .filter(kind::isInstance)
+        .filter(this::canSee)
+        .map(kind::cast)
+        .toList();
+  }
+
+  private Stream<Relation> find(Set<Object> wanted) {
+    return wanted.stream()
+        .flatMap(
+            key ->
+                key instanceof Long oid
+                    ? schema().relationsAround(oid.intValue())
+                    : schema().relationsAround(key.toString()))
+        .distinct()
+        .sorted(Comparator.comparingInt(Relation::oid));
+  }
+
+  private boolean isWanted(RelationEntry entry) {
+    return keys.isEmpty()
+        || keys.get().contains((long) entry.oid())
+        || keys.get().contains(entry.name());
   }
 
   <T extends Relation> Optional<T> relation(long oid, Class<T> kind) {
@@ -53,7 +86,7 @@ record Visible(Context context) {
 
   List<RelationEntry> entries() {
     return Stream.concat(
-            SYSTEM_TABLES.values().stream(),
+            SYSTEM_TABLES.values().stream().filter(this::isWanted),
             relations(Relation.class).stream().map(RelationEntry::of))
         .toList();
   }

@@ -143,6 +143,9 @@ final class Alterations {
       return 0;
     } else if (addsForeignKey(action)) {
       return 4;
+    } else if (action instanceof Alteration.SetOptions set
+        && set.options().stream().anyMatch(option -> option.name().equals("home_of"))) {
+      return 5; // It needs its foreign key.
     }
     return action instanceof Alteration.SetType
         ? 1

@@ -115,7 +115,9 @@ public final class Definitions {
       Truncation.run(editor, truncate);
       return "TRUNCATE TABLE";
     }
-    editor.run(edit -> comment(edit, (Definition.Comment) statement));
+    Definition.Comment comment =
+        SequenceHomes.takePlacement(editor, (Definition.Comment) statement);
+    editor.run(edit -> comment(edit, comment));
     return "COMMENT";
   }
 

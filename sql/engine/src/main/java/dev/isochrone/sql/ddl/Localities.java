@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
@@ -154,7 +155,10 @@ record Localities(TableOptions options) {
             .map(Region::name)
             .toList();
     Residencies.checkKnown(edit, table, placement);
-    String anchor = anchorOf(edit, table);
+    String anchor = Iterables.getFirst(options.names("arbiter"), anchorOf(edit, table));
+    if (options.has("arbiter") && !homes.contains(anchor)) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error("the arbiter must be one of %s", homes);
+    }
     Locality locality =
         new Locality(
             options.isGlobal(),

@@ -16,6 +16,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Option;
+import dev.isochrone.sql.syntax.PlacementComment;
 import dev.isochrone.sql.syntax.QualifiedName;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,26 @@ final class SequenceHomes {
                         Optional.of(
                             possibleHomes(view, Layouts.ofCounters(sequence.spec(), placement))));
     move(editor, sequence, placement, homes);
+  }
+
+  /** Applies the placement that a dump has added to a sequence's comment, and returns the rest. */
+  static Definition.Comment takePlacement(Editor editor, Definition.Comment comment) {
+    List<Option> options =
+        comment
+            .text()
+            .filter(any -> comment.kind() == Definition.Kind.SEQUENCE)
+            .map(PlacementComment::parse)
+            .orElse(List.of());
+    if (options.isEmpty()) {
+      return comment;
+    }
+    set(editor, comment.name(), options);
+    return new Definition.Comment(
+        comment.kind(),
+        comment.name(),
+        comment.column(),
+        comment.constraint(),
+        comment.text().map(PlacementComment::remove).filter(rest -> !rest.isEmpty()));
   }
 
   /** The homes of a restored owner can have former names. */
@@ -91,7 +112,7 @@ final class SequenceHomes {
 
   /**
    * Makes a sequence regional if its table has homes by row or is multi-master, and its settings
-   * allow it.
+   * allow it. If the table has one home, a sequence with one home moves there.
    */
   static void followLocality(Editor editor, Sequence sequence) {
     Optional<Table> owner = ownerOf(editor.view(), sequence);
@@ -104,6 +125,17 @@ final class SequenceHomes {
           sequence,
           Layouts.heldLike(owner.orElseThrow().spec().placement(), regional(owner)),
           homes);
+    } else if (sequence.definition().homes().isEmpty() && editor.transaction().isPresent()) {
+      owner
+          .map(table -> table.spec().placement())
+          .filter(rows -> rows.rule() instanceof HomeRule.Pinned)
+          .ifPresent(
+              rows ->
+                  move(
+                      editor,
+                      sequence,
+                      Layouts.anchor(rows, editor.context().store().region()),
+                      homes));
     }
   }
 

@@ -54,6 +54,7 @@ final class TableOptions {
           "locality",
           "home_of",
           "random_ids",
+          "arbiter",
           "home",
           "home_column",
           "homes",
@@ -95,9 +96,9 @@ final class TableOptions {
     if (has("homes") && (!has("home_column") || hasLocality())) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "parameter \"homes\" needs home_column, and no locality");
-    } else if (has("random_ids") && !hasLocality()) {
+    } else if ((has("random_ids") || has("arbiter")) && !hasLocality()) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
-          "parameter \"random_ids\" needs locality or home_of");
+          "parameter \"%s\" needs locality or home_of", has("arbiter") ? "arbiter" : "random_ids");
     }
   }
 

@@ -7,13 +7,16 @@ import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.SystemTable;
 import dev.isochrone.sql.plan.ValueSlot;
 import java.util.List;
+import java.util.Optional;
 
 /** The rows of a table of the catalog. */
 public record CatalogScan(SystemTable table, List<ValueSlot> outputs) implements Node {
   @Override
   public Cursor open(Execution run) {
     return Cursors.over(
-        run.once(table, () -> table.rows().apply(run.context())).iterator(), outputs, run);
+        run.once(table, () -> table.source().rows(run.context(), Optional.empty())).iterator(),
+        outputs,
+        run);
   }
 
   @Override

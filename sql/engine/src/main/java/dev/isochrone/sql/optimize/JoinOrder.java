@@ -184,6 +184,9 @@ final class JoinOrder {
             .filter(condition -> !Collections.disjoint(condition.needs(), outputs))
             .map(Condition::scalar)
             .toList();
+    if (CatalogLookups.canApply(node, own)) {
+      return Reach.INDEX_PREFIX;
+    }
     boolean hasEquality =
         own.stream()
             .anyMatch(

@@ -3,6 +3,7 @@ package dev.isochrone.sql.optimize;
 import static java.util.Objects.requireNonNull;
 
 import dev.isochrone.sql.operator.Aggregate;
+import dev.isochrone.sql.operator.CatalogScan;
 import dev.isochrone.sql.operator.CommonTable;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Distinct;
@@ -124,6 +125,8 @@ public final class Planner {
           new Project(inner, use.outputs(), List.copyOf(inner.outputs())), conditions, isRepeated);
     } else if (node instanceof TableScan scan) {
       return scan(scan, conditions, isRepeated);
+    } else if (node instanceof CatalogScan scan) {
+      return leaf(CatalogLookups.apply(scan, conditions), conditions, isRepeated);
     }
     List<Scalar> rest = new ArrayList<>(conditions);
     Node planned = Unnesting.aggregate(planInputs(narrow(node, rest)), context);

@@ -214,6 +214,11 @@ public final class Dependencies {
     return meaningOf(table, name(table, Kind.CHECK, 0, mention, PUBLIC));
   }
 
+  /** The first schema of a search path that has the object of an unqualified mention. */
+  public Optional<String> schemaOf(Mention mention, List<String> path) {
+    return path.stream().filter(each -> oidOf(schema, mention, each).isPresent()).findFirst();
+  }
+
   Optional<SqlObject> meaningOf(SqlObject object, Name name) {
     Long id = object.definition().namedIds().get(name.key());
     return id == null ? name.holder() : schema.object(id);

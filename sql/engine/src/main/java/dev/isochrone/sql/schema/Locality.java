@@ -2,6 +2,7 @@ package dev.isochrone.sql.schema;
 
 import com.google.common.base.Preconditions;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.sql.syntax.PlacementComment;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.UUID;
@@ -30,7 +31,7 @@ public record Locality(
     String anchor,
     boolean trustsUuids,
     HlcTimestamp tiedAt) {
-  public static final String HIDDEN_COLUMN = "sql_home";
+  public static final String HIDDEN_COLUMN = PlacementComment.HOME_COLUMN;
 
   public Locality {
     homes = List.copyOf(homes);

@@ -326,6 +326,18 @@ public final class Schema {
             object -> relationsOf(object).filter(relation -> relation.oid() == oid).findFirst());
   }
 
+  /** The relation to which an OID belongs, and its indexes. */
+  public Stream<Relation> relationsAround(int oid) {
+    return objectWithOid(oid).filter(this::isListed).stream().flatMap(this::relationsOf);
+  }
+
+  /** The same for the name of a relation or constraint, in all schemas. */
+  public Stream<Relation> relationsAround(String name) {
+    return namespaces().stream()
+        .flatMap(each -> named(each.name(), name))
+        .flatMap(this::relationsOf);
+  }
+
   public boolean hasConstraint(String schema, String name) {
     return named(schema, name)
         .anyMatch(object -> asTable(object).flatMap(table -> table.constraint(name)).isPresent());

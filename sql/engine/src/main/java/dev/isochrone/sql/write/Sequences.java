@@ -22,6 +22,7 @@ import dev.isochrone.sql.store.Setbacks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.workspace.PrivateSequences;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -47,6 +48,15 @@ public final class Sequences {
   public void define(Overloads o) {
     o.scalar("nextval(regclass) int8 volatile", call -> next(context(call), call.integer(0)));
     o.scalar("currval(regclass) int8 volatile", call -> current(context(call), call.integer(0)));
+    o.scalar(
+        "pg_sequence_last_value(regclass) int8 volatile",
+        call -> lastValue(context(call), call.integer(0)).orElse(null));
+    o.generator(
+        "isochrone_sequence(regclass) (last_value int8, log_cnt int8, is_called bool) volatile",
+        call -> {
+          SequenceDefinition.Restart position = position(context(call), call.integer(0));
+          return List.of(List.of(position.value(), 0L, position.isCalled())).iterator();
+        });
     o.scalar("lastval() int8 volatile", call -> last(context(call)));
     o.scalar(
         "setval(regclass, int8) int8 volatile",
@@ -148,13 +158,38 @@ public final class Sequences {
         .workspace()
         .positionsFor(sequence)
         .map(own -> own.position(sequence))
-        .orElseGet(() -> furthest(context, sequence));
+        .orElseGet(() -> furthest(context, sequence, context.transaction(), Guard.CLOSED));
   }
 
-  private static SequenceDefinition.Restart furthest(Context context, Sequence sequence) {
+  /** The furthest value that any node has reserved; empty if the sequence is unused. */
+  public static Optional<Long> lastValue(Context context, long oid) {
+    return Optional.of(position(context, oid))
+        .filter(SequenceDefinition.Restart::isCalled)
+        .map(SequenceDefinition.Restart::value);
+  }
+
+  /** Reads outside the session's snapshot, as {@code nextval} does. */
+  private static SequenceDefinition.Restart position(Context context, long oid) {
+    Sequence sequence = find(context, schema(context), oid);
+    Optional<PrivateSequences> own = context.workspace().positionsFor(sequence);
+    if (own.isPresent()) {
+      return own.get().position(sequence);
+    }
+    checkReachable(context, sequence);
+    StoreTransaction transaction =
+        SessionTransaction.beginOwn(context.store(), WriteConcern.HOME, context::checkCancelled);
+    try {
+      return furthest(context, stored(context, sequence), transaction, Guard.NONE);
+    } finally {
+      transaction.rollBack();
+    }
+  }
+
+  private static SequenceDefinition.Restart furthest(
+      Context context, Sequence sequence, StoreTransaction transaction, Guard guard) {
     SequenceDefinition definition = sequence.definition();
     return SequenceCounter.all(context, sequence).stream()
-        .map(counter -> counter.read(context.transaction(), Guard.CLOSED).position())
+        .map(counter -> counter.read(transaction, guard).position())
         .filter(SequenceDefinition.Restart::isCalled)
         .reduce(
             (one, other) ->

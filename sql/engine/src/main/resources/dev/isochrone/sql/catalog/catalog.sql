@@ -1,6 +1,7 @@
 -- The tables of the catalog, with the columns and OIDs of PostgreSQL 15. Catalog.java computes the
 -- rows that are not inserted here. A column that a row omits has its DEFAULT; without one it has
 -- zero, false or '' if it is NOT NULL, and else NULL. '$database' is the name of the session's database.
+-- A key has the OID or name of the relation, index or constraint from which a row is computed.
 
 CREATE TABLE pg_catalog.pg_class (
   oid oid NOT NULL, relname name NOT NULL, relnamespace oid NOT NULL, reltype oid NOT NULL,
@@ -13,7 +14,7 @@ CREATE TABLE pg_catalog.pg_class (
   relforcerowsecurity bool NOT NULL, relispopulated bool DEFAULT true, relreplident "char" NOT NULL,
   relispartition bool NOT NULL, relrewrite oid NOT NULL, relfrozenxid oid NOT NULL,
   relminmxid oid NOT NULL, relacl aclitem[], reloptions text[], relpartbound pg_node_tree
-) WITH (oid = 1259);
+) WITH (oid = 1259, key = oid, key = relname);
 
 CREATE TABLE pg_catalog.pg_namespace (
   oid oid NOT NULL, nspname name NOT NULL, nspowner oid DEFAULT 10, nspacl aclitem[]
@@ -28,11 +29,11 @@ CREATE TABLE pg_catalog.pg_attribute (
   attidentity "char" NOT NULL, attgenerated "char" NOT NULL, attisdropped bool NOT NULL,
   attislocal bool DEFAULT true, attinhcount int4 NOT NULL, attcollation oid NOT NULL,
   attacl aclitem[], attoptions text[], attfdwoptions text[], attmissingval text[]
-) WITH (oid = 1249);
+) WITH (oid = 1249, key = attrelid);
 
 CREATE TABLE pg_catalog.pg_attrdef (
   oid oid NOT NULL, adrelid oid NOT NULL, adnum int2 NOT NULL, adbin pg_node_tree NOT NULL
-) WITH (oid = 2604);
+) WITH (oid = 2604, key = adrelid);
 
 CREATE TABLE pg_catalog.pg_type (
   oid oid NOT NULL, typname name NOT NULL, typnamespace oid NOT NULL, typowner oid DEFAULT 10,
@@ -59,7 +60,7 @@ CREATE TABLE pg_catalog.pg_index (
   indislive bool DEFAULT true, indisreplident bool NOT NULL, indkey int2vector NOT NULL,
   indcollation oidvector NOT NULL, indclass oidvector NOT NULL, indoption int2vector NOT NULL,
   indexprs pg_node_tree, indpred pg_node_tree
-) WITH (oid = 2610);
+) WITH (oid = 2610, key = indrelid, key = indexrelid);
 
 CREATE TABLE pg_catalog.pg_constraint (
   oid oid NOT NULL, conname name NOT NULL, connamespace oid NOT NULL, contype "char" NOT NULL,
@@ -69,16 +70,16 @@ CREATE TABLE pg_catalog.pg_constraint (
   confmatchtype "char" DEFAULT ' ', conislocal bool DEFAULT true, coninhcount int4 NOT NULL,
   connoinherit bool NOT NULL, conkey int2[], confkey int2[], conpfeqop oid[], conppeqop oid[],
   conffeqop oid[], confdelsetcols int2[], conexclop oid[], conbin pg_node_tree
-) WITH (oid = 2606);
+) WITH (oid = 2606, key = oid, key = conrelid, key = conname);
 
 CREATE TABLE pg_catalog.pg_sequence (
   seqrelid oid NOT NULL, seqtypid oid NOT NULL, seqstart int8 NOT NULL, seqincrement int8 NOT NULL,
   seqmax int8 NOT NULL, seqmin int8 NOT NULL, seqcache int8 NOT NULL, seqcycle bool NOT NULL
-) WITH (oid = 2224);
+) WITH (oid = 2224, key = seqrelid);
 
 CREATE TABLE pg_catalog.pg_description (
   objoid oid NOT NULL, classoid oid NOT NULL, objsubid int4 NOT NULL, description text NOT NULL
-) WITH (oid = 2609);
+) WITH (oid = 2609, key = objoid);
 
 CREATE TABLE pg_catalog.pg_depend (
   classid oid NOT NULL, objid oid NOT NULL, objsubid int4 NOT NULL, refclassid oid NOT NULL,
@@ -116,15 +117,15 @@ CREATE TABLE pg_catalog.pg_settings (
 CREATE TABLE pg_catalog.pg_tables (
   schemaname name, tablename name, tableowner name DEFAULT 'isochrone', tablespace name,
   hasindexes bool, hasrules bool DEFAULT false, hastriggers bool, rowsecurity bool DEFAULT false
-) WITH (oid = 12033, view);
+) WITH (oid = 12033, view, key = tablename);
 
 CREATE TABLE pg_catalog.pg_views (
   schemaname name, viewname name, viewowner name DEFAULT 'isochrone', definition text
-) WITH (oid = 12028, view);
+) WITH (oid = 12028, view, key = viewname);
 
 CREATE TABLE pg_catalog.pg_indexes (
   schemaname name, tablename name, indexname name, tablespace name, indexdef text
-) WITH (oid = 12043, view);
+) WITH (oid = 12043, view, key = tablename, key = indexname);
 
 CREATE TABLE pg_catalog.pg_matviews (
   schemaname name, matviewname name, matviewowner name DEFAULT 'isochrone',
@@ -214,7 +215,7 @@ CREATE TABLE information_schema.tables (
   self_referencing_column_name name, reference_generation varchar, user_defined_type_catalog name,
   user_defined_type_schema name, user_defined_type_name name, is_insertable_into varchar(3),
   is_typed varchar(3) DEFAULT 'NO', commit_action varchar
-) WITH (oid = 13425, view);
+) WITH (oid = 13425, view, key = table_name);
 
 CREATE TABLE information_schema.columns (
   table_catalog name DEFAULT '$database', table_schema name, table_name name, column_name name,
@@ -230,7 +231,7 @@ CREATE TABLE information_schema.columns (
   identity_increment varchar, identity_maximum varchar, identity_minimum varchar,
   identity_cycle varchar(3), is_generated varchar DEFAULT 'NEVER', generation_expression varchar,
   is_updatable varchar(3)
-) WITH (oid = 13295, view);
+) WITH (oid = 13295, view, key = table_name);
 
 CREATE TABLE information_schema.views (
   table_catalog name DEFAULT '$database', table_schema name, table_name name,
@@ -252,24 +253,24 @@ CREATE TABLE information_schema.table_constraints (
   constraint_type varchar, is_deferrable varchar(3) DEFAULT 'NO',
   initially_deferred varchar(3) DEFAULT 'NO', enforced varchar(3) DEFAULT 'YES',
   nulls_distinct varchar(3)
-) WITH (oid = 13411, view);
+) WITH (oid = 13411, view, key = table_name);
 
 CREATE TABLE information_schema.key_column_usage (
   constraint_catalog name DEFAULT '$database', constraint_schema name, constraint_name name,
   table_catalog name DEFAULT '$database', table_schema name, table_name name, column_name name,
   ordinal_position int4, position_in_unique_constraint int4
-) WITH (oid = 13329, view);
+) WITH (oid = 13329, view, key = table_name, key = constraint_name);
 
 CREATE TABLE information_schema.constraint_column_usage (
   table_catalog name DEFAULT '$database', table_schema name, table_name name, column_name name,
   constraint_catalog name DEFAULT '$database', constraint_schema name, constraint_name name
-) WITH (oid = 13300, view);
+) WITH (oid = 13300, view, key = constraint_name);
 
 CREATE TABLE information_schema.referential_constraints (
   constraint_catalog name DEFAULT '$database', constraint_schema name, constraint_name name,
   unique_constraint_catalog name DEFAULT '$database', unique_constraint_schema name,
   unique_constraint_name name, match_option varchar, update_rule varchar, delete_rule varchar
-) WITH (oid = 13339, view);
+) WITH (oid = 13339, view, key = constraint_name);
 
 -- A table without a source in Catalog.java is empty. Clients ask it about objects that we lack.
 
@@ -336,7 +337,7 @@ CREATE TABLE pg_catalog.pg_opfamily (
 CREATE TABLE pg_catalog.pg_policies (
   schemaname name, tablename name, policyname name, permissive text, roles name[], cmd text,
   qual text, with_check text
-) WITH (oid = 12018, view);
+) WITH (oid = 12018, view, key = tablename);
 
 CREATE TABLE pg_catalog.pg_rules (
   schemaname name, tablename name, rulename name, definition text
@@ -355,7 +356,7 @@ CREATE TABLE pg_catalog.pg_sequences (
   schemaname name, sequencename name, sequenceowner name DEFAULT 'isochrone', data_type regtype,
   start_value int8, min_value int8, max_value int8, increment_by int8, cycle bool, cache_size int8,
   last_value int8
-) WITH (oid = 12048, view);
+) WITH (oid = 12048, view, key = sequencename);
 
 CREATE TABLE pg_catalog.pg_shdepend (
   dbid oid, classid oid, objid oid, objsubid int4, refclassid oid, refobjid oid, deptype "char"
@@ -382,7 +383,7 @@ CREATE TABLE pg_catalog.pg_stat_all_tables (
 CREATE TABLE pg_catalog.pg_stat_user_indexes (
   relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan int8,
   idx_tup_read int8, idx_tup_fetch int8
-) WITH (oid = 12192, view);
+) WITH (oid = 12192, view, key = relname, key = indexrelid);
 
 CREATE TABLE pg_catalog.pg_stat_user_tables (
   relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan int8,
@@ -397,7 +398,7 @@ CREATE TABLE pg_catalog.pg_statio_all_tables (
   relid oid, schemaname name, relname name, heap_blks_read int8, heap_blks_hit int8,
   idx_blks_read int8, idx_blks_hit int8, toast_blks_read int8, toast_blks_hit int8,
   tidx_blks_read int8, tidx_blks_hit int8
-) WITH (oid = 12170, view);
+) WITH (oid = 12170, view, key = relid, key = relname);
 
 CREATE TABLE pg_catalog.pg_statio_user_tables (
   relid oid, schemaname name, relname name, heap_blks_read int8, heap_blks_hit int8,
@@ -477,7 +478,7 @@ CREATE TABLE pg_catalog.pg_partitioned_table (
 CREATE TABLE pg_catalog.pg_policy (
   oid oid, polname name, polrelid oid, polcmd "char", polpermissive bool, polroles oid[],
   polqual pg_node_tree, polwithcheck pg_node_tree
-) WITH (oid = 3256);
+) WITH (oid = 3256, key = polrelid);
 
 CREATE TABLE pg_catalog.pg_proc (
   oid oid, proname name, pronamespace oid, proowner oid, prolang oid, procost float4,
@@ -509,7 +510,7 @@ CREATE TABLE pg_catalog.pg_range (
 CREATE TABLE pg_catalog.pg_rewrite (
   oid oid, rulename name, ev_class oid, ev_type "char", ev_enabled "char", is_instead bool,
   ev_qual pg_node_tree, ev_action pg_node_tree
-) WITH (oid = 2618);
+) WITH (oid = 2618, key = ev_class);
 
 CREATE TABLE pg_catalog.pg_shdescription (
   objoid oid, classoid oid, description text
@@ -525,4 +526,4 @@ CREATE TABLE pg_catalog.pg_trigger (
   tgisinternal bool, tgconstrrelid oid, tgconstrindid oid, tgconstraint oid, tgdeferrable bool,
   tginitdeferred bool, tgnargs int2, tgattr int2vector, tgargs bytea, tgqual pg_node_tree,
   tgoldtable name, tgnewtable name
-) WITH (oid = 2620);
+) WITH (oid = 2620, key = tgrelid);

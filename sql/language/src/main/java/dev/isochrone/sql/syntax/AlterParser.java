@@ -32,10 +32,7 @@ final class AlterParser {
     }
     if (kind == Definition.Kind.TABLE) {
       return new Definition.Alter(
-          kind,
-          name,
-          ifExists,
-          in.accept("rename") ? List.of(rename(in)) : in.list(AlterParser::action));
+          kind, name, ifExists, in.accept("rename") ? List.of(rename(in)) : actions(in));
     }
     if (in.is("owner")
         || (kind == Definition.Kind.SEQUENCE && in.is("set") && in.peek(1).is("("))) {
@@ -81,6 +78,15 @@ final class AlterParser {
     return isConstraint
         ? new Alteration.RenameConstraint(name, in.name())
         : new Alteration.RenameColumn(name, in.name());
+  }
+
+  private static List<Alteration> actions(Tokens in) {
+    List<Alteration> actions = in.list(AlterParser::action);
+    List<Option> placement = in.placement();
+    if (!placement.isEmpty()) {
+      actions.add(new Alteration.SetOptions(placement));
+    }
+    return actions;
   }
 
   private static Alteration action(Tokens in) {

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.syntax;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.Lists;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.util.ArrayList;
@@ -36,12 +37,14 @@ final class TableParser {
     }
     List<Definition.Column> columns = new ArrayList<>();
     List<Constraint> constraints = new ArrayList<>();
+    List<Option> options = new ArrayList<>();
     if (!in.accept("(", ")")) {
       in.expect("(");
       do {
         in.refuse("CREATE TABLE with LIKE", "like");
         if (isConstraint(in)) {
           constraints.add(constraint(in).constraint()); // A new table has no rows to validate.
+          options.addAll(in.placement());
         } else {
           columns.add(column(in, constraints));
         }
@@ -52,8 +55,25 @@ final class TableParser {
     refusePartitions(in);
     in.accept("using", "heap");
     in.accept("without", "oids");
+    if (!options.isEmpty()) {
+      removeCarriers(columns, constraints, options);
+    }
+    options.addAll(options(in));
     return new Definition.CreateTable(
-        name, ifNotExists, columns, constraints, options(in), onCommit(in, name));
+        name, ifNotExists, columns, constraints, options, onCommit(in, name));
+  }
+
+  /** A dump declares the hidden column for PostgreSQL. Here the locality adds it. */
+  private static void removeCarriers(
+      List<Definition.Column> columns, List<Constraint> constraints, List<Option> placement) {
+    constraints.removeIf(
+        each ->
+            each instanceof Constraint.Check check
+                && check.name().equals(Optional.of(PlacementComment.CARRIER)));
+    List<String> names = Lists.transform(placement, Option::name);
+    if (names.contains("locality") && !names.contains("home_column")) {
+      columns.removeIf(column -> column.name().equals(PlacementComment.HOME_COLUMN));
+    }
   }
 
   private static Definition.OnCommit onCommit(Tokens in, QualifiedName table) {
@@ -86,9 +106,10 @@ final class TableParser {
   private static Definition.CreateMaterializedView createAs(
       Tokens in, QualifiedName name, boolean ifNotExists) {
     List<String> columns = in.optionalList(Tokens::name);
-    List<Option> options = options(in);
+    List<Option> options = new ArrayList<>(options(in));
     Definition.OnCommit onCommit = onCommit(in, name);
     in.expect("as");
+    options.addAll(in.placement());
     in.refuse("CREATE TABLE AS EXECUTE", "execute");
     int at = in.at();
     Query query = QueryParser.query(in);

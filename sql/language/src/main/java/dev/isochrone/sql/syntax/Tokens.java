@@ -237,6 +237,16 @@ final class Tokens {
     return text.substring(at, tokens.get(next - 1).end());
   }
 
+  /**
+   * The options of a {@link PlacementComment} that directly follows the last token that was read.
+   */
+  List<Option> placement() {
+    String gap = text.substring(tokens.get(next - 1).end(), at());
+    return gap.stripLeading().startsWith("/*")
+        ? PlacementComment.parse(gap.substring(0, gap.indexOf("*/") + 2))
+        : List.of();
+  }
+
   /** The number of the next token. */
   int position() {
     return next;

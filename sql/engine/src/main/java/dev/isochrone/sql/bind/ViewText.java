@@ -1,0 +1,151 @@
+package dev.isochrone.sql.bind;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multimap;
+import com.google.common.collect.Sets;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.syntax.QualifiedName;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Amends the stored text of a view, so that it would define the same view today. It binds the query
+ * to add schemas, and to keep out the columns that its tables have gained. It serves one call.
+ */
+public final class ViewText {
+  private record Replacement(int end, String text) {}
+
+  private final View view;
+  private final Schema schema;
+  private final Predicate<Relation> isOnPath;
+
+  /** The names of the columns that the view does not see, by the OIDs of their relations. */
+  private final Multimap<Integer, String> gained = ArrayListMultimap.create();
+
+  /** By their start in the text. */
+  private final NavigableMap<Integer, Replacement> replacements = new TreeMap<>();
+
+  /** If {@code showsHome}, the reader takes a table's hidden column for an ordinary one. */
+  public ViewText(
+      View view, Schema schema, Predicate<Relation> isOnPath, Predicate<Table> showsHome) {
+    this.view = view;
+    this.schema = schema;
+    this.isOnPath = isOnPath;
+    view.widths()
+        .forEach(
+            (oid, width) -> {
+              Relation used = schema.relation(oid).orElseThrow();
+              List<SqlColumn> columns = columnsOf(used);
+              for (int i = 0; i < columns.size(); i++) {
+                if ((used instanceof Table table && table.isHidden(columns.get(i)))
+                    ? showsHome.test(table)
+                    : i >= width) {
+                  gained.put(oid, columns.get(i).name());
+                }
+              }
+            });
+  }
+
+  private static List<SqlColumn> columnsOf(Relation relation) {
+    return relation instanceof Table table
+        ? table.columns()
+        : relation instanceof View other ? other.columns() : List.of();
+  }
+
+  public String print(Library library, Context context) {
+    Binding binding = new Binding(new Resolver(library, context), List.of(), Set.of());
+    binding.report(this);
+    List<String> found = Lists.transform(Queries.nodes(binding, view).outputs(), ValueSlot::name);
+    List<String> wanted =
+        Lists.transform(columnsOf(schema.relation(view.oid()).orElseThrow()), SqlColumn::name);
+    StringBuilder text = new StringBuilder(view.text());
+    replacements.descendingMap().forEach((at, next) -> text.replace(at, next.end(), next.text()));
+    return found.equals(wanted)
+        ? text.toString()
+        : "SELECT * FROM (%s) AS %s (%s)"
+            .formatted(
+                text,
+                Names.quote(view.name()),
+                String.join(", ", Lists.transform(wanted, Names::quote)));
+  }
+
+  boolean isOf(Scope scope) {
+    return scope.view().filter(own -> own.oid() == view.oid()).isPresent();
+  }
+
+  void onRelation(QualifiedName name, Relation relation) {
+    if (name.schema().isEmpty() && !isOnPath.test(relation)) {
+      replacements.put(name.at(), new Replacement(name.at(), Names.quote(relation.schema()) + "."));
+    }
+  }
+
+  void onColumn(Expr.Name name, NamedValue column, Scope scope) {
+    if (name.parts().size() == 1 && gained.containsValue(column.name())) {
+      replacements.put(name.at(), new Replacement(name.at(), qualifier(column, scope)));
+    }
+  }
+
+  void onStar(Expr.Star star, List<NamedValue> columns, Scope scope) {
+    if (columns.stream().noneMatch(column -> gained.containsKey(column.tableOid()))) {
+      return;
+    }
+    String list =
+        columns.stream()
+            .map(column -> qualifier(column, scope) + Names.quote(column.name()))
+            .collect(Collectors.joining(", "));
+    if (star.qualifier().isEmpty() && view.text().charAt(star.at()) != '*') {
+      int keyword = Ascii.toUpperCase(view.text()).lastIndexOf("TABLE", star.at() - 1);
+      replacements.put(keyword, new Replacement(star.at(), "SELECT " + list + " FROM "));
+    } else {
+      replacements.put(
+          star.at(), new Replacement(view.text().indexOf('*', star.at()) + 1, " " + list + " "));
+    }
+  }
+
+  /** Refuses a join that would compare further columns. */
+  void onNaturalJoin(Scope left, Scope right, List<String> compared) {
+    if (!compared.containsAll(Sets.intersection(namesToday(left), namesToday(right)))) {
+      throw SqlException.notSupported(
+              "printing view \"%s\", whose NATURAL JOIN would compare further columns"
+                  .formatted(view.name()))
+          .withHint("Replace the view by one with JOIN ... USING.");
+    }
+  }
+
+  private Set<String> namesToday(Scope scope) {
+    return scope.ownColumns().stream()
+        .flatMap(
+            column ->
+                Stream.concat(Stream.of(column.name()), gained.get(column.tableOid()).stream()))
+        .collect(Collectors.toSet());
+  }
+
+  /** Empty for a column that {@code USING} has merged. */
+  private static String qualifier(NamedValue column, Scope innermost) {
+    for (Scope scope = innermost; scope != null; scope = scope.outer()) {
+      for (Range range : scope.ranges()) {
+        if (!range.name().isEmpty() && range.columns().contains(column)) {
+          return Names.quote(range.name()) + ".";
+        }
+      }
+    }
+    return "";
+  }
+}

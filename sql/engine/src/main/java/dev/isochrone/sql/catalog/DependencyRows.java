@@ -1,0 +1,173 @@
+package dev.isochrone.sql.catalog;
+
+import static org.assertj.core.api.Assertions.entry;
+
+import dev.isochrone.sql.schema.Dependencies;
+import dev.isochrone.sql.schema.Dependency;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.UserFunction;
+import java.util.List;
+import java.util.Optional;
+
+/** The rows of {@code pg_depend}, by which pg_dump orders objects, and the rules of views. */
+record DependencyRows(Visible visible, Rows rows) {
+  /** An object by the catalog table that lists it, with the number of a column or 0. */
+  private record Address(String catalog, long oid, int column) {
+    Address(String catalog, long oid) {
+      this(catalog, oid, 0);
+    }
+  }
+
+  private static final String CLASS = "pg_class";
+  private static final String CONSTRAINT = "pg_constraint";
+
+  static void rules(Visible visible, Rows rows) {
+    for (RelationEntry entry : visible.entries()) {
+      if (entry.kind() == 'v' || entry.kind() == 'm') {
+        rows.add()
+            .set("oid", ruleOf(entry.oid()).oid())
+            .set("rulename", "_RETURN")
+            .set("ev_class", entry.oid())
+            .set("ev_type", '1')
+            .set("ev_enabled", 'O')
+            .set("is_instead", true);
+      }
+    }
+  }
+
+  private static Address ruleOf(int view) {
+    return new Address("pg_rewrite", RelationRows.memberOid(view, 0));
+  }
+
+  static void dependencies(Visible visible, Rows rows) {
+    DependencyRows all = new DependencyRows(visible, rows);
+    for (SqlObject object : visible.schema().objects()) {
+      all.addressOf(object).ifPresent(address -> all.addObject(object, address));
+    }
+    visible.relations(Table.class).forEach(all::addParts);
+    visible.relations(Sequence.class).forEach(all::addOwner);
+  }
+
+  /** Empty for hidden tables, schemas and databases, and without a right. */
+  private Optional<Address> addressOf(SqlObject object) {
+    int oid = object.oid();
+    if (visible.schema().relation(oid).isPresent()) {
+      return visible.relation(oid, Relation.class).map(any -> new Address(CLASS, oid));
+    }
+    return UserFunction.of(object)
+        .map(any -> new Address("pg_proc", oid))
+        .or(() -> visible.type(oid).map(any -> new Address("pg_type", oid)));
+  }
+
+  private void addObject(SqlObject object, Address own) {
+    Dependencies graph = visible.schema().dependencies();
+    add(own, new Address("pg_namespace", visible.namespace(object.schema())), 'n');
+    graph.queryOf(object).ifPresent(view -> add(ruleOf(view.oid()), own, 'i'));
+    for (Dependency edge : graph.of(object)) {
+      if (edge.kind() != Dependency.Kind.OWNED && edge.kind() != Dependency.Kind.FOREIGN_KEY) {
+        addressOf(edge.target())
+            .ifPresent(target -> addColumns(dependent(edge, own), target, columnsRead(edge), 'n'));
+      }
+    }
+  }
+
+  private List<Integer> columnsRead(Dependency edge) {
+    return visible
+        .schema()
+        .dependencies()
+        .queryOf(edge.dependent())
+        .map(view -> view.definition().uses().get(edge.target().spec().name()))
+        .map(ObjectDefinition.Use::columns)
+        .orElse(List.of());
+  }
+
+  private static Address dependent(Dependency edge, Address own) {
+    int oid = edge.dependent().oid();
+    if (!own.catalog().equals(CLASS)) {
+      return own;
+    }
+    return switch (edge.kind()) {
+      case QUERY -> ruleOf(oid);
+      case COLUMN -> new Address(CLASS, oid, edge.number());
+      case DEFAULT -> new Address("pg_attrdef", RelationRows.memberOid(oid, edge.number()));
+      case CHECK -> new Address(CONSTRAINT, oid + edge.number());
+      case INDEX -> new Address(CLASS, oid + edge.number());
+      default -> own;
+    };
+  }
+
+  private void addParts(Table table) {
+    Address own = new Address(CLASS, table.oid());
+    for (Index index : table.allIndexes()) {
+      Address address = new Address(index.isConstraint() ? CONSTRAINT : CLASS, index.oid());
+      addColumns(address, own, index.definition().columns(), 'a');
+      if (index.isConstraint()) {
+        add(new Address(CLASS, index.oid()), address, 'i');
+      }
+    }
+    for (Part.Check check : table.parts(Part.Check.class)) {
+      addColumns(new Address(CONSTRAINT, table.oid(check)), own, check.columns(), 'a');
+    }
+    for (SqlColumn column : table.columns()) {
+      if (RelationRows.defaultOf(column).isPresent()) {
+        add(
+            new Address("pg_attrdef", RelationRows.memberOid(table.oid(), column.number())),
+            new Address(CLASS, table.oid(), column.number()),
+            'a');
+      }
+    }
+    for (Reference reference : visible.schema().referencesFrom(table)) {
+      Address key = addressOf(reference);
+      addColumns(key, own, reference.key().columns(), 'a');
+      addColumns(
+          key, new Address(CLASS, reference.parent().oid()), reference.key().parentColumns(), 'n');
+      add(key, new Address(CLASS, reference.parentIndex().oid()), 'n');
+      if (reference.givesHome()) {
+        // A parent must inherit its own homes before it has children that inherit from it.
+        Reference.ofHomes(visible.schema(), reference.parent())
+            .ifPresent(upper -> add(key, addressOf(upper), 'n'));
+      }
+    }
+  }
+
+  private static Address addressOf(Reference reference) {
+    return new Address(CONSTRAINT, reference.child().oid(reference.key()));
+  }
+
+  private void addOwner(Sequence sequence) {
+    visible
+        .owner(sequence)
+        .ifPresent(
+            table ->
+                add(
+                    new Address(CLASS, sequence.oid()),
+                    new Address(
+                        CLASS, table.oid(), sequence.definition().owner().orElseThrow().column()),
+                    RelationRows.isIdentity(visible, sequence) ? 'i' : 'a'));
+  }
+
+  private void addColumns(Address dependent, Address target, List<Integer> columns, char kind) {
+    for (int column : columns.isEmpty() ? List.of(0) : columns) {
+      add(dependent, new Address(target.catalog(), target.oid(), column), kind);
+    }
+  }
+
+  private void add(Address dependent, Address target, char kind) {
+    rows.add()
+        .set("classid", Declaration.named(dependent.catalog()).oid())
+        .set("objid", dependent.oid())
+        .set("objsubid", dependent.column())
+        .set("refclassid", Declaration.named(target.catalog()).oid())
+        .set("refobjid", target.oid())
+        .set("refobjsubid", target.column())
+        .set("deptype", kind);
+  }
+}

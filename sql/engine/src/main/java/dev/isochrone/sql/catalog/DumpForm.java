@@ -1,0 +1,153 @@
+package dev.isochrone.sql.catalog;
+
+import static org.assertj.core.api.Assertions.entry;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.PlacementComment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The form of the catalog from which pg_dump writes one script for both PostgreSQL and Isochrone:
+ * docs/adr/0184. Placements move from {@code reloptions} into {@link PlacementComment}s, the hidden
+ * home column appears, and a primary key is listed as a check, which puts it into {@code CREATE
+ * TABLE}.
+ */
+record DumpForm(Visible visible) {
+  /** A table whose possible homes are all regions. */
+  private static final TableSpec ANYWHERE =
+      EntryCodec.newSpec(
+          Integer.MAX_VALUE,
+          TableName.parse("anywhere"),
+          new TableSpec.Placement(
+              TableLocality.REGIONAL_BY_ROW,
+              new HomeRule.ByRegionColumn("home"),
+              Partitioning.HASH),
+          TableAttributes.DEFAULT);
+
+  /** Whether a read-only transaction asks for all rows, and for names that need no search path. */
+  boolean isOn() {
+    return is("row_security", "off")
+        && is("transaction_read_only", "on")
+        && visible.path(/* withImplicit= */ false).isEmpty();
+  }
+
+  private boolean hasPlacement() {
+    return isOn() && is("isochrone.dump_placement", "on");
+  }
+
+  private boolean is(String setting, String value) {
+    return visible.context().setting(setting).equals(Optional.of(value));
+  }
+
+  /** PostgreSQL lists every table, so there a dump fails if it lacks a right. */
+  void warnIfPartial() {
+    if (isOn()
+        && visible.keys().isEmpty()
+        && visible.relations(Relation.class).size() < visible.schema().relations().size()) {
+      visible
+          .context()
+          .notice(SqlState.WARNING.error("relations to which you have no right are left out"));
+    }
+  }
+
+  boolean showsHome(Table table) {
+    return table.isByRow() && hasPlacement();
+  }
+
+  /** The home column takes nulls, because the application's inserts omit it. */
+  List<SqlColumn> columnsOf(RelationEntry entry) {
+    return entry
+        .as(Table.class)
+        .filter(this::showsHome)
+        .map(
+            table ->
+                Lists.transform(
+                    table.columns(),
+                    column -> table.isHidden(column) ? column.withNotNull(false) : column))
+        .orElse(entry.columns());
+  }
+
+  boolean isInline(Index index) {
+    return index.kind() == Index.Kind.PRIMARY && isOn();
+  }
+
+  /** Whether a check, which has the table's own OID, must carry the comment. */
+  boolean needsCarrier(Table table) {
+    return table.materialization().isEmpty()
+        && table.allIndexes().stream().noneMatch(this::isInline)
+        && !commentOf(table).isEmpty();
+  }
+
+  int addedChecks(Table table) {
+    return (needsCarrier(table) || table.allIndexes().stream().anyMatch(this::isInline)) ? 1 : 0;
+  }
+
+  String commentOf(Table table) {
+    if (!hasPlacement()) {
+      return "";
+    }
+    List<String> options = new ArrayList<>(PlacementOptions.of(table));
+    table.locality().ifPresent(locality -> options.add("arbiter=" + locality.anchor()));
+    Duration history = table.spec().attributes().history();
+    if (!history.equals(TableAttributes.DEFAULT.history())) {
+      options.add("history=" + history.toSeconds() + "s");
+    }
+    options.removeIf(
+        option ->
+            option.startsWith("home_of=")
+                || (option.startsWith("partition_key=") && table.codec().hasHiddenKey()));
+    return print(options);
+  }
+
+  /** Until a restore adds this key, the rows keep the homes that the dump names. */
+  String commentOf(Reference reference) {
+    return (hasPlacement() && reference.givesHome() && reference.key().isValid())
+        ? print(
+            PlacementOptions.ofLocality(
+                reference.child(), reference.child().locality().orElseThrow()))
+        : "";
+  }
+
+  /** The description of a relation. A sequence that follows no table adds its placement. */
+  Optional<String> descriptionOf(Relation relation) {
+    if (!(relation instanceof Sequence sequence)
+        || sequence.definition().owner().isPresent()
+        || !hasPlacement()) {
+      return relation.comment();
+    }
+    String option =
+        sequence.spec().placement().rule() instanceof HomeRule.Pinned pinned
+            ? "home=" + pinned.region()
+            : "locality=regional";
+    return Optional.of(sequence.comment().orElse("") + print(List.of(option)))
+        .filter(text -> !text.isEmpty());
+  }
+
+  /** A cluster with one region does not name it, so that its dumps fit any cluster. */
+  private String print(List<String> options) {
+    boolean namesRegions = visible.context().store().possibleHomes(ANYWHERE).size() > 1;
+    return PlacementComment.print(
+        options.stream()
+            .filter(
+                option ->
+                    namesRegions || !(option.startsWith("home=") || option.startsWith("arbiter=")))
+            .toList());
+  }
+}

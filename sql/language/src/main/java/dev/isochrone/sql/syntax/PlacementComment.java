@@ -1,0 +1,55 @@
+package dev.isochrone.sql.syntax;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Options within a comment, which PostgreSQL skips: docs/adr/0184. They count after a constraint,
+ * before the query of a materialized view, and at the end of a sequence's description.
+ */
+public final class PlacementComment {
+  /** The name of a check that only carries the comment of a table without a primary key. */
+  public static final String CARRIER = "isochrone_placement";
+
+  /** The hidden column that has the home of each row. */
+  public static final String HOME_COLUMN = "sql_home";
+
+  private static final String START = "/*isochrone ";
+  private static final String END = "*/";
+
+  private PlacementComment() {}
+
+  /** Takes options as {@code name=value}. The result begins with a space, or is empty. */
+  public static String print(List<String> options) {
+    return options.isEmpty()
+        ? ""
+        : options.stream()
+            .map(option -> option.split("=", 2))
+            .map(parts -> parts[0] + " = " + quote(parts[1]))
+            .collect(Collectors.joining(", ", " " + START, " " + END));
+  }
+
+  /** The name of a column must neither end the comment nor nest another. */
+  private static String quote(String value) {
+    String escaped = value.replace("\\", "\\\\").replace("*", "\\x2A");
+    return (escaped.equals(value) ? "'" : "E'") + escaped.replace("'", "''") + "'";
+  }
+
+  /** The options of the comment with which a text ends, if it does. */
+  public static List<Option> parse(String text) {
+    int start = text.lastIndexOf(START);
+    int end = text.stripTrailing().length() - END.length();
+    if (start < 0 || !text.startsWith(END, end)) {
+      return List.of();
+    }
+    Tokens in = new Tokens(text.substring(start + START.length(), end));
+    List<Option> options = in.list(TableParser::option);
+    in.require(in.is(Token.Kind.END));
+    return options;
+  }
+
+  /** A text without the comment that {@link #parse} has found. */
+  public static String remove(String text) {
+    return text.substring(0, text.lastIndexOf(START)).stripTrailing();
+  }
+}
