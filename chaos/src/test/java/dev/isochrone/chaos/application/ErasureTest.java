@@ -29,6 +29,7 @@ import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -135,7 +136,7 @@ class ErasureTest {
     sql.run("SELECT erase('customers', 1)");
     HlcTimestamp after = backUp();
 
-    run("restore --table %s.lines --as %s.copy --at " + before + " --from " + operator.backupPlace)
+    run("restore --table %s.lines --as %s.copy --at " + before + " --from " + operator.backup.place)
         .requireDone();
     assertThat(sql.rows("SELECT item FROM copy")).containsExactly("bob-line");
     assertRestoresOthers(before);
@@ -171,7 +172,7 @@ class ErasureTest {
         "INSERT INTO staff VALUES (1, 'secret', 1), (2, 'bob', 1)");
     HlcTimestamp before = backUp();
     sql.run("UPDATE staff SET boss = 2", "SELECT erase('staff', 1)", "DROP TABLE staff");
-    run("restore --table %s.staff --at " + before + " --from " + operator.backupPlace)
+    run("restore --table %s.staff --at " + before + " --from " + operator.backup.place)
         .requireRefused("--waive foreign-keys");
   }
 
@@ -220,6 +221,29 @@ class ErasureTest {
       assertThat(millis).isLessThan(120_000);
     }
     sql.run("RESET statement_timeout");
+
+    assertThat(asOf(before, VALUES)).isEqualTo(OTHERS);
+    assertThat(feedsWithSecrets(start)).isEmpty();
+  }
+
+  @Test
+  void erase_nodeKilledAfterTheDeletion_isFinishedByARepetition() throws Exception {
+    HlcTimestamp start = Cluster.now();
+    fill();
+    sql.run("INSERT INTO lines SELECT n, 1, 'secret' || n FROM generate_series(10, 3000) n");
+    HlcTimestamp before = Cluster.now();
+    String erase = "SELECT erase('customers', 1)";
+    CompletableFuture<String> first = sql.start(erase);
+    try (Sql watcher = operator.cluster.connectSql(EU)) {
+      Cluster.eagerly().until(() -> watcher.rows("TABLE " + schema + ".customers").size() == 1);
+    }
+
+    operator.cluster.kill(EU);
+    assertThat(first.join()).isNotEqualTo(Life.DONE);
+    operator.cluster.restart(EU);
+    sql = operator.cluster.connectSql(EU);
+    sql.run("SET search_path = " + schema);
+    Cluster.patiently().until(() -> sql.state(erase), Life.DONE::equals);
 
     assertThat(asOf(before, VALUES)).isEqualTo(OTHERS);
     assertThat(feedsWithSecrets(start)).isEmpty();
@@ -424,15 +448,15 @@ class ErasureTest {
   }
 
   private HlcTimestamp backUp() {
-    operator.backUp(Cluster.now());
+    operator.backup.reach(Cluster.now());
     HlcTimestamp moment = Cluster.now();
-    operator.backUp(Cluster.now());
+    operator.backup.reach(Cluster.now());
     return moment;
   }
 
   private void assertRestoresOthers(HlcTimestamp moment) throws Exception {
     sql.run("DROP TABLE customers, orders, lines CASCADE");
-    run("restore --table %s.lines --at " + moment + " --from " + operator.backupPlace)
+    run("restore --table %s.lines --at " + moment + " --from " + operator.backup.place)
         .requireDone();
     assertThat(sql.rows(VALUES)).isEqualTo(OTHERS);
   }

@@ -213,14 +213,14 @@ class LargeValuesTest {
   @Test
   void restore_afterRewriteAndErasure_hasTheOtherValues() throws Exception {
     sql.run("CREATE TABLE saved AS SELECT id, " + BODY + " AS body FROM generate_series(1, 2) id");
-    operator.backUp(Cluster.now());
+    operator.backup.reach(Cluster.now());
     sql.run("INSERT INTO saved SELECT id, " + BODY + " FROM generate_series(3, 4) id");
     HlcTimestamp before = Cluster.now();
     sql.run("ALTER TABLE saved ADD PRIMARY KEY (id)");
     run("erase saved 2 --yes").requireDone();
     assertIntact("saved", 3);
-    operator.backUp(Cluster.now());
-    run("restore --table saved --as restored --at " + before + " --from " + operator.backupPlace)
+    operator.backup.reach(Cluster.now());
+    run("restore --table saved --as restored --at " + before + " --from " + operator.backup.place)
         .requireDone();
     assertIntact("restored", 3);
   }

@@ -63,12 +63,19 @@ final class Life {
     this.choose = new Choices(seed);
     this.model = new Model(postgres);
     this.repertoire =
-        Step.repertoire(choose, isMultiMaster() ? MultiMaster.LACKING : Set.of(Step.COUNT));
+        Step.repertoire(
+            choose,
+            isMultiMaster() ? MultiMaster.LACKING : isResident() ? Set.of(Step.RESIDE) : Set.of());
   }
 
   /** In three of ten lives, all tables are multi-master. */
   boolean isMultiMaster() {
     return Set.of(3L, 6L, 9L).contains(seed % 10);
+  }
+
+  /** In one of ten lives, all tables are bound to a domain of both regions. */
+  boolean isResident() {
+    return seed % 10 == 7;
   }
 
   /** Whether the life writes just before a failover, and then rests until the writes are back. */
@@ -274,6 +281,10 @@ final class Life {
         name -> directory.table(new TableName(schema(), name)).orElseThrow().id());
   }
 
+  Operator.Backup backup() {
+    return isResident() ? operator.residentBackup : operator.backup;
+  }
+
   Region region() {
     return region;
   }
@@ -327,6 +338,10 @@ final class Life {
     } catch (SQLException e) {
       state = e.getSQLState();
       note("--   " + state + " " + e.getMessage());
+      if (String.valueOf(e.getMessage()).contains("the change waits until")
+          && state.equals("55000")) {
+        return false; // A link lags on a busy machine, and nothing has changed.
+      }
     }
     if (state.equals("40001")) {
       return false;

@@ -240,6 +240,25 @@ class LostTransactionsTest {
   }
 
   @Test
+  @Order(Integer.MAX_VALUE - 1)
+  void replay_nodeKilledAfterTheCommit_writesEachRowOnce() throws Exception {
+    String replay = "lost replay " + ids("events").get(1);
+    String count = "SELECT count(*) FROM events";
+    Thread first = new Thread(() -> run(replay));
+    first.start();
+    Cluster.eagerly().until(() -> !sql.rows(count).equals(List.of("1")));
+
+    cluster.kill(EU);
+    cluster.restart(EU);
+    first.join();
+    sql = cluster.connectSql(EU);
+
+    assertThat(sql.rows(count)).containsExactly("1201");
+    run(replay + " --overwrite").requireDone();
+    assertThat(sql.rows(count)).containsExactly("1201");
+  }
+
+  @Test
   @Order(Integer.MAX_VALUE)
   void replayAll_afterFailbackAndMoves_restoresRowsAndSettlesEveryRecord() throws Exception {
     run("region failback us-east --timeout 60").requireDone();
@@ -247,7 +266,7 @@ class LostTransactionsTest {
 
     Cluster.Result all = run("lost replay --all --timeout 60");
 
-    assertThat(all.output()).containsPattern("replayed +12").containsOnlyOnce("skipped");
+    assertThat(all.output()).containsPattern("replayed +11").containsOnlyOnce("skipped");
     assertThat(all.exit()).isEqualTo(4);
     assertThat(sql.rows("SELECT email || n FROM people ORDER BY id"))
         .containsExactly("bob0", "ann0", "dee2");
@@ -260,12 +279,14 @@ class LostTransactionsTest {
             sql.rows("SELECT name || ' ' || s.sql_home FROM sales s JOIN shops ON shops.id = shop"))
         .containsExactlyInAnyOrder("moved eu-west", "new us-east");
     assertThat(run("get plain a").output()).contains("{\"n\":1}");
-    for (TableSpec kept : client.schema().droppedTables()) {
-      if (kept.undropped().label().equals("prices")) {
-        client.schema().purgeTable(kept);
+    for (String table : List.of("gone", "prices")) {
+      for (TableSpec kept : client.schema().droppedTables()) {
+        if (kept.undropped().label().equals(table)) {
+          client.schema().purgeTable(kept);
+        }
       }
+      patiently().until(() -> run("lost list").output().contains(table + " may have gone"));
     }
-    patiently().until(() -> run("lost list").output().contains("records of prices may have gone"));
 
     assertThat(run("lost drop --all").output()).containsPattern("dropped +1");
     assertThat(client.lostTransactions().list("", false)).isEmpty();

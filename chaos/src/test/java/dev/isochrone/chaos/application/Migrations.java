@@ -44,6 +44,8 @@ final class Migrations {
     life.require("INSERT INTO " + name + " VALUES " + rows);
     if (life.isMultiMaster() && !hasPolicy) {
       life.ours("ALTER TABLE " + name + " SET " + policy, Life.DONE);
+    } else if (life.isResident()) {
+      life.ours("ALTER TABLE %s SET (residency = '%s')".formatted(name, Operator.BOTH), Life.DONE);
     }
   }
 

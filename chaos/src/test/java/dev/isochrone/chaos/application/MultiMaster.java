@@ -1,5 +1,7 @@
 package dev.isochrone.chaos.application;
 
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
+
 import dev.isochrone.chaos.access.Sql;
 import java.sql.SQLException;
 import java.util.List;
@@ -24,33 +26,73 @@ final class MultiMaster {
           Step.SPREAD,
           Step.RESIDE,
           Step.RELOCATE,
+          Step.DROP_COPIES,
           Step.TRUNCATE_AND_UNDROP,
           Step.UNDROP_COLUMN);
 
   private MultiMaster() {}
 
-  static List<String> mergingTables(Life life) throws SQLException {
+  static List<String> tablesWith(Life life, String policy) throws SQLException {
     return life.sql()
         .rows(
-            "SELECT relname FROM pg_class WHERE relnamespace = current_schema()::text::regnamespace AND 'policy=merge' = ANY (reloptions) ORDER BY 1");
+            "SELECT relname FROM pg_class WHERE relnamespace = current_schema()::text::regnamespace AND 'policy=%s' = ANY (reloptions) ORDER BY 1"
+                .formatted(policy));
   }
 
-  /** Adds a counter for a while. Two overlapping transactions add to it. */
+  /** Two overlapping transactions add to a counter. */
   static void count(Life life) throws Exception {
-    String table = life.pick(mergingTables(life));
-    String add = "ALTER TABLE " + table + " ADD n int8 DEFAULT 0";
+    String table = life.pick(tablesWith(life, "merge"));
+    addColumn(life, table, "int8 DEFAULT 0", ", SET (counters = 'n')");
+    overlap(life, table, "n + id", "n + id");
+    compareAndDrop(life, table);
+  }
+
+  /** Two overlapping transactions add to a set. */
+  static void collect(Life life) throws Exception {
+    String table = life.pick(tablesWith(life, "merge"));
+    addColumn(life, table, "text[]", ", SET (sets = 'n')");
+    overlap(life, table, "array_append(n, 'x')", "array_append(n, 'y')");
+    compareAndDrop(life, table);
+  }
+
+  /** Gives all rows siblings, and keeps the older ones. The commit of a single row would fail. */
+  static void settle(Life life) throws Exception {
+    String table =
+        life.pick(tablesWith(life, "vector"), name -> life.present().get(name).rows().size() > 1);
+    addColumn(life, table, "text", "");
+    overlap(life, table, "'older'", "'newer'");
+    life.compare();
+    life.ours(
+        "SELECT isochrone_keep_sibling('%1$s', id) FROM isochrone_siblings('%1$s') WHERE value ->> 'n' = 'older'"
+            .formatted(table),
+        Life.DONE);
+    life.model.sql.run("UPDATE " + table + " SET n = 'older'");
+    compareAndDrop(life, table);
+  }
+
+  private static void addColumn(Life life, String table, String type, String option)
+      throws SQLException {
+    String add = "ALTER TABLE " + table + " ADD n " + type;
     life.model.sql.run(add);
-    life.ours(add + ", SET (counters = 'n')", Life.DONE);
+    life.ours(add + option, Life.DONE);
     life.awaitCopies();
-    String update = "UPDATE " + life.qualified(table) + " SET n = n + id";
+  }
+
+  /** The second value is computed before the first one commits, in any region. */
+  private static void overlap(Life life, String table, String first, String second)
+      throws SQLException {
+    String update = "UPDATE " + life.qualified(table) + " SET n = ";
     try (Sql other = life.operator.cluster.connectSql(life.pick(life.operator.serving()))) {
-      other.run("BEGIN", update);
-      life.require(update);
+      other.run("BEGIN", update + second);
+      life.require(update + first);
       other.run("COMMIT");
-      life.model.sql.run(update);
+      life.model.sql.run(update + second);
     }
     life.awaitCopies();
-    life.compare();
+  }
+
+  private static void compareAndDrop(Life life, String table) throws SQLException {
+    life.block(List.of("SELECT id, n FROM " + table + " ORDER BY id, n"));
     life.require("ALTER TABLE " + table + " DROP n");
   }
 }

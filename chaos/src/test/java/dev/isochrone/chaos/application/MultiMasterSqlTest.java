@@ -23,6 +23,7 @@ import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyText;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.ContextToken;
 import dev.isochrone.model.request.Patch;
@@ -39,6 +40,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -230,6 +232,7 @@ class MultiMasterSqlTest {
           BEGIN; DELETE FROM fixed; INSERT INTO fixed VALUES (1, 'a') | by replacing a row
           ALTER TABLE fixed SET (policy = 'lww') | all its rows
           SELECT * FROM fixed FOR UPDATE | locking rows
+          BEGIN; CREATE TABLE t (a int) WITH (policy = 'merge'); UPDATE t SET a = greatest(a - 1, 0) | is no counter
           UPDATE fixed SET views = 0 | can't be set
           UPDATE fixed SET views = views - views | can't be set
           UPDATE fixed SET views = views + NULL | can't be set
@@ -312,6 +315,28 @@ class MultiMasterSqlTest {
       devices.delete("1", devices.get("1").context().orElseThrow());
       assertThat(eu.rows("TABLE devices")).isEmpty();
     }
+  }
+
+  @Test
+  void patch_racingADeletion_bringsNoColumnBack() throws Exception {
+    eu.run(
+        "CREATE TABLE raced (id int PRIMARY KEY, old text, n int) WITH (policy = 'merge', counters = 'n')");
+    try (IsochroneClient client = cluster.connect(EU)) {
+      Table raced = client.table("raced");
+      for (int id = 0; id < 10; id++) {
+        String key = Integer.toString(id);
+        raced.put(key, Document.of(Map.of("old", "deleted")));
+        var deletion = new FutureTask<>(() -> raced.delete(key));
+        new Thread(deletion).start();
+        try {
+          raced.patch(key, Patch.EMPTY.add("n", 1));
+        } catch (RefusedException e) {
+          assertThat(e.refusal().code()).isEqualTo(RefusalCode.CONDITION_FAILED);
+        }
+        deletion.get();
+      }
+    }
+    assertThat(eu.rows("SELECT id FROM raced WHERE old IS NOT NULL")).isEmpty();
   }
 
   @Test

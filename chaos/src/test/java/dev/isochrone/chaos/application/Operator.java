@@ -27,6 +27,9 @@ final class Operator implements AutoCloseable {
     KILL
   }
 
+  /** The residency domain that has both regions, and so can fail over. */
+  static final String BOTH = "atlantic";
+
   private static final String UNDISTURBED = "undisturbed";
   private static final List<Region> REGIONS = List.of(Cluster.EU, Cluster.US);
 
@@ -37,15 +40,40 @@ final class Operator implements AutoCloseable {
   /** Runs the backup, and is never failed over. */
   final Region other;
 
-  /** The backup's directory, and the option with its key. */
-  final String backupPlace;
+  /** The backup of the tables without a residency. */
+  final Backup backup;
+
+  /** The backup of {@link #BOTH}. */
+  final Backup residentBackup;
 
   private final Map<Region, IsochroneClient> clients = new TreeMap<>();
   private final Path dir;
   private List<Region> serving = REGIONS;
   private String state = UNDISTURBED;
   private boolean isLinkPaused;
-  private HlcTimestamp backedUp = HlcTimestamp.MIN;
+
+  /** A backup that runs in single rounds. */
+  final class Backup {
+    /** Its directory, and the option with its key. */
+    final String place;
+
+    private final String options;
+    private HlcTimestamp begun = HlcTimestamp.MIN;
+
+    private Backup(String name, String options) throws IOException {
+      this.place = dir.resolve(name) + " --key " + newKey(name + ".key");
+      this.options = options;
+    }
+
+    /** Runs a round, unless one has begun since the moment. */
+    synchronized void reach(HlcTimestamp moment) {
+      if (moment.isAfter(begun)) {
+        HlcTimestamp start = Cluster.now();
+        run("backup run --once --to " + place + options);
+        begun = start;
+      }
+    }
+  }
 
   /** The number of the round decides on the story and its region. */
   Operator(Path dir, int round) throws Exception {
@@ -54,7 +82,8 @@ final class Operator implements AutoCloseable {
     victim = REGIONS.get(round % 2);
     other = REGIONS.get(1 - round % 2);
     cluster = new Cluster(dir, Set.copyOf(REGIONS));
-    backupPlace = dir.resolve("backup") + " --key " + newKey("key");
+    backup = new Backup("backup", "");
+    residentBackup = new Backup(BOTH, " --domain " + BOTH);
     for (Region region : REGIONS) {
       clients.put(region, cluster.connect(region));
       run(
@@ -62,7 +91,9 @@ final class Operator implements AutoCloseable {
               .formatted(probeOf(region), region));
       run("residency create %s --regions %1$s".formatted(region));
     }
-    backUp(Cluster.now());
+    run("residency create " + BOTH + " --regions eu-west,us-east");
+    backup.reach(Cluster.now());
+    residentBackup.reach(Cluster.now());
   }
 
   /** Creates a wrapping key, and returns its URI. */
@@ -86,15 +117,6 @@ final class Operator implements AutoCloseable {
 
   IsochroneClient client(Region region) {
     return requireNonNull(clients.get(region));
-  }
-
-  /** Runs a round of the backup, unless one has begun since the moment. */
-  synchronized void backUp(HlcTimestamp moment) {
-    if (moment.isAfter(backedUp)) {
-      HlcTimestamp start = Cluster.now();
-      run("backup run --once --to " + backupPlace);
-      backedUp = start;
-    }
   }
 
   /** Makes the failover lose the victim's further writes. The failback replays them. */

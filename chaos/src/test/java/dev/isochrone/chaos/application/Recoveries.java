@@ -18,8 +18,8 @@ final class Recoveries {
 
   /** Remembers a moment between two rounds of the backup. Other moments lie anywhere. */
   static void backUp(Life life) throws RefusedException {
-    life.operator.backUp(Cluster.now());
-    life.operator.backUp(life.remember().time());
+    life.backup().reach(Cluster.now());
+    life.backup().reach(life.remember().time());
   }
 
   static void restoreCopy(Life life) throws SQLException {
@@ -245,8 +245,8 @@ final class Recoveries {
   private static Cluster.Result runRestore(Life life, Model.Moment moment, String tables) {
     // The backup may lack what has happened since the moment, except erasures.
     boolean isCurrent = life.choose.oneIn(3) || life.model.hasErasedSince(moment);
-    life.operator.backUp(isCurrent ? Cluster.now() : moment.time());
+    life.backup().reach(isCurrent ? Cluster.now() : moment.time());
     return life.command(
-        "restore --at " + moment.time() + tables + " --from " + life.operator.backupPlace);
+        "restore --at " + moment.time() + tables + " --from " + life.backup().place);
   }
 }

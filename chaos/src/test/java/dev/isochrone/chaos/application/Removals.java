@@ -42,7 +42,7 @@ final class Removals {
 
   /** Gives a subject a row and children, and erases it. No other step writes a negative id. */
   static void eraseSubject(Life life) throws Exception {
-    List<String> merging = MultiMaster.mergingTables(life); // Encrypted rows can't merge.
+    List<String> merging = MultiMaster.tablesWith(life, "merge"); // Encrypted rows can't merge.
     Relation table = life.table(each -> each.hasKey() && !merging.contains(each.name()));
     int id = -life.step();
     String subject = life.schema() + id;

@@ -71,6 +71,17 @@ final class Spreading {
         .requireDone();
   }
 
+  /** Keeps a table only at its home for some steps. */
+  static void dropCopies(Life life) throws Exception {
+    Relation table = life.table(any -> life.operator.areAllServing());
+    String relocate = "table relocate " + life.qualified(table.name()) + " --copies ";
+    life.command(relocate + "none").requireDone();
+    for (int i = 0; i < STEPS; i++) {
+      life.take(life.choose.of(MEANWHILE));
+    }
+    life.command(relocate + "all").requireDone();
+  }
+
   /**
    * Gives all tables residency by home. Their rows are in the life's domain, and their DDL comes
    * from the other. No statement undoes a residency, so the tables are dropped at the end.
@@ -85,7 +96,7 @@ final class Spreading {
       life.ours("UPDATE %s SET sql_home = '%s'".formatted(table.name(), life.region()), Life.DONE);
     }
     // A residency purges the tables' past, and the backup has no rows of domains.
-    life.operator.backUp(Cluster.now());
+    life.backup().reach(Cluster.now());
     List<Model.Moment> restorable = List.copyOf(life.model.moments);
     life.ours("SET isochrone.domain = '%s'".formatted(life.region()), Life.DONE);
     try (Sql far = life.operator.cluster.connectSql(abroad)) {

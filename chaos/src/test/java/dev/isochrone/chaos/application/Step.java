@@ -17,6 +17,8 @@ enum Step {
   REMOVE(1, Writes::remove),
   TRUNCATE(1, Writes::truncate),
   COUNT(3, MultiMaster::count),
+  COLLECT(3, MultiMaster::collect),
+  SETTLE(3, MultiMaster::settle),
 
   EXPIRE(3, Removals::expire),
   ERASE(4, Removals::erase),
@@ -60,6 +62,7 @@ enum Step {
   SPREAD(2, Spreading::spread),
   RESIDE(1, Spreading::reside),
   RELOCATE(1, Spreading::relocate),
+  DROP_COPIES(1, Spreading::dropCopies),
 
   BACK_UP(1, Recoveries::backUp),
   RESTORE_COPY(2, Recoveries::restoreCopy),

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -77,16 +78,12 @@ public record TableHistory(List<Change> changes) {
               id,
               Optional.ofNullable(old.get(id)).filter(table -> !table.isHidden())));
     }
-    long windowMillis =
-        BY_WINDOW.firsts(after.all()).stream()
-            .mapToLong(table -> table.attributes().history().toMillis())
-            .max()
-            .orElse(0);
+    long windowMillis = windowMillis(after);
     TableHistory next = new TableHistory(all);
     long bytes = 0;
     for (int i = all.size() - 1; i >= 0; i--) {
       Change change = all.get(i);
-      bytes += NAME_BYTES + change.before.map(TableHistory::estimateBytes).orElse(0L);
+      bytes += estimateBytes(change);
       if (bytes > BYTES_MAX || change.at.millis() + windowMillis < at.millis()) {
         return next.after(change.version);
       }
@@ -101,6 +98,32 @@ public record TableHistory(List<Change> changes) {
       first--;
     }
     return new TableHistory(changes.subList(first, changes.size()));
+  }
+
+  /** The tables that were in use at a time and have changed since, as they were then. */
+  public List<TableSpec> changedSince(HlcTimestamp time) {
+    Map<Integer, TableSpec> tables = new TreeMap<>();
+    for (int i = changes.size() - 1; i >= 0; i--) {
+      if (changes.get(i).at.isAfter(time)) {
+        changes.get(i).undo(tables);
+      }
+    }
+    return List.copyOf(tables.values());
+  }
+
+  /** Whether the bounds of {@link #plus} may have removed a change after this time. */
+  public boolean mayLackChangesSince(HlcTimestamp time, SqlTables tables) {
+    return !changes.isEmpty()
+        && changes.get(0).at.isAfter(time)
+        && (time.millis() + windowMillis(tables) < changes.get(changes.size() - 1).at.millis()
+            || changes.stream().mapToLong(TableHistory::estimateBytes).sum() > BYTES_MAX / 2);
+  }
+
+  private static long windowMillis(SqlTables tables) {
+    return BY_WINDOW.firsts(tables.all()).stream()
+        .mapToLong(table -> table.attributes().history().toMillis())
+        .max()
+        .orElse(0);
   }
 
   /** The ids of the tables that one side lacks, or has with another name, columns or attributes. */
@@ -123,6 +146,10 @@ public record TableHistory(List<Change> changes) {
     return old.versions().schema() == next.versions().schema()
         && old.name().equals(next.name())
         && old.attributes().equals(next.attributes());
+  }
+
+  private static long estimateBytes(Change change) {
+    return NAME_BYTES + change.before.map(TableHistory::estimateBytes).orElse(0L);
   }
 
   private static long estimateBytes(TableSpec table) {

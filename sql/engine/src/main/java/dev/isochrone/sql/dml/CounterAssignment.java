@@ -8,6 +8,7 @@ import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -22,6 +23,19 @@ record CounterAssignment(String column, Scalar counter, Scalar value, boolean is
     implements Scalar {
   static Scalar of(String column, ValueSlot counter, Scalar value) {
     return new CounterAssignment(column, counter, value, adds(value, counter));
+  }
+
+  /**
+   * Refuses an addition to another column of a row that merges. If two writers raise 5 to 6, their
+   * values are equal, so nothing would record that one addition is lost.
+   */
+  static void checkNoAddition(String column, ValueSlot slot, Scalar value) {
+    if (value instanceof Scalar.Call && !slot.type().is(Types.JSONB) && adds(value, slot)) {
+      throw SqlState.FEATURE_NOT_SUPPORTED
+          .error("column \"%s\" is no counter, so concurrent additions would be lost", column)
+          .withHint("Use a column of the table's option \"counters\", or assign a fixed value.");
+    }
+    value.operands().forEach(operand -> checkNoAddition(column, slot, operand));
   }
 
   /** Whether a value is the counter, plus or minus amounts that don't read it. */

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.dml;
 
 import com.google.common.collect.Iterables;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.bind.Binding;
 import dev.isochrone.sql.bind.ExprBinder;
 import dev.isochrone.sql.bind.FromBinder;
@@ -9,6 +10,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
@@ -99,15 +101,25 @@ record Target(Binding binding, FromBinder.Source source) {
               .at(column.at());
         }
         Scalar value = value(position, values.get(i), exprs, /* isOverriding= */ false);
-        boolean isCounter = table().spec().isCounter(table().columns().get(position).field());
-        row.set(
-            position,
-            isCounter
-                ? CounterAssignment.of(column.name(), scan().outputs().get(position), value)
-                : value);
+        row.set(position, mergeable(position, value));
       }
     }
     return row;
+  }
+
+  /** In a row that merges, only counters take additions, and they take nothing else. */
+  private Scalar mergeable(int position, Scalar value) {
+    TableSpec spec = table().spec();
+    SqlColumn column = table().columns().get(position);
+    ValueSlot slot = scan().outputs().get(position);
+    if (spec.isCounter(column.field())) {
+      return CounterAssignment.of(column.name(), slot, value);
+    } else if (spec.placement().isMerging()
+        && spec.attributes().hasDefinition()
+        && !table().primaryKeyColumns().contains(position)) {
+      CounterAssignment.checkNoAddition(column.name(), slot, value);
+    }
+    return value;
   }
 
   private static List<Expr> values(Write.Assignment assignment) {

@@ -13,6 +13,7 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Action;
+import dev.isochrone.model.backup.TableHistory;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.DocumentCodec;
@@ -36,6 +37,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.audit.AuditLevel;
+import dev.isochrone.server.directory.FetchedDirectory;
 import dev.isochrone.sql.ddl.RowReplay;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Schema;
@@ -391,40 +393,27 @@ public final class LostTransactions {
     } else if (has(group.rows(), State.DROPPED)) {
       return Optional.of("some of its records were dropped");
     }
-    return directory
-        .sqlTables()
-        .inUse()
-        .filter(table -> lacksFormAt(table, group.time()) && mayHaveExisted(table, group))
+    return findPurge(group.time());
+  }
+
+  /** A purged table takes its records along. */
+  private Optional<String> findPurge(HlcTimestamp time) {
+    TableHistory history =
+        context
+            .node()
+            .controllers()
+            .newestCopy()
+            .map(FetchedDirectory::history)
+            .orElse(TableHistory.NONE);
+    if (history.mayLackChangesSince(time, directory.sqlTables())) {
+      return Optional.of("the directory has forgotten which tables existed then");
+    }
+    return history.changedSince(time).stream()
+        .filter(table -> table.attributes().isTransactional())
+        .filter(table -> !table.attributes().links().isInternal())
+        .filter(table -> directory.table(table.id()).isEmpty())
         .findAny()
-        .map(table -> "the records of " + table.label() + " may have gone with its predecessor");
-  }
-
-  /** Whether a table was loaded after a time, and no predecessor from that time is kept. */
-  private boolean lacksFormAt(TableSpec table, HlcTimestamp time) {
-    return table.attributes().isTransactional()
-        && !table.attributes().links().isInternal()
-        && table.firstId() != table.id()
-        && table.load().loadedAt().isAfter(time)
-        && directory.sqlTables().kept().stream()
-            .filter(kept -> kept.firstId() == table.firstId())
-            .noneMatch(
-                kept ->
-                    time.isAfter(kept.load().loadedAt())
-                        && kept.dropped().orElseThrow().at().isAfter(time));
-  }
-
-  /**
-   * A new table lacks predecessors, too, and the directory has no times of creation. So this looks
-   * for signs that the table is older than the transaction.
-   */
-  private boolean mayHaveExisted(TableSpec table, Group group) {
-    var parents = table.attributes().links().parents();
-    return isOlder(group.time(), table.attributes().history())
-        || group.all().stream()
-            .map(Entry::table)
-            .anyMatch(
-                written ->
-                    written.id() > table.firstId() || parents.contains(written.undropped().name()));
+        .map(table -> "the records of " + table.label() + " may have gone with a purged table");
   }
 
   private static boolean keepsParts(Cut cut, HlcTimestamp time) {

@@ -53,6 +53,7 @@ record MultiMasterRequest(
     Outcome<WriteAnswer> outcome = context.gateway().write(request.withRows(rows), deadline).join();
     if (outcome instanceof Outcome.Refused<WriteAnswer> refused) {
       Refusal refusal = refused.refusal();
+
       if (isMerge && refusal.code() == RefusalCode.CONDITION_FAILED) {
         throw SqlErrors.of(refusal); // DefinedTables begins again.
       } else if (refusal.code() == RefusalCode.SEQUENCE_REUSED) {
@@ -89,9 +90,18 @@ record MultiMasterRequest(
     if (named.isEmpty()) {
       return row;
     } else if (row.patch().isPresent() || (isMerge && table.placement().isMerging())) {
-      Patch patch = toPatch(key, named.get(), row.patch().orElse(Patch.EMPTY));
+      Optional<ReadAnswer> found =
+          Optional.of(read(key))
+              .filter(it -> it.isFound() && row.condition() != Condition.Absent.ABSENT);
+      Document present = found.map(this::shown).orElse(Document.EMPTY);
+      Patch patch = toPatch(key, present, named.get(), row.patch().orElse(Patch.EMPTY));
+      // The fallbacks must not bring back a row that is deleted or erased meanwhile.
+      Condition condition =
+          (found.isPresent() && row.condition() == Condition.None.NONE)
+              ? Condition.Present.PRESENT
+              : row.condition();
       return new RowWrite(
-          row.key(), Optional.empty(), row.condition(), row.context(), Optional.of(patch));
+          row.key(), Optional.empty(), condition, row.context(), Optional.of(patch));
     } else if (!isMerge) {
       return new RowWrite(
           row.key(), Optional.of(toPut(key, named.get())), row.condition(), row.context());
@@ -111,8 +121,9 @@ record MultiMasterRequest(
   }
 
   /** The plain columns that it does not set become fallbacks, which a new row shows. */
-  private Patch toPatch(Key key, Document named, Patch given) throws RefusedException {
-    Document row = shown(read(key)).with(named);
+  private Patch toPatch(Key key, Document present, Document named, Patch given)
+      throws RefusedException {
+    Document row = present.with(named);
     SortedMap<String, Value> added = new TreeMap<>();
     for (var each : view().resolve(given.added()).fields().entrySet()) {
       String field =
