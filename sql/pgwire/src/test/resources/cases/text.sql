@@ -102,7 +102,6 @@ SELECT convert_from('\xff', 'UTF8');
 SELECT convert_to('é', 'LATIN1');
 --> convert_to bytea
 --> \xe9
---! ERROR 0A000
 SELECT md5('é'), md5('\x00'::bytea), sha224('a'), sha256('a'), length(sha512('a'));
 --> md5 text | md5 text | sha224 bytea | sha256 bytea | length int4
 --> 66ddcd97cfdeabb2f6fb8a999b4bc76f | 93b885adfe0da089cdf634904fd59f71 | \xabd37534c7d9a2efb9465de931cd7055ffdb8879563ae98078d6d6d5 | \xca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb | 64

@@ -30,6 +30,7 @@ public final class Binding {
   private final List<Table> reads = new ArrayList<>();
   private final Map<Integer, Integer> widths = new TreeMap<>();
   private final Map<Integer, Set<Integer>> usedColumns = new TreeMap<>();
+  private final Set<Integer> keysOfGroups = new TreeSet<>();
   private int slotCount;
   private int partCount;
   private boolean isLocking;
@@ -112,6 +113,11 @@ public final class Binding {
   /** The listener for the names in a scope, while its view is being printed. */
   Optional<ViewText> textOf(Scope scope) {
     return viewText.filter(text -> text.isOf(scope));
+  }
+
+  /** See {@link Queries#keysOfGroups}. */
+  Set<Integer> keysOfGroups() {
+    return keysOfGroups;
   }
 
   public int slotCount() {

@@ -178,6 +178,9 @@ record CallBinder(ExprBinder exprs) {
   private Scalar aggregate(Expr.Call call) {
     ExprBinder inner = exprs.in("aggregate function calls");
     Scalar.Call resolved = resolveAggregate(call, inner);
+    if (Expr.Call.ORDERED_SETS.contains(call.name().name())) {
+      checkOrderedSet(resolved);
+    }
     List<SortKey> order = new ArrayList<>(sortKeys(call.orderBy(), inner));
     if (call.isDistinct()) {
       List<Scalar> written = inner.bind(call.arguments());
@@ -203,6 +206,16 @@ record CallBinder(ExprBinder exprs) {
         .calls()
         .aggregates()
         .computeIfAbsent(bound, any -> exprs.binding().slot(resolved.type(), call.name().name()));
+  }
+
+  /** Each row evaluates the fraction, and evaluates the key twice. */
+  private void checkOrderedSet(Scalar.Call call) {
+    if (call.isVolatile()) {
+      throw SqlException.notSupported("volatile functions with WITHIN GROUP");
+    } else if (call.operands().size() > 1
+        && Scalars.readsAny(call.operands().get(0), exprs.scope().ownSlots())) {
+      throw SqlException.notSupported("a percentile whose fraction depends on the rows");
+    }
   }
 
   Scalar.Call resolveAggregate(Expr.Call call, ExprBinder arguments) {

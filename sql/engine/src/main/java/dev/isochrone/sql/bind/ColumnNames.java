@@ -1,5 +1,6 @@
 package dev.isochrone.sql.bind;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.sql.schema.IndexShape;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Expr;
@@ -47,6 +48,8 @@ public final class ColumnNames {
   private static Optional<String> strong(Expr expr) {
     if (expr instanceof Expr.Name name) {
       return Optional.of(name.parts().get(name.parts().size() - 1));
+    } else if (expr instanceof Expr.Star star && !star.qualifier().isEmpty()) {
+      return Optional.of(Iterables.getLast(star.qualifier()));
     } else if (expr instanceof Expr.Field field) {
       return Optional.of(field.name());
     } else if (expr instanceof Expr.Call call) {

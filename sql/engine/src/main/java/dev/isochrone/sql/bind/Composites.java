@@ -3,6 +3,7 @@ package dev.isochrone.sql.bind;
 import com.google.common.collect.Iterables;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.ElementAssignment;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.syntax.Expr;
@@ -15,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Binds arrays, rows and their parts. */
-record Composites(ExprBinder exprs) {
+public record Composites(ExprBinder exprs) {
   Scalar bind(Expr expr) {
     if (expr instanceof Expr.ArrayOf array) {
       return array(exprs.bind(array.elements()));
@@ -82,7 +83,7 @@ record Composites(ExprBinder exprs) {
   }
 
   /** The values of a row as it is written, with {@code t.*} spread. */
-  List<Scalar> fields(Expr.Row row) {
+  public List<Scalar> fields(Expr.Row row) {
     return NamedValue.values(
         exprs.items(
             row.fields().stream().map(field -> new Query.Item(field, Optional.empty())).toList()));
@@ -115,14 +116,31 @@ record Composites(ExprBinder exprs) {
     if (!container.type().is(Types.JSONB)) {
       return Form.SUBSCRIPT.of(elementType(container), List.of(container, index(index)));
     }
+    Scalar path = array(List.of(exprs.coercions().explicit(jsonStep(index), Types.TEXT)));
+    return exprs.coercions().operator("#>", List.of(container, path));
+  }
+
+  /** An array or {@code jsonb} in which one element has another value. */
+  public Scalar withElement(Scalar container, List<Expr> subscripts, Scalar value) {
+    boolean isJson = container.type().is(Types.JSONB);
+    Type element = isJson ? Types.JSONB : elementType(container);
+    if (!isJson && subscripts.size() > 1) {
+      throw SqlException.notSupported("arrays of several dimensions");
+    }
+    List<Scalar> operands = new ArrayList<>(List.of(container));
+    subscripts.forEach(each -> operands.add(isJson ? jsonStep(each) : index(each)));
+    operands.add(exprs.coercions().argument(value, element, "an assignment to an element"));
+    return new Scalar.Call(ElementAssignment.of(Coercions.types(operands)), operands);
+  }
+
+  private Scalar jsonStep(Expr index) {
     Scalar step = exprs.coercions().typed(exprs.bind(index));
     if (step.type().category() != 'S'
         && !step.type().is(Types.INT4)
         && !step.type().is(Types.INT2)) {
       throw SqlState.DATATYPE_MISMATCH.error("subscript type %s is not supported", step.type());
     }
-    Scalar path = array(List.of(exprs.coercions().explicit(step, Types.TEXT)));
-    return exprs.coercions().operator("#>", List.of(container, path));
+    return step;
   }
 
   private static Type elementType(Scalar array) {

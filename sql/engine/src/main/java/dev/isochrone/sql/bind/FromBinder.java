@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Binds {@code FROM} clauses. */
-public record FromBinder(Binding binding, Scope outer) {
+public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
   /** The planner's work grows with the cube of this. */
   private static final int RANGES_MAX = 200;
 
@@ -44,6 +44,10 @@ public record FromBinder(Binding binding, Scope outer) {
       Range only = ranges.get(0);
       return new Source(node, List.of(only.withRow(type, NamedValue.values(only.columns()))));
     }
+  }
+
+  public FromBinder(Binding binding, Scope outer) {
+    this(binding, outer, LockedItems.NONE);
   }
 
   /** Joins items to a first source. */
@@ -67,6 +71,10 @@ public record FromBinder(Binding binding, Scope outer) {
 
   /** Binds an item, whose functions and lateral queries see the ranges before it. */
   Source bind(From item, List<Range> before) {
+    return locked.bind(item, outer, each -> bindItem(each, before));
+  }
+
+  private Source bindItem(From item, List<Range> before) {
     if (item instanceof From.Named named) {
       return named(named);
     } else if (item instanceof From.Derived derived) {

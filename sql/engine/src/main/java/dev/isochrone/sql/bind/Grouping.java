@@ -9,7 +9,7 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,18 +22,22 @@ import java.util.stream.Stream;
  * determine, and aggregates.
  */
 final class Grouping {
+  private final Binding binding;
   private final Node input;
   private final Set<ValueSlot> inputs;
 
   /** A key that is a column stays in its slot, where subqueries look for it. */
   private final Map<Scalar, ValueSlot> keys = new LinkedHashMap<>();
 
-  /** The columns of the tables whose primary keys are among the keys. */
-  private final Set<ValueSlot> determined = new HashSet<>();
+  /**
+   * The columns of the tables whose primary keys are among the keys, with the OIDs of these tables.
+   */
+  private final Map<ValueSlot, Integer> determined = new HashMap<>();
 
   private final Set<ValueSlot> dependents = new LinkedHashSet<>();
 
   Grouping(Binding binding, Node input, List<Scalar> keyValues, List<Range> ranges) {
+    this.binding = binding;
     this.input = input;
     this.inputs = Set.copyOf(input.outputs());
     keyValues.forEach(
@@ -44,7 +48,11 @@ final class Grouping {
                     ? slot
                     : binding.slot(key.type(), "key")));
     for (Range range : ranges) {
-      range.scan().filter(this::hasKeyOf).ifPresent(scan -> determined.addAll(scan.outputs()));
+      range
+          .scan()
+          .filter(this::hasKeyOf)
+          .ifPresent(
+              scan -> scan.outputs().forEach(slot -> determined.put(slot, scan.table().oid())));
     }
   }
 
@@ -58,12 +66,13 @@ final class Grouping {
     Scalar grouped = Scalars.replace(scalar, keys);
     for (ValueSlot slot : Scalars.slots(grouped)) {
       if (inputs.contains(slot) && !keys.containsKey(slot)) {
-        if (!determined.contains(slot)) {
+        if (!determined.containsKey(slot)) {
           throw SqlState.GROUPING_ERROR.error(
               "column \"%s\" must appear in the GROUP BY clause or be used in an aggregate function",
               slot);
         }
         dependents.add(slot);
+        binding.keysOfGroups().add(determined.get(slot));
       }
     }
     return grouped;

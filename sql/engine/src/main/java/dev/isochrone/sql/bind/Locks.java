@@ -72,14 +72,20 @@ public final class Locks {
   }
 
   /** Chooses the locks of a query. Of several clauses for one table, the strongest counts. */
-  Locks by(List<Query.Locking> clauses, List<Range> ranges, Context context) {
-    for (Query.Locking clause : clauses) {
-      List<Node> named = clause.tables().stream().map(name -> find(name, ranges)).toList();
+  Locks by(LockedItems items, List<Range> ranges, Context context) {
+    for (Query.Locking clause : items.clauses()) {
+      List<Node> named =
+          clause.tables().stream()
+              .map(name -> items.subquery(name.name()).orElseGet(() -> find(name, ranges)))
+              .flatMap(node -> new Locks(node).inputs.stream())
+              .toList();
       for (Node each : inputs) {
         if (each instanceof TableScan scan && (named.isEmpty() || named.contains(scan))) {
           chosen.merge(scan, clause, Query.Locking::and);
           context.needLock(scan.table(), LockMode.ROW_SHARE);
-        } else if (named.isEmpty() && !(each instanceof Values)) {
+        } else if ((named.isEmpty() || named.contains(each))
+            && !(each instanceof Values)
+            && !items.isExempt(each)) {
           throw notTable();
         }
       }
@@ -101,8 +107,8 @@ public final class Locks {
   }
 
   private static SqlException notTable() {
-    return SqlException.notSupported(
-        "FOR UPDATE over a view, a subquery, a function or a full join");
+    return SqlException.notSupported("FOR UPDATE over this view, subquery, function or full join")
+        .withHint("Name the tables with OF, or move FOR UPDATE into the subquery.");
   }
 
   /**

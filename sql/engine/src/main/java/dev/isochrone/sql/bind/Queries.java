@@ -9,6 +9,7 @@ import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
+import java.util.Set;
 
 /** Plans queries. */
 public final class Queries {
@@ -41,6 +42,18 @@ public final class Queries {
   /** The nodes of a view's query as it is written. The first one is a projection. */
   public static Node nodes(Binding binding, View view) {
     return bind(binding, view).node();
+  }
+
+  /** The OIDs of the tables whose primary keys let a view select ungrouped columns. */
+  public static Set<Integer> keysOfGroups(Library library, Context context, View view) {
+    return Binding.bind(
+        library,
+        context,
+        List.of(),
+        binding -> {
+          Rows unused = bind(binding, view);
+          return binding.keysOfGroups();
+        });
   }
 
   private static Rows bind(Binding binding, View view) {

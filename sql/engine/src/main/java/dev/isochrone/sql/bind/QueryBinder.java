@@ -14,6 +14,7 @@ import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -174,7 +175,10 @@ public record QueryBinder(Binding binding, Scope outer) {
 
   private Rows values(Query.Values values) {
     ExprBinder exprs = new ExprBinder(binding, outer, "VALUES");
-    List<List<Scalar>> rows = values.rows().stream().map(exprs::bind).toList();
+    List<List<Scalar>> rows =
+        values.rows().stream()
+            .map(row -> new Composites(exprs).fields(new Expr.Row(row.get(0).at(), row)))
+            .toList();
     int width = rows.get(0).size();
     if (rows.stream().anyMatch(row -> row.size() != width)) {
       throw SqlState.SYNTAX_ERROR.error("VALUES lists must all be the same length");

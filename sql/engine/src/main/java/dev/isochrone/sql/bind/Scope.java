@@ -110,7 +110,14 @@ public record Scope(
 
   private Optional<Range> findRange(String name) {
     return innermost(
-        scope -> scope.ranges.stream().filter(range -> range.name().equals(name)).findAny());
+        scope ->
+            scope.ranges.stream()
+                .filter(range -> range.name().equals(name))
+                .reduce(
+                    (first, second) -> {
+                      throw SqlState.AMBIGUOUS_ALIAS.error(
+                          "table reference \"%s\" is ambiguous", name);
+                    }));
   }
 
   private <T> Optional<T> innermost(Function<Scope, Optional<T>> search) {

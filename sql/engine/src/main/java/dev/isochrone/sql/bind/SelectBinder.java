@@ -31,6 +31,7 @@ final class SelectBinder {
   private final Query query;
   private final Query.Select select;
   private final Scope scope;
+  private final LockedItems locked;
   private final SelectCalls calls;
   private final ExprBinder exprs;
 
@@ -38,7 +39,8 @@ final class SelectBinder {
   private Node node;
 
   SelectBinder(Binding binding, Scope outer, Query query, Query.Select select) {
-    FromBinder.Source from = new FromBinder(binding, outer).bind(select.from());
+    this.locked = new LockedItems(query.locking(), select.from());
+    FromBinder.Source from = new FromBinder(binding, outer, locked).bind(select.from());
     this.binding = binding;
     this.query = query;
     this.select = select;
@@ -95,8 +97,7 @@ final class SelectBinder {
             rows,
             query.isForUpdate()
                 ? Optional.of(
-                    new Locks(from)
-                        .by(query.locking(), scope.ranges(), binding.resolver().context()))
+                    new Locks(from).by(locked, scope.ranges(), binding.resolver().context()))
                 : Optional.empty());
   }
 

@@ -1,18 +1,23 @@
 package dev.isochrone.sql.bind;
 
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
+
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.optimize.Planner;
+import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Subquery;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.util.List;
 
 /** Binds the queries within expressions. */
-record SubqueryBinder(ExprBinder exprs) {
+public record SubqueryBinder(ExprBinder exprs) {
   Scalar bind(Expr.Subquery subquery) {
     Rows rows = rows(subquery.query());
     if (subquery.kind() == Expr.Subquery.Kind.EXISTS) {
@@ -61,6 +66,17 @@ record SubqueryBinder(ExprBinder exprs) {
             right.node(),
             Scalars.conjuncts(comparisons.compare(left, each.symbol(), right.values()))),
         Scalar.Constant.TRUE);
+  }
+
+  /** The only row of a query as a record, or null without any. */
+  public Scalar row(Query query) {
+    Rows rows = rows(query).project(exprs.binding(), "");
+    Type type =
+        Types.record(
+            rows.columns().stream()
+                .map(column -> new Type.Field(column.name(), column.value().type()))
+                .toList());
+    return plan(Subquery.Kind.SCALAR, rows.node(), Form.ROW.of(type, rows.values()));
   }
 
   private Rows rows(Query query) {

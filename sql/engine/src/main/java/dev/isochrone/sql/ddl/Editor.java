@@ -77,11 +77,17 @@ record Editor(Library library, Context context, Mode mode) {
   }
 
   /**
-   * Stores several steps as one change, unless one of them needs work on rows. It has then only
-   * checked that they are possible.
+   * Stores several steps as one change, unless one of them needs work on rows. Without a
+   * transaction, it has then checked that they are possible.
    */
   boolean tryAtOnce(List<Consumer<Edit>> steps) {
-    Edit edit = store(each -> steps.forEach(step -> step.accept(each)), each -> !each.hasWork());
+    Edit edit =
+        store(
+            each ->
+                steps.stream()
+                    .takeWhile(step -> mode == Mode.AT_ONCE || !each.hasWork())
+                    .forEach(step -> step.accept(each)),
+            each -> !each.hasWork());
     if (!edit.hasWork()) {
       edit.notices().forEach(context::notice);
     }

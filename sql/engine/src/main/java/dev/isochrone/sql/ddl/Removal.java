@@ -236,7 +236,9 @@ final class Removal {
   void dropConstraint(Table table, Part part) {
     subject = "constraint " + part.name() + " on " + describe(table);
     dropReferencesTo(table, part);
-    if (!part.equals(table.primary().definition())) {
+    if (part.equals(table.primary().definition())) {
+      Views.groupedByKey(edit, table).forEach(view -> dropDependent(view, subject));
+    } else {
       remove(edit, edit.current(table), part);
     }
   }

@@ -80,6 +80,9 @@ final class TableOptions {
       if (option.name().equals("home_rule")) {
         throw SqlException.notSupported("the option home_rule")
             .withHint("Create the table with \"isochrone table create\".");
+      } else if (option.name().equals("oids")
+          && (Boolean) Types.BOOL.parse(option.value(), environment)) {
+        throw SqlException.notSupported("tables WITH OIDS");
       } else if (!isKnown.test(option.name()) && !IGNORED.matcher(option.name()).matches()) {
         throw SqlState.INVALID_PARAMETER_VALUE.error(
             "unrecognized parameter \"%s\"", option.name());

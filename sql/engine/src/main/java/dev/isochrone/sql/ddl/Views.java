@@ -170,6 +170,17 @@ final class Views {
         .toList();
   }
 
+  /** The views whose {@code GROUP BY} relies on the primary key of a table. */
+  static List<View> groupedByKey(Edit edit, Table table) {
+    return using(edit, table).stream()
+        .filter(
+            view ->
+                isIntact(edit, edit.schema(), view)
+                    && Queries.keysOfGroups(edit.library(), edit.context(), view)
+                        .contains(table.oid()))
+        .toList();
+  }
+
   private static ObjectDefinition.Use useOf(View view, Relation relation) {
     return requireNonNull(view.definition().uses().get(relation.spec().name()));
   }

@@ -1,10 +1,16 @@
 package dev.isochrone.sql.dml;
 
+import com.google.common.collect.Iterables;
+import dev.isochrone.sql.bind.NamedValue;
+import dev.isochrone.sql.bind.Range;
 import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.type.Types;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the rows that a statement changes, and computes {@code RETURNING}. */
@@ -24,9 +30,14 @@ final class ChangedRows {
 
   /** Adds a row. Call it before the write, which subqueries must not see. */
   void add(@Nullable Object[] row) {
+    add(row, /* isConflict= */ false);
+  }
+
+  void add(@Nullable Object[] row, boolean isConflict) {
     count++;
     if (!returning.isEmpty()) {
-      load(slots, row, run);
+      run.load(slots, row);
+      run.set(Iterables.getLast(slots), !isConflict);
       returned.add(run.evaluate(returning));
     }
   }
@@ -35,6 +46,26 @@ final class ChangedRows {
   static void load(List<ValueSlot> slots, @Nullable Object[] row, Execution run) {
     run.load(slots, row);
     run.set(slots.get(slots.size() - 1), true);
+  }
+
+  /**
+   * The system column {@code xmax} in the {@code RETURNING} of an upsert: 1 if it has updated the
+   * row, else 0. It reads the slot of the key, which {@link #add} sets.
+   */
+  static Range xmax(List<ValueSlot> slots) {
+    Scalar value =
+        Form.CASE.of(
+            Types.OID,
+            List.of(
+                Iterables.getLast(slots),
+                new Scalar.Constant(Types.OID, 0L),
+                new Scalar.Constant(Types.OID, 1L)));
+    return new Range(
+        "",
+        List.of(new NamedValue("xmax", value, 0, 0)),
+        Scalar.Constant.TRUE,
+        Optional.empty(),
+        /* isOpen= */ true);
   }
 
   long count() {

@@ -82,7 +82,7 @@ record OnConflict(
       if (run.holds(conditions)) {
         Object[] updated = run.evaluate(values.get());
         writer.homes().follow(table, existing.get(), updated);
-        changed.add(updated);
+        changed.add(updated, /* isConflict= */ true);
         writer
             .update(
                 table,

@@ -20,10 +20,7 @@ import dev.isochrone.sql.syntax.From;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.Write;
 import dev.isochrone.sql.write.RowWriter;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /** The table of a write, and the rules for the values of its columns. */
 record Target(Binding binding, FromBinder.Source source) {
@@ -86,29 +83,8 @@ record Target(Binding binding, FromBinder.Source source) {
     return binding.coercions().assigned(value, column.type(), column.name());
   }
 
-  /** The row after {@code SET}: one scalar for each slot. */
-  List<Scalar> updated(List<Write.Assignment> assignments, ExprBinder exprs) {
-    List<Scalar> row = new ArrayList<>(scan().outputs());
-    Set<Integer> assigned = new HashSet<>();
-    for (Write.Assignment assignment : assignments) {
-      List<Expr> values = values(assignment);
-      for (int i = 0; i < values.size(); i++) {
-        Write.Target column = assignment.columns().get(i);
-        int position = position(column);
-        if (!assigned.add(position)) {
-          throw SqlState.SYNTAX_ERROR
-              .error("multiple assignments to same column \"%s\"", column.name())
-              .at(column.at());
-        }
-        Scalar value = value(position, values.get(i), exprs, /* isOverriding= */ false);
-        row.set(position, mergeable(position, value));
-      }
-    }
-    return row;
-  }
-
   /** In a row that merges, only counters take additions, and they take nothing else. */
-  private Scalar mergeable(int position, Scalar value) {
+  Scalar mergeable(int position, Scalar value) {
     TableSpec spec = table().spec();
     SqlColumn column = table().columns().get(position);
     ValueSlot slot = scan().outputs().get(position);
@@ -120,22 +96,5 @@ record Target(Binding binding, FromBinder.Source source) {
       CounterAssignment.checkNoAddition(column.name(), slot, value);
     }
     return value;
-  }
-
-  private static List<Expr> values(Write.Assignment assignment) {
-    if (!assignment.isList()) {
-      return List.of(assignment.value());
-    }
-    if (!(assignment.value() instanceof Expr.Row row)
-        || row.fields().stream().anyMatch(Expr.Star.class::isInstance)) {
-      throw SqlException.notSupported("setting several columns to anything but a list of values")
-          .at(assignment.value().at());
-    }
-    if (row.fields().size() != assignment.columns().size()) {
-      throw SqlState.SYNTAX_ERROR
-          .error("number of columns does not match number of values")
-          .at(row.at());
-    }
-    return row.fields();
   }
 }

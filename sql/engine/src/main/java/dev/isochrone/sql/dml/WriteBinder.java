@@ -93,6 +93,9 @@ final class WriteBinder {
       change = update(from, delete.where(), List.of());
     } else {
       change = insert((Write.Insert) write);
+      if (((Write.Insert) write).onConflict().isPresent()) {
+        scope = outer.with(List.of(ChangedRows.xmax(target.scan().outputs()))).with(from.ranges());
+      }
     }
     if (!(write instanceof Write.Delete)) {
       Residency.requireKept(binding.reads(), target.table());
@@ -133,7 +136,8 @@ final class WriteBinder {
   private Optional<List<Scalar>> values(List<Write.Assignment> assignments, Scope scope) {
     return assignments.isEmpty()
         ? Optional.empty()
-        : Optional.of(target.updated(assignments, new ExprBinder(binding, scope, "UPDATE")));
+        : Optional.of(
+            new SetClause(target, new ExprBinder(binding, scope, "UPDATE")).bind(assignments));
   }
 
   private Modification insert(Write.Insert insert) {
@@ -154,7 +158,9 @@ final class WriteBinder {
       return new Values(slots, List.of(row(List.of(), List.of())));
     }
     Query query = insert.source().get();
-    if (query.body() instanceof Query.Values values && query.isOnlyBody()) {
+    if (query.body() instanceof Query.Values values
+        && query.isOnlyBody()
+        && values.rows().get(0).stream().noneMatch(Expr.Star.class::isInstance)) {
       List<Integer> positions = positions(insert, values.rows().get(0).size());
       List<List<Scalar>> rows =
           values.rows().stream().map(row -> assigned(insert, positions, row)).toList();

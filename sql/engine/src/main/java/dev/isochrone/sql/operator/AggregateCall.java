@@ -53,6 +53,7 @@ public record AggregateCall(
     private final Memory.Account memory;
     private final Accumulator accumulator;
     private final @Nullable Sorter waiting;
+    private long waitingRows;
 
     private State(Execution run, Memory.Account memory) {
       this.run = run;
@@ -74,7 +75,9 @@ public record AggregateCall(
       } else if (waiting == null) {
         accumulate(run.evaluate(call.operands()));
       } else {
-        waiting.add(run.evaluate(columns()));
+        @Nullable Object[] row = run.evaluate(columns());
+        waitingRows += Scalar.Call.isSkipped(call.routine(), row) ? 0 : 1;
+        waiting.add(row);
       }
     }
 
@@ -90,6 +93,9 @@ public record AggregateCall(
 
     /** Ends the group. */
     @Nullable Object result() {
+      if (accumulator instanceof Accumulator.Ranked ranked) {
+        ranked.expect(waitingRows);
+      }
       if (waiting != null) {
         (isDistinct ? Cursors.firsts(waiting.sorted(), rowOrder()) : waiting.sorted())
             .forEachRemaining(row -> accumulate(Arrays.copyOf(row, call.operands().size())));

@@ -7,7 +7,9 @@ import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.catalog.Catalog;
+import dev.isochrone.sql.function.OrderedAggregates;
 import dev.isochrone.sql.function.Routines;
+import dev.isochrone.sql.function.UtilityFunctions;
 import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
@@ -52,6 +54,8 @@ public final class Engine {
               .with(new Sequences()::define)
               .with(ViewFunctions::define)
               .with(VerifyFunctions::define)
+              .with(OrderedAggregates::define)
+              .with(UtilityFunctions::define)
               .with(ConflictFunctions::define)
               .with(ErasureFunctions::define)
               .with(Notifications::define)

@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -274,6 +275,20 @@ final class Settings {
     now = snapshot;
     hasUncommitted = true;
     found.clear();
+  }
+
+  /** Unlike other settings, {@code READ ONLY} also ends when its savepoint is released. */
+  void restoreReadOnly(Snapshot earlier) {
+    String value = earlier.current().get(Setting.READ_ONLY);
+    if (!Objects.equals(value, now.current().get(Setting.READ_ONLY))) {
+      restore(
+          snapshotOf(
+              now.committed(),
+              value == null
+                  ? without(now.current(), Setting.READ_ONLY)
+                  : with(now.current(), Setting.READ_ONLY, value),
+              user));
+    }
   }
 
   void endTransaction(boolean isCommitted) {

@@ -439,6 +439,7 @@ final class TransactionBlocks {
     if (store != null) {
       store.release(savepoints.get(index).id());
     }
+    settings.restoreReadOnly(savepoints.get(index).settings());
     savepoints.subList(index, savepoints.size()).clear();
   }
 

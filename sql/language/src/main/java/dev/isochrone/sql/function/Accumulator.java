@@ -15,6 +15,11 @@ public interface Accumulator {
     return 0;
   }
 
+  /** An aggregate that gets its rows in order, and their number first. */
+  interface Ranked extends Accumulator {
+    void expect(long rows);
+  }
+
   /** An aggregate whose rows can be divided among accumulators. Its state does not grow. */
   interface Mergeable extends Accumulator {
     /** A value, or a list of values. */

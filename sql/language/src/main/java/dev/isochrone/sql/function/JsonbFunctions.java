@@ -128,7 +128,7 @@ final class JsonbFunctions {
   }
 
   /** Values share their parts, so repeated changes could build one that is too large to visit. */
-  private static Json bounded(Json json) {
+  static Json bounded(Json json) {
     Json.validate(json.format());
     return json;
   }

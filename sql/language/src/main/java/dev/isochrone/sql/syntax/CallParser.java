@@ -1,10 +1,12 @@
 package dev.isochrone.sql.syntax;
 
 import com.google.common.base.Ascii;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.syntax.Token.Kind;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Parses calls of functions. Those with a syntax of their own become the calls that PostgreSQL
@@ -34,7 +36,23 @@ final class CallParser {
     List<Expr> arguments = isEmpty ? List.of() : in.list(CallParser::argument);
     List<Query.SortKey> orderBy = isEmpty ? List.of() : QueryParser.orderBy(in);
     in.expect(")");
-    in.refuse("WITHIN GROUP", "within", "group");
+    if (in.accept("within", "group")) {
+      if (!Expr.Call.ORDERED_SETS.contains(name.name())) {
+        throw in.notSupported(name + " with WITHIN GROUP");
+      }
+      in.require(orderBy.isEmpty() && !isDistinct && !isStar && in.is("(", "order"));
+      int size = in.size();
+      orderBy = in.inParentheses(QueryParser::orderBy);
+      in.repeat(in.size() - size);
+      arguments =
+          Stream.concat(arguments.stream(), orderBy.stream().map(Query.SortKey::expr)).toList();
+    } else if (Expr.Call.ORDERED_SETS.contains(name.name())
+        && name.schema().stream()
+            .allMatch(schema -> schema.matches("pg_catalog|information_schema"))) {
+      throw SqlState.WRONG_OBJECT_TYPE
+          .error("WITHIN GROUP is required for ordered-set aggregate %s", name)
+          .at(name.at());
+    }
     Optional<Expr> filter = Optional.empty();
     if (in.accept("filter")) {
       in.expect("(", "where");

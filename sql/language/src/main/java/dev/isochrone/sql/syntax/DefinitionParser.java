@@ -39,7 +39,7 @@ final class DefinitionParser {
   private static final Map<String, String> LONGER_NAMES =
       Map.of(
           "recursive", "recursive view",
-          "unlogged", "unlogged table",
+          "foreign", "foreign table or data wrapper",
           "constraint", "constraint trigger",
           "event", "event trigger",
           "text", "text search");
@@ -84,6 +84,7 @@ final class DefinitionParser {
         isTemporary
             ? (in.is("table") || in.is("view") || in.is("recursive") || in.is("sequence"))
             : !hasScope);
+
     boolean isUnique = in.accept("unique");
     Token word = in.peek();
     Definition.Kind kind = kind(in, "CREATE");

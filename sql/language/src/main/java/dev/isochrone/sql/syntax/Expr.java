@@ -1,5 +1,6 @@
 package dev.isochrone.sql.syntax;
 
+import com.google.common.collect.ImmutableSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -94,7 +95,13 @@ public sealed interface Expr {
       List<Query.SortKey> orderBy,
       Optional<Expr> filter,
       Optional<Window> over)
-      implements Expr {}
+      implements Expr {
+    /**
+     * The aggregates with {@code WITHIN GROUP}. Its key is their order, and their last argument.
+     */
+    public static final ImmutableSet<String> ORDERED_SETS =
+        ImmutableSet.of("mode", "percentile_cont", "percentile_disc");
+  }
 
   /** {@code ARRAY[1, 2]}. */
   record ArrayOf(int at, List<Expr> elements) implements Expr {}

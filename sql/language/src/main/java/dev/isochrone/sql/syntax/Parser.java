@@ -92,7 +92,7 @@ public final class Parser {
   private static Statement statement(Tokens in) {
     return switch (in.peek().key()) {
       case "select", "insert", "update", "delete", "with", "values", "table", "merge", "(" ->
-          WriteParser.queryOrWrite(in);
+          queryOrWrite(in);
       case "explain" -> explain(in);
       case "create", "alter", "drop", "truncate", "comment", "refresh" ->
           DefinitionParser.definition(in);
@@ -105,6 +105,22 @@ public final class Parser {
           throw in.notSupported(Ascii.toUpperCase(in.peek().text()));
       default -> ControlParser.control(in);
     };
+  }
+
+  /** {@code SELECT INTO} becomes {@code CREATE TABLE AS}. */
+  private static Statement queryOrWrite(Tokens in) {
+    List<QualifiedName> into = new ArrayList<>();
+    Statement statement = in.allowingInto(WriteParser::queryOrWrite, into::add);
+    return into.isEmpty()
+        ? statement
+        : new Definition.CreateTableAs(
+            into.get(0),
+            /* ifNotExists= */ false,
+            List.of(),
+            List.of(),
+            Definition.OnCommit.PRESERVE_ROWS,
+            (Query) statement,
+            /* hasData= */ true);
   }
 
   private static Statement explain(Tokens in) {

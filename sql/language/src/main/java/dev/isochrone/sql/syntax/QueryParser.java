@@ -163,8 +163,8 @@ final class QueryParser {
     boolean hasNoItems =
         in.isAtEndOfStatement() || AFTER_ITEMS.contains(in.peek().key()) || isContinued(in);
     List<Query.Item> items = hasNoItems && !isDistinct ? List.of() : in.list(QueryParser::item);
-    if (in.is("into")) {
-      throw in.notSupported("SELECT INTO").withHint("Use CREATE TABLE AS.");
+    if (in.accept("into")) {
+      in.setInto(into(in));
     }
     return new Query.Select(
         isDistinct && distinctOn.isEmpty(),
@@ -175,6 +175,13 @@ final class QueryParser {
         in.accept("group") ? groupBy(in) : List.of(),
         in.after("having", ExprParser::expression),
         WindowParser.clause(in));
+  }
+
+  private static QualifiedName into(Tokens in) {
+    boolean isTemporary =
+        (in.peek(1).isName() || in.peek(1).is("table")) && in.acceptAny("temp", "temporary");
+    in.accept("table");
+    return DefinitionParser.newName(in, isTemporary);
   }
 
   static Query.Item item(Tokens in) {

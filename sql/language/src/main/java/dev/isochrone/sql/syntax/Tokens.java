@@ -8,6 +8,7 @@ import dev.isochrone.sql.syntax.Token.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -37,6 +38,9 @@ final class Tokens {
 
   /** The string of the statement's {@code AS OF SYSTEM TIME}. */
   private Optional<Token> asOf = Optional.empty();
+
+  /** Takes the table of {@code SELECT INTO}, while that is allowed. */
+  private Optional<Consumer<QualifiedName>> onInto = Optional.empty();
 
   /** For a text that may name any database, because it may have been copied from a template. */
   Tokens(String text) {
@@ -284,6 +288,21 @@ final class Tokens {
       }
       asOf = Optional.of(time);
     }
+  }
+
+  /** Reads a statement whose outermost {@code SELECT} may have {@code INTO}. */
+  Statement allowingInto(Function<Tokens, Statement> part, Consumer<QualifiedName> onTable) {
+    onInto = Optional.of(onTable);
+    Statement statement = part.apply(this);
+    onInto = Optional.empty();
+    return statement;
+  }
+
+  void setInto(QualifiedName table) {
+    if (onInto.isEmpty() || depth > 0) {
+      throw SqlState.SYNTAX_ERROR.error("SELECT ... INTO is not allowed here").at(table.at());
+    }
+    onInto.get().accept(table);
   }
 
   /** Call it at the end of each statement. */

@@ -151,6 +151,9 @@ final class TypeParser {
   }
 
   static List<Integer> modifiers(Tokens in) {
+    if (in.is("(") && in.peek(1).isName()) {
+      throw in.notSupported("types with words as modifiers, such as geometry");
+    }
     return in.optionalList(list -> Ints.saturatedCast(list.integer()));
   }
 }

@@ -11,8 +11,8 @@ public sealed interface Write extends Statement {
 
   List<Query.Item> returning();
 
-  /** A column that gets a value. */
-  record Target(int at, String name) {}
+  /** A column that gets a value. In {@code SET}, subscripts can name one of its elements. */
+  record Target(int at, String name, List<Expr> subscripts) {}
 
   /** {@code a = 1}, or {@code (a, b) = value} if it is a list. */
   record Assignment(List<Target> columns, boolean isList, Expr value) {}

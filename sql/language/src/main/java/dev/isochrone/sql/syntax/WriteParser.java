@@ -1,6 +1,7 @@
 package dev.isochrone.sql.syntax;
 
 import dev.isochrone.sql.error.SqlState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -80,7 +81,21 @@ final class WriteParser {
   }
 
   static Write.Target target(Tokens in) {
-    Write.Target target = new Write.Target(in.at(), in.name());
+    return whole(in, new Write.Target(in.at(), in.name(), List.of()));
+  }
+
+  private static Write.Target elementOrTarget(Tokens in) {
+    Write.Target target = new Write.Target(in.at(), in.name(), new ArrayList<>());
+    while (in.accept("[")) {
+      in.refuse("assignments to a slice", ":");
+      target.subscripts().add(ExprParser.expression(in));
+      in.refuse("assignments to a slice", ":");
+      in.expect("]");
+    }
+    return whole(in, target);
+  }
+
+  private static Write.Target whole(Tokens in, Write.Target target) {
     if (in.is("[") || in.is(".")) {
       throw in.notSupported("assignments to a part of a column")
           .withHint("Assign the whole value, and write the column without its table.");
@@ -96,7 +111,7 @@ final class WriteParser {
   private static Write.Assignment assignment(Tokens in) {
     boolean isList = in.is("(");
     List<Write.Target> columns =
-        isList ? in.listInParentheses(WriteParser::target) : List.of(target(in));
+        isList ? in.listInParentheses(WriteParser::elementOrTarget) : List.of(elementOrTarget(in));
     in.expect("=");
     return new Write.Assignment(columns, isList, ExprParser.expression(in));
   }
