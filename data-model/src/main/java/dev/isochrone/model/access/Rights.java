@@ -32,7 +32,11 @@ public final class Rights {
         hasAny = true;
       }
     }
-    Set<Region> homes = hasAny ? target.homes().get() : Set.of();
+    if (!hasAny) {
+      return target.status() == Target.Status.VOUCHED
+          && (action == Action.SCHEMA || BuiltInRole.WRITER.includes(action));
+    }
+    Set<Region> homes = target.homes().get();
     for (Region home : homes) {
       if (!permitsAt(action, target, home)) {
         return false;
@@ -49,12 +53,13 @@ public final class Rights {
 
   /** Whether the caller may know if the target's table exists, and see its definition. */
   public boolean maySee(Target target) {
-    return rights.stream()
-        .filter(right -> right.coversTable(target))
-        .anyMatch(
-            right ->
-                Arrays.stream(Action.values())
-                    .anyMatch(action -> action != Action.AUDIT && right.includes(action)));
+    return target.status() == Target.Status.VOUCHED
+        || rights.stream()
+            .filter(right -> right.coversTable(target))
+            .anyMatch(
+                right ->
+                    Arrays.stream(Action.values())
+                        .anyMatch(action -> action != Action.AUDIT && right.includes(action)));
   }
 
   /** The conditions, such as {@code home in eu}, because of which this action is not permitted. */

@@ -22,10 +22,28 @@ public record Target(
     Optional<TableName> table,
     Optional<DomainName> residency,
     Supplier<Set<Region>> homes,
-    boolean isById) {
+    boolean isById,
+    Status status) {
+  /** What the privileges and policies of SQL mean for a request. */
+  public enum Status {
+    ORDINARY,
+    /** The table has row security, and the request would pass no policy. */
+    UNFILTERED,
+    /** A privilege of SQL permits the request, so it needs no grant. */
+    VOUCHED
+  }
+
   /** Only grants without conditions on tables and rows cover the cluster. */
   public static final Target CLUSTER =
       new Target(Optional.empty(), Optional.empty(), Set::of, /* isById= */ false);
+
+  public Target(
+      Optional<TableName> table,
+      Optional<DomainName> residency,
+      Supplier<Set<Region>> homes,
+      boolean isById) {
+    this(table, residency, homes, isById, Status.ORDINARY);
+  }
 
   /** Rows of a table. */
   public static Target of(TableSpec table, Supplier<Set<Region>> homes) {
@@ -48,6 +66,10 @@ public record Target(
 
   /** The same for a request that has only the id of the table. */
   public Target byId() {
-    return new Target(table, residency, homes, /* isById= */ true);
+    return new Target(table, residency, homes, /* isById= */ true, status);
+  }
+
+  public Target with(Status other) {
+    return other == status ? this : new Target(table, residency, homes, isById, other);
   }
 }

@@ -29,6 +29,9 @@ public record TableAttributes(
 
   public static final int DEFINITION_BYTES_MAX = 128 * 1024;
 
+  /** The first byte of a definition with row security, for servers that can't read the rest. */
+  public static final int FORMAT_WITH_ROW_SECURITY = 17;
+
   /** The attributes of all tables that were created before format level 3. */
   public static final TableAttributes NONE =
       new TableAttributes(Duration.ZERO, false, Ttl.NONE, Bytes.EMPTY, Links.NONE);
@@ -89,6 +92,11 @@ public record TableAttributes(
 
   public boolean hasDefinition() {
     return !definition.isEmpty();
+  }
+
+  /** Whether policies of SQL hide some of the rows. */
+  public boolean hasRowSecurity() {
+    return hasDefinition() && definition.at(0) == FORMAT_WITH_ROW_SECURITY;
   }
 
   /** A copy with this definition. */

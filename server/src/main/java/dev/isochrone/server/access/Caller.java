@@ -144,6 +144,10 @@ public final class Caller {
     return control.clock();
   }
 
+  public AccessControl control() {
+    return control;
+  }
+
   public Connection connection() {
     return connection;
   }
@@ -230,7 +234,7 @@ public final class Caller {
   }
 
   @SuppressWarnings("ReferenceEquality") // An equal connection may come from another node.
-  private boolean isNode() {
+  public boolean isNode() {
     return connection == Connection.OF_NODE;
   }
 

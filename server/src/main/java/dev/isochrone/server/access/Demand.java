@@ -1,6 +1,8 @@
 package dev.isochrone.server.access;
 
+import com.google.common.collect.Sets;
 import dev.isochrone.model.access.Action;
+import dev.isochrone.model.access.BuiltInRole;
 import dev.isochrone.model.access.Rights;
 import dev.isochrone.model.access.Target;
 import dev.isochrone.model.bytes.Bytes;
@@ -33,10 +35,16 @@ public record Demand(
   public static final Demand KNOWN_CALLER =
       new Demand(Set.of(), Target.CLUSTER, AuditLevel.ALL, max -> List.of(), "");
 
-  /** Only administrators read dropped tables, because erasures leave their rows in place. */
+  /**
+   * Only administrators read dropped tables, because erasures leave their rows in place. The same
+   * holds for rows that policies protect.
+   */
   public Demand {
     if (target.isDropped() && actions.contains(Action.READ)) {
       actions = Set.of(Action.READ, Action.ADMIN);
+    } else if (target.status() == Target.Status.UNFILTERED
+        && actions.stream().anyMatch(BuiltInRole.WRITER::includes)) {
+      actions = Sets.immutableEnumSet(Sets.union(actions, Set.of(Action.ADMIN)));
     }
   }
 
@@ -114,6 +122,13 @@ public record Demand(
     }
     List<Action> missing =
         actions.stream().filter(action -> !rights.permits(action, target)).sorted().toList();
+    if (shown.status() == Target.Status.UNFILTERED
+        && !rights.maySee(target)
+        && missing.size() > 1) {
+      missing = missing.stream().filter(action -> action != Action.ADMIN).toList();
+    } else if (shown.status() == Target.Status.UNFILTERED && rights.maySee(target)) {
+      table += " (it has row security, which only SQL applies)";
+    }
     return "no grant of the action %s%s that covers this %s%s"
         .formatted(
             missing.stream().map(Action::toString).collect(Collectors.joining(" and ")),

@@ -24,9 +24,10 @@ final class SessionFunctions {
   private SessionFunctions() {}
 
   static void define(Overloads functions) {
-    for (String name : List.of("current_user", "session_user", "current_role", "user")) {
-      functions.scalar(name + "() name", call -> context(call).user());
+    for (String name : List.of("current_user", "current_role", "user")) {
+      functions.scalar(name + "() name", call -> context(call).authority().user());
     }
+    functions.scalar("session_user() name", call -> context(call).authority().sessionUser());
     functions.scalar("current_database() name", call -> context(call).schema().database().name());
     functions.scalar("current_catalog() name", call -> context(call).schema().database().name());
     functions.scalar(

@@ -60,7 +60,11 @@ public final class DomainTasks {
     return new Task(
         Kind.SESSION,
         table.oid(),
-        List.of(context.user(), context.transactionStart(), context.statementStart(), settings));
+        List.of(
+            context.authority().user(),
+            context.transactionStart(),
+            context.statementStart(),
+            settings));
   }
 
   static List<Task> of(Context context, Rewrite rewrite) {

@@ -3,6 +3,7 @@ package dev.isochrone.sql.plan;
 import com.google.common.collect.Multiset;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
+import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.lock.SessionLocks;
@@ -55,7 +56,10 @@ public interface Context extends Environment {
         : Optional.empty();
   }
 
+  /** The name under which the session has connected. */
   String user();
+
+  Authority authority();
 
   SessionActivity activity();
 

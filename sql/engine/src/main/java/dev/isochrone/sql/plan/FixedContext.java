@@ -1,6 +1,7 @@
 package dev.isochrone.sql.plan;
 
 import com.google.common.collect.Multiset;
+import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -54,6 +55,11 @@ public record FixedContext(Runnable onCheck) implements Context {
 
   @Override
   public StoreTransaction transaction() {
+    throw noSession();
+  }
+
+  @Override
+  public Authority authority() {
     throw noSession();
   }
 

@@ -323,7 +323,9 @@ public final class Arrivals {
           noteLoss(object, "the default of " + column.name());
         } else if (name.kind() == Dependency.Kind.CHECK || name.kind() == Dependency.Kind.INDEX) {
           Part part = body.part(name.number()).orElseThrow();
-          next = next.without(part);
+          // Without a restrictive policy, the others would show more rows.
+          next =
+              part instanceof Part.Policy policy ? next.with(policy.closed()) : next.without(part);
           noteLoss(
               object, (part instanceof Part.Check ? "the check " : "the index ") + part.name());
         }

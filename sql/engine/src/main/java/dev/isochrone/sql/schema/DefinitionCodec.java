@@ -56,10 +56,12 @@ final class DefinitionCodec {
   private static final int MATERIALIZED = 7;
   private static final int DATABASE = 8;
   private static final int TYPE = 9;
+  private static final int ROLE = 40;
   private static final int FUNCTION = 20;
 
   private static final int INDEX = 1;
   private static final int CHECK = 2;
+  private static final int POLICY = 30;
   private static final int FOREIGN_KEY = 3;
   private static final int DEFERRABLE = 4;
   private static final int SHAPED_INDEX = 5;
@@ -142,7 +144,7 @@ final class DefinitionCodec {
     out.string(definition.storedName().toString()).string(definition.name());
     out.varint(definition.comments().size());
     definition.comments().forEach((subject, text) -> out.u32(subject).string(text));
-    return out.raw(body.out().toBytes()).toBytes();
+    return ProtectionCodec.wrap(definition.protection(), out.raw(body.out().toBytes()).toBytes());
   }
 
   /** The oldest format that loses nothing. */
@@ -158,6 +160,10 @@ final class DefinitionCodec {
   }
 
   static ObjectDefinition decode(Bytes bytes, LongFunction<Type> enums) throws FormatException {
+    if (ProtectionCodec.isWrapped(bytes)) {
+      ProtectionCodec.Unwrapped both = ProtectionCodec.unwrap(bytes);
+      return decode(both.definition(), enums).with(both.protection());
+    }
     ByteReader in = new ByteReader(bytes);
     int format =
         bytes.isEmpty() ? FORMAT : Ints.constrainToRange(bytes.at(0), FORMAT, FORMAT_WITH_LOCALITY);
@@ -222,6 +228,9 @@ final class DefinitionCodec {
       } else if (body instanceof Extension extension) {
         out.string(extension.sqlName());
         return EXTENSION;
+      } else if (body instanceof RoleDefinition role) {
+        ProtectionCodec.write(out, role);
+        return ROLE;
       } else if (body instanceof ObjectDefinition.Query view) {
         view(view);
         return VIEW;
@@ -377,6 +386,8 @@ final class DefinitionCodec {
         index.storedShape().ifPresent(this::shape);
       } else if (part instanceof Part.Check check) {
         out.u8(CHECK).string(check.text());
+      } else if (part instanceof Part.Policy policy) {
+        ProtectionCodec.write(out.u8(POLICY), policy);
       } else if (part instanceof Part.ForeignKey key) {
         out.u8(FOREIGN_KEY).u64(id(key.parent()));
         list(key.parentColumns(), out::u16);
@@ -414,6 +425,7 @@ final class DefinitionCodec {
         case SEQUENCE -> sequence();
         case COLLATION -> new AddOn.OfCollation(Collation.read(in));
         case EXTENSION -> Extension.named(in.string()).orElseThrow(() -> unknown(kind));
+        case ROLE -> ProtectionCodec.role(in);
         case VIEW -> view();
         case FUNCTION -> function();
         case MATERIALIZED ->
@@ -586,6 +598,7 @@ final class DefinitionCodec {
                 in.u64(),
                 deferral,
                 kind == INDEX ? Optional.empty() : Optional.of(shape(columns, method)));
+        case POLICY -> ProtectionCodec.policy(in, number, name, columns);
         case CHECK -> new Part.Check(number, name, columns, isValid, in.string());
         case FOREIGN_KEY ->
             new Part.ForeignKey(

@@ -49,6 +49,8 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
       by(object -> List.of(object.definition().body().getClass().getName()));
   private static final Grouping<String, Decoded> BY_NAME = by(Definitions::names);
   private static final Grouping<String, Decoded> BY_MENTION = by(Dependencies::mentions);
+  private static final Grouping<String, Decoded> BY_ROLE =
+      by(object -> object.definition().roles());
   private static final Grouping<Long, Decoded> BY_USED_ID =
       new Grouping<>(Decoded::rank, Decoded::usedIds);
   private static final Grouping<Long, Decoded> BY_TYPE_ID =
@@ -286,6 +288,10 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
   /** See {@link Dependencies#mentions}. */
   List<SqlObject> mentioning(String name) {
     return find(BY_MENTION, name);
+  }
+
+  List<SqlObject> namingRole(String role) {
+    return find(BY_ROLE, role);
   }
 
   /** The objects whose definitions refer to this id. */

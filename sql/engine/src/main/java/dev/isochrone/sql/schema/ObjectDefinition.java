@@ -1,6 +1,8 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableName;
@@ -12,6 +14,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * What a stored table means to SQL. {@link DefinitionCodec} has its bytes.
@@ -36,7 +39,8 @@ public record ObjectDefinition(
     SortedMap<String, Long> namedIds,
     List<Part.ForeignKey> severed,
     List<DroppedColumn> droppedColumns,
-    Optional<Collation> collation) {
+    Optional<Collation> collation,
+    Protection protection) {
   public ObjectDefinition {
     comments = ImmutableSortedMap.copyOf(comments);
     namedIds = ImmutableSortedMap.copyOf(namedIds);
@@ -55,12 +59,14 @@ public record ObjectDefinition(
         ImmutableSortedMap.of(),
         List.of(),
         List.of(),
-        Optional.empty());
+        Optional.empty(),
+        Protection.NONE);
   }
 
   /** The kind of the object, with its properties. */
   public sealed interface Body
       permits AddOn,
+          RoleDefinition,
           TableDefinition,
           FunctionDefinition,
           SequenceDefinition,
@@ -145,27 +151,83 @@ public record ObjectDefinition(
 
   public ObjectDefinition with(Body other) {
     return new ObjectDefinition(
-        id, storedName, name, comments, other, namedIds, severed, droppedColumns, collation);
+        id,
+        storedName,
+        name,
+        comments,
+        other,
+        namedIds,
+        severed,
+        droppedColumns,
+        collation,
+        protection);
+  }
+
+  public ObjectDefinition with(Protection other) {
+    return new ObjectDefinition(
+        id, storedName, name, comments, body, namedIds, severed, droppedColumns, collation, other);
+  }
+
+  public List<Part.Policy> policies() {
+    return body instanceof TableDefinition table
+        ? ImmutableList.copyOf(Iterables.filter(table.parts(), Part.Policy.class))
+        : List.of();
+  }
+
+  /** The roles that its protection and its policies name. */
+  List<String> roles() {
+    return Stream.concat(
+            protection.roles(), policies().stream().flatMap(policy -> policy.roles().stream()))
+        .filter(role -> !role.equals(Acl.PUBLIC))
+        .distinct()
+        .toList();
   }
 
   public ObjectDefinition withId(long other) {
     return new ObjectDefinition(
-        other, storedName, name, comments, body, namedIds, severed, droppedColumns, collation);
+        other,
+        storedName,
+        name,
+        comments,
+        body,
+        namedIds,
+        severed,
+        droppedColumns,
+        collation,
+        protection);
   }
 
   ObjectDefinition withNamedIds(SortedMap<String, Long> other) {
     return new ObjectDefinition(
-        id, storedName, name, comments, body, other, severed, droppedColumns, collation);
+        id,
+        storedName,
+        name,
+        comments,
+        body,
+        other,
+        severed,
+        droppedColumns,
+        collation,
+        protection);
   }
 
   public ObjectDefinition withSevered(List<Part.ForeignKey> other) {
     return new ObjectDefinition(
-        id, storedName, name, comments, body, namedIds, other, droppedColumns, collation);
+        id,
+        storedName,
+        name,
+        comments,
+        body,
+        namedIds,
+        other,
+        droppedColumns,
+        collation,
+        protection);
   }
 
   public ObjectDefinition withDroppedColumns(List<DroppedColumn> other) {
     return new ObjectDefinition(
-        id, storedName, name, comments, body, namedIds, severed, other, collation);
+        id, storedName, name, comments, body, namedIds, severed, other, collation, protection);
   }
 
   public Collation defaultCollation() {
@@ -182,7 +244,8 @@ public record ObjectDefinition(
         namedIds,
         severed,
         droppedColumns,
-        Optional.of(other).filter(any -> !other.isAscii()));
+        Optional.of(other).filter(any -> !other.isAscii()),
+        protection);
   }
 
   Optional<Locality> locality() {
@@ -243,7 +306,11 @@ public record ObjectDefinition(
 
   /** The lowest format level at which a cluster may store it. */
   public int formatLevel() {
-    if (body instanceof DatabaseState) {
+    if (!protection.equals(Protection.NONE)
+        || body instanceof RoleDefinition
+        || !policies().isEmpty()) {
+      return FormatFeature.SQL_OBJECTS.level();
+    } else if (body instanceof DatabaseState) {
       return FormatFeature.DATABASES.level();
     } else if (body instanceof FunctionDefinition) {
       return FormatFeature.SQL_OBJECTS.level();
@@ -291,7 +358,8 @@ public record ObjectDefinition(
         namedIds,
         severed,
         droppedColumns,
-        collation);
+        collation,
+        protection);
   }
 
   /** The same with other stored names, and without what only an undrop needs. */
@@ -303,13 +371,23 @@ public record ObjectDefinition(
       renamed = view.with(view.query().renaming(names));
     }
     return new ObjectDefinition(id, names.apply(storedName), name, comments, renamed)
-        .withCollation(defaultCollation());
+        .withCollation(defaultCollation())
+        .with(protection);
   }
 
   public ObjectDefinition withComment(int subject, Optional<String> text) {
     SortedMap<Integer, String> changed = new TreeMap<>(comments);
     changed.compute(subject, (unused, before) -> text.orElse(null));
     return new ObjectDefinition(
-        id, storedName, name, changed, body, namedIds, severed, droppedColumns, collation);
+        id,
+        storedName,
+        name,
+        changed,
+        body,
+        namedIds,
+        severed,
+        droppedColumns,
+        collation,
+        protection);
   }
 }

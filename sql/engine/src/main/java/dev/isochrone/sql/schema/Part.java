@@ -1,7 +1,9 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.collect.Streams;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Deferral;
+import dev.isochrone.sql.syntax.Privilege;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -35,6 +37,79 @@ public sealed interface Part {
   }
 
   Part with(String name, boolean isValid);
+
+  /**
+   * A policy of row security.
+   *
+   * @param command empty for all
+   * @param sources if it has subqueries, its table and what they read, as constants of {@code
+   *     regclass}. Its expressions are then stored as written, and follow no rename
+   */
+  record Policy(
+      int number,
+      String name,
+      List<Integer> columns,
+      Optional<Privilege> command,
+      boolean isPermissive,
+      List<String> roles,
+      Optional<String> using,
+      Optional<String> check,
+      List<String> sources)
+      implements Part {
+    @Override
+    public boolean isValid() {
+      return true;
+    }
+
+    /** As in {@code pg_policy.polcmd}. */
+    public char letter() {
+      return command.map(Privilege::letter).orElse('*');
+    }
+
+    @Override
+    public List<String> texts() {
+      return Streams.concat(using.stream(), check.stream(), sources.stream()).toList();
+    }
+
+    @Override
+    public Policy withTexts(UnaryOperator<String> change) {
+      UnaryOperator<String> own = sources.isEmpty() ? change : same -> same;
+      return new Policy(
+          number,
+          name,
+          columns,
+          command,
+          isPermissive,
+          roles,
+          using.map(own),
+          check.map(own),
+          sources.stream().map(change).toList());
+    }
+
+    @Override
+    public Policy with(String name, boolean isValid) {
+      return new Policy(number, name, columns, command, isPermissive, roles, using, check, sources);
+    }
+
+    public Policy withRoles(List<String> others) {
+      return new Policy(
+          number, name, columns, command, isPermissive, others, using, check, sources);
+    }
+
+    /** The same policy, but it accepts no row. */
+    Policy closed() {
+      return new Policy(
+          number,
+          name,
+          List.of(),
+          command,
+          isPermissive,
+          roles,
+          using.map(any -> "false"),
+          check.map(any -> "false"),
+          List.of());
+    }
+  }
 
   /**
    * An index, or the constraint that it enforces.

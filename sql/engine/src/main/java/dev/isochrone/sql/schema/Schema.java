@@ -200,6 +200,29 @@ public final class Schema {
     return stored;
   }
 
+  /** The stored roles. All databases share them. */
+  public List<SqlObject> roles() {
+    return definitions.ofKind(RoleDefinition.class).stream()
+        .filter(role -> !role.isCopy())
+        .toList();
+  }
+
+  public Optional<SqlObject> role(String name) {
+    return definitions.named(TableName.DEFAULT_NAMESPACE, name).stream()
+        .filter(each -> each.definition().body() instanceof RoleDefinition && !each.isCopy())
+        .findFirst();
+  }
+
+  /** The objects of all databases that a role owns, or that have privileges or policies for it. */
+  public List<SqlObject> objectsNaming(String role) {
+    return definitions.namingRole(role);
+  }
+
+  /** The roles that {@link #objectsNaming} has objects for. */
+  public Stream<String> namedRoles() {
+    return definitions.all().stream().flatMap(each -> each.definition().roles().stream());
+  }
+
   public Dependencies dependencies() {
     return new Dependencies(this, definitions);
   }

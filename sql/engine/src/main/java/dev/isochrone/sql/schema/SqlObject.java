@@ -48,6 +48,10 @@ public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition
     return new SqlObject(spec, oid, otherSchema, definition);
   }
 
+  public Protection protection() {
+    return definition.protection();
+  }
+
   public boolean isCopy() {
     return !definition.storedName().equals(spec.name());
   }

@@ -209,6 +209,7 @@ public final class Table implements Relation {
 
   public Optional<Part> constraint(String name) {
     return definition.parts().stream()
+        .filter(part -> !(part instanceof Part.Policy))
         .filter(part -> part.name().equals(name))
         .filter(part -> !(part instanceof Part.Indexed index) || index.kind().isConstraint())
         .findFirst();

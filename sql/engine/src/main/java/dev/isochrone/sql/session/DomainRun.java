@@ -52,11 +52,6 @@ public final class DomainRun {
           }
 
           @Override
-          public String user() {
-            return session == null ? super.user() : session.argument(0);
-          }
-
-          @Override
           public Instant transactionStart() {
             return session == null ? super.transactionStart() : session.argument(1);
           }
@@ -101,7 +96,15 @@ public final class DomainRun {
     for (DomainWork.Step step : work.steps()) {
       if (step instanceof Task task) {
         session = task.kind() == DomainWork.Kind.SESSION ? task : session;
-        tasks.run(task, former);
+        Schema before = former;
+        context
+            .authority()
+            .runAs(
+                session == null ? context.authority().user() : session.<String>argument(0),
+                () -> {
+                  tasks.run(task, before);
+                  return task;
+                });
       } else {
         former = workspace.schema();
         workspace.repeat((DomainWork.Edited) step);

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.session;
 
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Command;
@@ -29,7 +30,8 @@ public final class Prepared {
       Optional<TimeLimit> expiry) {}
 
   /** What a plan depends on. Schemas are equal only if they are the same object. */
-  record Basis(Schema schema, List<String> searchPath, Optional<String> rewrite) {}
+  record Basis(
+      Schema schema, List<String> searchPath, Optional<String> rewrite, Authority.State roles) {}
 
   private final String text;
   private final Optional<Parsed> parsed;

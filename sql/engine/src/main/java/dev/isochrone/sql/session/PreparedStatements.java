@@ -98,7 +98,10 @@ final class PreparedStatements {
 
   private Prepared.Basis basis() {
     return new Prepared.Basis(
-        context.schema(), context.searchPath(), context.setting(Planner.REWRITE));
+        context.schema(),
+        context.searchPath(),
+        context.setting(Planner.REWRITE),
+        context.authority().state());
   }
 
   private Prepared.Plan plan(@Nullable Statement statement, List<Type> types) {

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.session;
 
 import com.google.common.base.Ascii;
+import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.bind.Expressions;
 import dev.isochrone.sql.bind.Resolver;
 import dev.isochrone.sql.ddl.Databases;
@@ -43,9 +44,9 @@ record Runner(
 
   /** It computes at most {@code rowsMax} rows of a query before the client takes them. */
   Output start(Prepared prepared, @Nullable Object[] parameters, long rowsMax) {
+    prepared.parsed().asOf().ifPresent(transactions::readAloneAsOf);
     statements.refresh(prepared);
     Statement statement = prepared.parsed().statement();
-    prepared.parsed().asOf().ifPresent(transactions::readAloneAsOf);
     lockTables(prepared);
     if (statement instanceof Definition definition) {
       return Output.of(define(definition));
@@ -301,6 +302,8 @@ record Runner(
       checkAlone("DISCARD ALL");
       portals.closeSince(0);
       statements.removeNamed();
+      settings.reset(Authority.SESSION_USER, /* isLocal= */ false);
+      settings.reset(Authority.ROLE, /* isLocal= */ false);
       settings.resetAll();
       context.locks().unlockAll();
       Notifications.run(context, new Control.Unlisten(Optional.empty()));

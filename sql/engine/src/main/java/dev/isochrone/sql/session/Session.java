@@ -89,6 +89,12 @@ public final class Session implements AutoCloseable {
     this.transactions = new TransactionBlocks(context, settings, portals);
     this.statements = new PreparedStatements(context, portals);
     this.runner = new Runner(context, client, settings, transactions, statements, portals);
+    try {
+      settings.logIn(context.authority().logIn());
+    } catch (SqlException e) {
+      close();
+      throw e;
+    }
     context.activity().setDatabase(database.database().oid());
     context.activity().allowSignals(/* isAllowed= */ true);
     store.locks().onLoss(context.activity()::terminate);

@@ -6,6 +6,7 @@ import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multiset;
 import dev.isochrone.model.Region;
+import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.error.SqlException;
@@ -62,6 +63,7 @@ class SessionContext implements Context {
 
   private final SessionLocks locks;
   private final Workspace workspace;
+  private final Authority authority;
   private final Map<LockName, LockMode> neededLocks = new LinkedHashMap<>();
   private final ListMultimap<Integer, Long> drawnIds = LinkedListMultimap.create();
   private Consumer<Region> homeListener = home -> {};
@@ -100,6 +102,8 @@ class SessionContext implements Context {
             this::notice);
     this.engine = engine;
     this.settings = settings;
+    this.authority = new Authority(store, workspace::schema, settings.user(), settings::get);
+    settings.checkRolesBy(authority::onSet);
     this.transaction = transaction;
     this.notices = notices;
     this.memory = engine.newMemory(settings.workBytes());
@@ -246,6 +250,11 @@ class SessionContext implements Context {
   }
 
   @Override
+  public Authority authority() {
+    return authority;
+  }
+
+  @Override
   public String user() {
     return settings.user();
   }
@@ -320,7 +329,9 @@ class SessionContext implements Context {
     boolean isStored =
         !workspace.hasAllRows(table.spec())
             && workspace.definitions().stored(table.spec()).name().equals(table.spec().name());
-    return isStored ? engine.samples().of(table, store) : Optional.empty();
+    return (isStored && authority.current().seesAllRows(table))
+        ? engine.samples().of(table, store)
+        : Optional.empty();
   }
 
   /** How often the session has asked for a sample. */

@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.optimize.Planner;
@@ -121,13 +122,13 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               fixed("max_identifier_length", Integer.toString(Names.BYTES_MAX)),
               fixed("max_index_keys", "32"),
               fixed("max_prepared_transactions", "0"),
-              only("role", "none"),
+              new Setting(Authority.ROLE, Authority.NO_ROLE, name -> name),
               flag("row_security", "on"),
               new Setting("search_path", "\"$user\", public", SettingValues::searchPath),
               fixed("server_encoding", "UTF8"),
               fixed("server_version", "15.0 (Isochrone)"),
               fixed("server_version_num", "150000"),
-              fixed("session_authorization", ""),
+              new Setting(Authority.SESSION_USER, "", name -> name),
               only("session_replication_role", "origin"),
               only("standard_conforming_strings", "on"),
               new Setting("statement_timeout", "0", SettingValues::timeout),

@@ -6,6 +6,7 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Encoding;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 
 /** The settings of one session. A change ends with its transaction, unless that commits. */
@@ -32,6 +34,7 @@ final class Settings {
   private static final Pattern CUSTOM_NAME =
       Pattern.compile("(?!isochrone\\.)[a-z_][\\w$]*+\\.[\\w$.]++");
 
+  private static final String SUPERUSER = "is_superuser";
   private static final int CUSTOM_MAX = 1_000;
   private static final int CHARACTERS_MAX = 16 << 10;
 
@@ -64,6 +67,7 @@ final class Settings {
   /** The results of {@link #find} since the last change. Each statement asks for several. */
   private final Map<String, Optional<String>> found = new HashMap<>();
 
+  private BiPredicate<String, String> roleCheck = (name, value) -> false;
   private Snapshot now;
   private Snapshot atBegin;
   private boolean hasChanged = true;
@@ -78,9 +82,23 @@ final class Settings {
   Settings(String user, Map<String, String> startup) {
     this.user = user;
     startup.forEach((name, value) -> initial.put(key(name), check(key(name), value)));
-    initial.put("session_authorization", user);
-    this.now = snapshotOf(initial, initial, user);
+    initial.putIfAbsent(Authority.SESSION_USER, user);
+    this.now = snapshotOf(initial, initial);
     this.atBegin = now;
+  }
+
+  /** See {@link Authority#onSet}. */
+  void checkRolesBy(BiPredicate<String, String> check) {
+    roleCheck = check;
+  }
+
+  /** Adds the settings of the user's role to those of the client, and checks the first role. */
+  void logIn(Map<String, String> ofRole) {
+    ofRole.forEach(initial::putIfAbsent);
+    initial.put(
+        SUPERUSER, roleCheck.test(Authority.ROLE, valueIn(initial, Authority.ROLE)) ? "on" : "off");
+    restore(snapshotOf(initial, initial));
+    endTransaction(/* isCommitted= */ true);
   }
 
   String user() {
@@ -199,12 +217,19 @@ final class Settings {
       }
       custom.add(key);
     }
+    if (key.equals(Authority.ROLE) || key.equals(Authority.SESSION_USER)) {
+      assign(SUPERUSER, roleCheck.test(key, value) ? "on" : "off", isLocal);
+      assign(Authority.ROLE, Authority.NO_ROLE, isLocal);
+    }
+    assign(key, value, isLocal);
+  }
+
+  private void assign(String key, String value, boolean isLocal) {
     boolean lasts = !isLocal && !Setting.MODES.contains(key);
     restore(
         snapshotOf(
             lasts ? with(now.committed(), key, value) : now.committed(),
-            with(now.current(), key, value),
-            user));
+            with(now.current(), key, value)));
   }
 
   void reset(String name, boolean isLocal) {
@@ -215,17 +240,20 @@ final class Settings {
       restore(
           snapshotOf(
               isLocal ? now.committed() : without(now.committed(), key(name)),
-              without(now.current(), key(name)),
-              user));
+              without(now.current(), key(name))));
     }
   }
 
-  /** Keeps the modes of the transaction. */
+  /** Keeps the modes of the transaction, and the roles. */
   void resetAll() {
     Map<String, String> current = new HashMap<>(now.current());
     current.keySet().retainAll(Setting.MODES);
     current.putAll(initial);
-    restore(snapshotOf(initial, current, user));
+    Map<String, String> committed = new HashMap<>(initial);
+    Set<String> kept = Set.of(Authority.ROLE, Authority.SESSION_USER, SUPERUSER);
+    committed.putAll(Maps.filterKeys(now.committed(), kept::contains));
+    current.putAll(Maps.filterKeys(now.current(), kept::contains));
+    restore(snapshotOf(committed, current));
   }
 
   /** Refuses changes of these settings until the transaction ends, because it has used them. */
@@ -247,10 +275,7 @@ final class Settings {
     return with(
         Maps.filterKeys(
             now.current(),
-            key ->
-                Setting.ALL.containsKey(key)
-                    ? !key.equals("session_authorization")
-                    : text.contains(key)),
+            key -> Setting.ALL.containsKey(key) ? !key.equals(SUPERUSER) : text.contains(key)),
         Setting.READ_ONLY,
         get(Setting.READ_ONLY));
   }
@@ -286,8 +311,7 @@ final class Settings {
               now.committed(),
               value == null
                   ? without(now.current(), Setting.READ_ONLY)
-                  : with(now.current(), Setting.READ_ONLY, value),
-              user));
+                  : with(now.current(), Setting.READ_ONLY, value)));
     }
   }
 
@@ -295,7 +319,7 @@ final class Settings {
     if (!isCommitted) {
       restore(atBegin);
     } else if (hasUncommitted) {
-      restore(snapshotOf(now.committed(), now.committed(), user));
+      restore(snapshotOf(now.committed(), now.committed()));
     }
     atBegin = now;
     frozen.clear();
@@ -315,7 +339,7 @@ final class Settings {
     }
   }
 
-  private static String check(String key, String value) {
+  static String check(String key, String value) {
     Setting setting = Setting.ALL.get(key);
     if (key.length() + value.length() > CHARACTERS_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
@@ -326,8 +350,9 @@ final class Settings {
     return setting == null ? value : setting.check(value);
   }
 
-  private static Snapshot snapshotOf(
-      Map<String, String> committed, Map<String, String> current, String user) {
+  private static Snapshot snapshotOf(Map<String, String> committed, Map<String, String> current) {
+    String role = valueIn(current, Authority.ROLE);
+    String user = role.equals(Authority.NO_ROLE) ? valueIn(current, Authority.SESSION_USER) : role;
     return new Snapshot(
         committed,
         current,

@@ -282,6 +282,7 @@ final class TransactionBlocks {
             "AS OF SYSTEM TIME must be set for one transaction, before any query");
       }
       asOf = Optional.of(moment(modes.asOf().get()));
+      context.authority().onReadOfPast();
       set.accept(Setting.READ_ONLY, true);
     }
   }
@@ -294,6 +295,7 @@ final class TransactionBlocks {
           .withHint("Use BEGIN AS OF SYSTEM TIME.");
     }
     asOf = Optional.of(moment(time));
+    context.authority().onReadOfPast();
   }
 
   /** Reads a timestamp, a negative interval from now, or a moment of the hybrid clock. */
@@ -394,6 +396,7 @@ final class TransactionBlocks {
     store = null;
     asOf = Optional.empty();
     hasStatements = false;
+    context.authority().endTransaction(isCommitted);
   }
 
   /** Handles an error. The writes of the failed statement can never commit. */

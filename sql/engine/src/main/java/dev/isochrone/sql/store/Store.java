@@ -34,6 +34,10 @@ public interface Store {
   /** Whether the caller has any right to a table. The catalog leaves out the others. */
   boolean canSee(TableSpec table);
 
+  default StoreAccess access() {
+    return StoreAccess.OPEN;
+  }
+
   /** Whether the caller has the right to drop a table. */
   default boolean canDrop(TableSpec table) {
     return true;

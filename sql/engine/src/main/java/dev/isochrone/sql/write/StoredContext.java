@@ -2,6 +2,7 @@ package dev.isochrone.sql.write;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.Multiset;
+import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -141,6 +142,11 @@ public class StoredContext implements Context {
   @Override
   public SessionLocks locks() {
     return session.locks();
+  }
+
+  @Override
+  public Authority authority() {
+    return session.authority();
   }
 
   @Override

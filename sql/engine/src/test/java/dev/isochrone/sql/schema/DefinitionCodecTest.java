@@ -149,8 +149,8 @@ class DefinitionCodecTest {
             new TreeMap<>(Map.of("TYPE m", 6L)),
             List.of(key),
             List.of(),
-            Optional.empty());
-
+            Optional.empty(),
+            Protection.NONE);
     assertThat(DefinitionCodec.encode(definition, type -> 6).toHex()).isEqualTo(golden.toHex());
     assertThat(DefinitionCodec.decode(golden, id -> MOOD)).isEqualTo(definition);
   }

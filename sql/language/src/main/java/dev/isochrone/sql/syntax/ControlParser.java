@@ -129,8 +129,14 @@ final class ControlParser {
     if (!isLocal && !in.peek(1).is("authorization") && !in.peek(1).is("characteristics")) {
       in.accept("session");
     }
-    in.refuse("SET ROLE", "role");
-    in.refuse("SET SESSION AUTHORIZATION", "session", "authorization");
+    boolean isUser = in.accept("session", "authorization");
+    if (isUser || (!in.peek(1).is(".") && in.accept("role"))) {
+      in.acceptAny("to", "=");
+      return new Control.Set(
+          isUser ? "session_authorization" : "role",
+          in.accept("default") ? List.of() : List.of(in.value()),
+          isLocal);
+    }
     in.refuse("SET TRANSACTION SNAPSHOT", "transaction", "snapshot");
 
     boolean isForSession = in.accept("session", "characteristics", "as");

@@ -257,7 +257,19 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
   }
 
   public Target table(TableSpec table) {
-    return Target.of(table, () -> directory.homes(ownerOf(table)));
+    return Target.of(table, () -> directory.homes(ownerOf(table))).with(statusOf(table));
+  }
+
+  private Target.Status statusOf(TableSpec table) {
+    // Indexes and the hidden tables of loads count as their table.
+    boolean isGuarded =
+        table.attributes().hasRowSecurity()
+            || (!table.visibleName().equals(table.name())
+                && directory
+                    .table(table.visibleName())
+                    .filter(owner -> owner.attributes().hasRowSecurity())
+                    .isPresent());
+    return isGuarded ? Target.Status.UNFILTERED : Target.Status.ORDINARY;
   }
 
   /** The table whose grants apply. */
@@ -321,7 +333,7 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     // An entry of an index can tell of a row with any home.
     return table.get().attributes().links().owner().isPresent()
         ? table(table.get())
-        : Target.of(table.get(), () -> homes.apply(table.get()));
+        : Target.of(table.get(), () -> homes.apply(table.get())).with(statusOf(table.get()));
   }
 
   private Set<Region> homes(TableSpec table, List<Key> keys) {

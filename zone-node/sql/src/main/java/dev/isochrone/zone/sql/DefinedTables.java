@@ -370,10 +370,12 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
             context, caller.copy(), Optional.empty(), "transaction " + transaction.id());
     return on(
         statements,
-        () ->
-            new DocumentStatement(
-                    engine, stores.storeOf(grants), lookup.table().name(), transaction, deadline)
-                .lookUp(lookup.table(), lookup.index(), lookup.values(), lookup.limit()));
+        () -> {
+          grants.readUnfiltered(lookup.table());
+          return new DocumentStatement(
+                  engine, stores.storeOf(grants), lookup.table().name(), transaction, deadline)
+              .lookUp(lookup.table(), lookup.index(), lookup.values(), lookup.limit());
+        });
   }
 
   private static void checkWritable(TableSpec table) throws RefusedException {

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.sql;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.access.AccessChange;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
@@ -69,6 +70,9 @@ public interface DirectoryChanges {
 
   /** An id that no table has or will get, as the first id of a new one. */
   int reserveTableId(Waiter waiter);
+
+  /** Changes the users, and waits until the nodes know of it. */
+  void changeAccess(AccessChange change, Waiter waiter);
 
   /** Sends nothing yet. The id has at most 200 characters, and is never used again. */
   Commit begin(String id, Waiter waiter);

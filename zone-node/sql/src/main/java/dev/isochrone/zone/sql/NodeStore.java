@@ -35,6 +35,7 @@ import dev.isochrone.sql.store.ConflictLog;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.Setbacks;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreAccess;
 import dev.isochrone.sql.store.StoreErasures;
 import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreNotifications;
@@ -65,6 +66,7 @@ final class NodeStore implements Store {
   private final DiskRoom room;
   private final SchemaGrants schema;
   private final TableWaits closed;
+  private final NodeAccess access;
   private final ConnectionTransactions transactions;
 
   /** The writes of this caller. */
@@ -92,7 +94,13 @@ final class NodeStore implements Store {
     this.seen = new AtomicReference<>(SessionToken.empty(context.node().cluster()));
     this.locks = OwnerLocks.ofConnection(context, transactions, waiter(() -> {}));
     this.schema = new SchemaGrants(grants, locks, audit);
+    this.access = new NodeAccess(schema, changes, waiter(() -> {}));
     this.closed = new TableWaits(context, locks);
+  }
+
+  @Override
+  public StoreAccess access() {
+    return access;
   }
 
   @Override

@@ -36,15 +36,14 @@ record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
       TableSpec old =
           before.or(() -> grants.context().directory().table(table.id())).orElse(table).undropped();
       String call = before.isPresent() ? "Tables/SetAttributes" : "Tables/UndropTable";
-      needs.add(need(call, old, grants.demands().table(old)));
+      needs.add(need(call, old, grants.whole(old)));
       if (!table.visibleName().equals(old.visibleName())) {
         needs.add(onNew("Tables/CreateTable", table));
       }
     }
     change
         .dropped()
-        .forEach(
-            table -> needs.add(need("Tables/DropTable", table, grants.demands().table(table))));
+        .forEach(table -> needs.add(need("Tables/DropTable", table, grants.whole(table))));
     Stream.concat(change.created().stream(), change.changed().stream()).forEach(this::checkHistory);
     return needs;
   }
@@ -52,7 +51,7 @@ record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
   /** The same for the replacement of all rows of a table. */
   List<Need> needsOf(TableSpec table, TableSpec successor) {
     checkHistory(successor);
-    Need load = need("Loads/Commit", table, grants.demands().table(table));
+    Need load = need("Loads/Commit", table, grants.whole(table));
     return successor.placement().equals(table.placement())
         ? List.of(load)
         : List.of(load, onNew("Tables/CreateTable", successor));
@@ -70,9 +69,7 @@ record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
   /** The directory has other homes under the id of such a table. */
   private Need onNew(String call, TableSpec table) {
     return need(
-        call,
-        table,
-        grants.demands().table(table.as(Integer.MAX_VALUE, table.name(), LoadState.NONE)));
+        call, table, grants.whole(table.as(Integer.MAX_VALUE, table.name(), LoadState.NONE)));
   }
 
   private static Need need(String call, TableSpec table, Target target) {

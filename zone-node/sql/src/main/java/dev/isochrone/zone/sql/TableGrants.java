@@ -23,6 +23,7 @@ import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,9 +38,17 @@ import java.util.stream.Stream;
  *
  * @param admitted a table for which the caller's request of gRPC has been checked already
  * @param detail for the audit log
+ * @param vouched the tables on which the engine has found a privilege of SQL
  */
 record TableGrants(
-    StoreContext context, Caller caller, Optional<TableName> admitted, String detail) {
+    StoreContext context,
+    Caller caller,
+    Optional<TableName> admitted,
+    String detail,
+    Set<TableName> vouched) {
+  TableGrants(StoreContext context, Caller caller, Optional<TableName> admitted, String detail) {
+    this(context, caller, admitted, detail, ConcurrentHashMap.newKeySet());
+  }
 
   /** Grants for a connection of SQL. */
   TableGrants(StoreContext context, Caller caller) {
@@ -150,12 +159,7 @@ record TableGrants(
     }
     admit(
         "Sql/LockTable",
-        new Demand(
-            Set.of(),
-            demands().table(table),
-            AuditLevel.WRITES,
-            max -> List.of(),
-            detail + " close"));
+        new Demand(Set.of(), whole(table), AuditLevel.WRITES, max -> List.of(), detail + " close"));
   }
 
   /** Refuses a caller who may write no row of a table. */
@@ -177,7 +181,7 @@ record TableGrants(
   }
 
   private boolean mayWriteSome(TableSpec table) {
-    Target all = demands().table(table);
+    Target all = whole(table);
     return mayWrite(all)
         || all.homes().get().stream()
             .anyMatch(home -> mayWrite(Target.of(table, () -> Set.of(home))));
@@ -208,16 +212,36 @@ record TableGrants(
   /** An entry of an index can tell of a row with any home, unless both have theirs by one rule. */
   private Target target(TableSpec table, Supplier<Set<Region>> ownHomes) {
     return Target.of(
-        table,
-        () -> {
-          TableSpec owner = demands().ownerOf(table);
-          Set<Region> own =
-              owner.placement().locality().isHomed()
-                      && (owner.id() == table.id() || sharesHomes(table, owner))
-                  ? ownHomes.get()
-                  : Set.of();
-          return own.isEmpty() ? context.directory().homes(owner) : own;
-        });
+            table,
+            () -> {
+              TableSpec owner = demands().ownerOf(table);
+              Set<Region> own =
+                  owner.placement().locality().isHomed()
+                          && (owner.id() == table.id() || sharesHomes(table, owner))
+                      ? ownHomes.get()
+                      : Set.of();
+              return own.isEmpty() ? context.directory().homes(owner) : own;
+            })
+        .with(statusOf(table));
+  }
+
+  Target whole(TableSpec table) {
+    return demands().table(table).with(statusOf(table));
+  }
+
+  /** The engine applies the policies of row security. */
+  private Target.Status statusOf(TableSpec table) {
+    return !vouched.isEmpty() && vouched.contains(table.visibleName())
+        ? Target.Status.VOUCHED
+        : Target.Status.ORDINARY;
+  }
+
+  /** Refuses a read that passes no policy, if the table has row security. */
+  void readUnfiltered(TableSpec table) {
+    if (table.attributes().hasRowSecurity()) {
+      admit(
+          "Data/Scan", Demand.toInspect(Action.READ).on(demands().table(table)).withDetail(detail));
+    }
   }
 
   boolean sharesHomes(TableSpec index, TableSpec table) {

@@ -6,6 +6,7 @@ import static dev.isochrone.server.access.Demand.toInspect;
 
 import dev.isochrone.api.v1.ComparisonsGrpc;
 import dev.isochrone.api.v1.ResendAnswer;
+import dev.isochrone.model.access.Action;
 import dev.isochrone.server.Services;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.comparison.ComparisonWire;
@@ -67,7 +68,15 @@ public final class ComparisonFeature implements NodeFeature {
 
   @Override
   public void declare(Permissions permissions) {
-    permissions.needs(ComparisonsGrpc.getCompareMethod(), toInspect(OPERATE));
+    // Differences and page tokens have the keys of rows.
+    permissions.declare(
+        ComparisonsGrpc.getCompareMethod(),
+        (rows, q) ->
+            toInspect(
+                rows.directory().tables().values().stream()
+                        .anyMatch(table -> table.attributes().hasRowSecurity())
+                    ? Action.ADMIN
+                    : OPERATE));
     permissions.needs(ComparisonsGrpc.getResendMethod(), toChange(OPERATE));
   }
 

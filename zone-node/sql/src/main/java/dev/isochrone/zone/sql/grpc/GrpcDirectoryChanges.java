@@ -1,10 +1,13 @@
 package dev.isochrone.zone.sql.grpc;
 
+import dev.isochrone.api.internal.v1.AccessDirectoryGrpc;
 import dev.isochrone.api.internal.v1.DefinitionsGrpc;
 import dev.isochrone.api.internal.v1.ReserveTableIdsAnswer;
 import dev.isochrone.api.internal.v1.ReserveTableIdsRequest;
 import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.access.AccessChange;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.server.directory.AccessDirectoryClient;
 import dev.isochrone.sql.store.TableChange;
 import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.zone.feature.NodeParts;
@@ -13,6 +16,7 @@ import dev.isochrone.zone.sql.SqlErrors;
 import dev.isochrone.zone.sql.Waiter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +45,25 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
   @Override
   public void change(TableChange change, Waiter waiter) {
     calls.change(change, waiter);
+  }
+
+  @Override
+  public void changeAccess(AccessChange change, Waiter waiter) {
+    var request = AccessDirectoryClient.request(Optional.of(node.cluster()), change);
+    long version =
+        SqlErrors.valueOf(
+                waiter.await(calls.call(AccessDirectoryGrpc.getChangeAccessMethod(), request)))
+            .getPolicyVersion();
+    DirectorySpread spread = calls.spread();
+    SqlErrors.throwIfRefused(
+        waiter.await(
+            spread.awaitHere(
+                () ->
+                    node.controllers()
+                        .newestCopy()
+                        .filter(copy -> copy.access().version() >= version)
+                        .isPresent())));
+    boolean unused = waiter.await(spread.awaitOthers(spread.version()));
   }
 
   @Override

@@ -1,0 +1,240 @@
+package dev.isochrone.sql.access;
+
+import com.google.common.collect.Lists;
+import com.google.common.graph.Traverser;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.access.Rights;
+import dev.isochrone.model.access.Target;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Acl;
+import dev.isochrone.sql.schema.Protection;
+import dev.isochrone.sql.schema.Protection.Flag;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.StoreAccess;
+import dev.isochrone.sql.store.StoreAccess.Coverage;
+import dev.isochrone.sql.syntax.Privilege;
+import dev.isochrone.sql.syntax.RoleAttribute;
+import dev.isochrone.sql.syntax.Securable;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** What one role may do, by privileges of SQL or by grants of the cluster. Not thread-safe. */
+public final class Actor {
+  private final Roles roles;
+  private final StoreAccess access;
+  private final String name;
+  private final boolean isSuperuser;
+  private final Set<String> inherited;
+  private final List<Rights> rights;
+
+  /** The OIDs of the tables whose foreign keys have been vouched for. */
+  private final Set<Integer> written = new HashSet<>();
+
+  public Actor(Roles roles, String name) {
+    this.roles = roles;
+    this.access = roles.access();
+    this.name = name;
+    this.isSuperuser = roles.isSuperuser(name);
+    this.inherited = roles.inherited(name);
+    this.rights = inherited.stream().flatMap(role -> roles.rightsOf(role).stream()).toList();
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public boolean isSuperuser() {
+    return isSuperuser;
+  }
+
+  /** Whether the store checks the grants of this very role. */
+  public boolean isCaller() {
+    return name.equals(roles.login()) && access.caller().isPresent();
+  }
+
+  public boolean is(RoleAttribute attribute) {
+    return isSuperuser || roles.definition(name).has(attribute);
+  }
+
+  /** Whether privileges and policies for a role apply to this one. */
+  public boolean countsAs(String role) {
+    return role.equals(Acl.PUBLIC) || inherited.contains(role);
+  }
+
+  public boolean owns(Guarded object) {
+    return isSuperuser
+        || (object.protection().has(Flag.OWNED) && inherited.contains(object.owner()));
+  }
+
+  public void requireOwner(Guarded object) {
+    if (!owns(object)) {
+      throw refuse(object, Action.SCHEMA, "must be owner of");
+    }
+  }
+
+  /** Whether it has a privilege of SQL. */
+  public boolean holds(Guarded object, Privilege privilege) {
+    return isSuperuser
+        || object.acl().items().stream()
+            .anyMatch(item -> item.privileges().contains(privilege) && countsAs(item.grantee()))
+        || switch (privilege) {
+          case SELECT -> countsAs(Roles.READ_ALL);
+          case INSERT, UPDATE, DELETE -> countsAs(Roles.WRITE_ALL);
+          case USAGE ->
+              object.kind() == Securable.SCHEMA
+                  && (countsAs(Roles.READ_ALL) || countsAs(Roles.WRITE_ALL));
+          default -> false;
+        };
+  }
+
+  /** The role in whose name it may grant a privilege. */
+  public Optional<String> grantorOf(Guarded object, Privilege privilege) {
+    return owns(object)
+        ? Optional.of(object.owner())
+        : object.acl().items().stream()
+            .filter(item -> item.grantable().contains(privilege))
+            .map(Acl.Item::grantee)
+            .filter(inherited::contains)
+            .findFirst();
+  }
+
+  /** Whether it has a privilege, or a grant to the same effect. */
+  public boolean permits(Guarded object, Privilege privilege) {
+    if (holds(object, privilege)) {
+      return true;
+    } else if (object.kind() == Securable.SCHEMA || privilege == Privilege.CREATE) {
+      Target any = Target.ofUnknown(object.stored());
+      return rights.stream()
+          .anyMatch(
+              own ->
+                  privilege == Privilege.CREATE
+                      ? own.permits(Action.SCHEMA, any)
+                      : own.maySee(any));
+    }
+    return (object.kind() == Securable.TABLE || object.kind() == Securable.SEQUENCE)
+        && isGranted(object.holder().orElseThrow(), actionOf(object, privilege));
+  }
+
+  private static Action actionOf(Guarded object, Privilege privilege) {
+    return switch (privilege) {
+      case SELECT, EXECUTE, CONNECT -> Action.READ;
+      case INSERT, USAGE -> Action.WRITE;
+      case UPDATE -> object.kind() == Securable.SEQUENCE ? Action.SCHEMA : Action.WRITE;
+      case DELETE, TRUNCATE -> Action.DELETE;
+      case REFERENCES, TRIGGER, CREATE, TEMPORARY -> Action.SCHEMA;
+    };
+  }
+
+  /** Grants for some homes count only for the caller, because the store checks those row by row. */
+  public boolean isGranted(SqlObject object, Action action) {
+    boolean copiesHiddenRows =
+        object.protection().has(Flag.ROW_SECURITY)
+            && roles.schema().dependencies().queryOf(object).isPresent();
+    return !copiesHiddenRows
+        && (isGrantedToCaller(object, action)
+            || rights.stream()
+                .anyMatch(own -> access.coverage(own, action, object.spec()) == Coverage.ALL));
+  }
+
+  private boolean isGrantedToCaller(SqlObject object, Action action) {
+    return isCaller() && access.coverage(rights.get(0), action, object.spec()) != Coverage.NONE;
+  }
+
+  /** Refuses a role that lacks a privilege on a schema, database or function. */
+  public void require(Guarded object, Privilege privilege) {
+    if (!permits(object, privilege)) {
+      throw refuse(object, actionOf(object, privilege), "permission denied for");
+    }
+  }
+
+  /**
+   * Refuses a role that has none of these privileges on a relation. Otherwise it makes the store
+   * accept their use.
+   */
+  public void require(SqlObject relation, Privilege... anyOf) {
+    if (isSuperuser && access.caller().isEmpty()) {
+      return;
+    }
+    Guarded object = Guarded.of(relation);
+    for (Privilege privilege : anyOf) {
+      if (permits(object, privilege)) {
+        if (holds(object, privilege) || !isGrantedToCaller(relation, actionOf(object, privilege))) {
+          vouchFor(relation, privilege != Privilege.SELECT);
+        }
+        return;
+      }
+    }
+    Action action = actionOf(object, anyOf[0]);
+    if (isCaller() && !roles.definition(name).isDeclared()) {
+      access.explainRefusal(action, relation.spec());
+    }
+    throw refuse(object, action, "permission denied for");
+  }
+
+  /** As in PostgreSQL, foreign keys check and cascade without privileges on the other tables. */
+  public void vouchFor(SqlObject object, boolean isWritten) {
+    access.vouchFor(object.spec());
+    if (isWritten && access.caller().isPresent() && written.add(object.oid())) {
+      Schema schema = roles.schema();
+      for (Table table :
+          Traverser.<Table>forGraph(
+                  each -> Lists.transform(schema.referencesTo(each), Reference::child))
+              .breadthFirst(schema.asTable(object).stream().toList())) {
+        access.vouchFor(table.spec());
+        schema.referencesFrom(table).forEach(key -> access.vouchFor(key.parent().spec()));
+      }
+    }
+  }
+
+  /**
+   * Refuses the name of an object in a schema that the role may not use. Grants of the cluster need
+   * no USAGE.
+   */
+  public void requireUsage(Schema schema, SqlObject object) {
+    if (!isSuperuser
+        && !Temporary.has(object.spec())
+        && rights.stream().noneMatch(own -> own.maySee(Target.of(object.spec(), Set::of)))) {
+      require(Guarded.around(schema, object), Privilege.USAGE);
+    }
+  }
+
+  /** Whether the policies of a table apply to it. */
+  public boolean isRestricted(Table table) {
+    Protection protection = table.object().protection();
+    return protection.has(Flag.ROW_SECURITY)
+        && table.materialization().isEmpty()
+        && !is(RoleAttribute.BYPASSRLS)
+        && (protection.has(Flag.FORCED) || !owns(Guarded.of(table.object())));
+  }
+
+  /** Whether statistics and errors may tell it about any row of a table. */
+  public boolean seesAllRows(Table table) {
+    return isSuperuser
+        || (!isRestricted(table) && permits(Guarded.of(table.object()), Privilege.SELECT));
+  }
+
+  /** For work on rows to which no policy can be applied. */
+  public void requireAllRows(Table table, Privilege privilege) {
+    require(table.object(), privilege);
+    if (isRestricted(table)) {
+      throw refuse(
+          Guarded.of(table.object()), Action.READ, "row-level security forbids this use of");
+    }
+  }
+
+  /** Audits a refusal, and returns its error. */
+  public SqlException refuse(Guarded object, Action action, String words) {
+    access.recordRefusal(
+        name,
+        action,
+        object.holder().map(holder -> holder.spec().visibleName()).orElse(object.stored()));
+    return SqlState.INSUFFICIENT_PRIVILEGE.error("%s %s", words, object.describe());
+  }
+}

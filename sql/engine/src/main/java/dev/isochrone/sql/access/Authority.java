@@ -1,0 +1,264 @@
+package dev.isochrone.sql.access;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.RoleDefinition;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.syntax.Privilege;
+import dev.isochrone.sql.syntax.RoleAttribute;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The roles under which a session acts. Not thread-safe. */
+public final class Authority {
+  public static final String ROLE = "role";
+  public static final String SESSION_USER = "session_authorization";
+  public static final String NO_ROLE = "none";
+
+  /** What the checks and policies of a plan depend on, besides the schema. */
+  public record State(
+      long grants,
+      String sessionUser,
+      String user,
+      boolean isDefiner,
+      boolean filtersRows,
+      boolean readsPast) {}
+
+  /**
+   * A change of a user. It takes place if the committed schema shows that its statement was not
+   * undone.
+   */
+  private record UserChange(Predicate<Schema> isWanted, Runnable apply) {}
+
+  private final Store store;
+  private final Supplier<Schema> schema;
+  private final String claimed;
+  private final UnaryOperator<String> settings;
+  private final List<UserChange> userChanges = new ArrayList<>();
+  private Optional<String> definer = Optional.empty();
+  private boolean readsPast;
+  private boolean isChecking = true;
+
+  // These are kept while the schema and the grants stay the same.
+  private @Nullable Roles roles;
+  private long grants;
+  private final Map<String, Actor> actors = new HashMap<>();
+  private final Set<List<String>> permittedSwitches = new HashSet<>();
+  private final Map<Long, String> names = new HashMap<>();
+
+  /** The name that the client has {@code claimed} counts only without access control. */
+  public Authority(
+      Store store, Supplier<Schema> schema, String claimed, UnaryOperator<String> settings) {
+    this.store = store;
+    this.schema = schema;
+    this.claimed = claimed;
+    this.settings = settings;
+  }
+
+  private String login() {
+    return store.access().caller().map(caller -> caller.principal().toString()).orElse(claimed);
+  }
+
+  /** Refuses a role that may not connect. Returns its settings. */
+  public Map<String, String> logIn() {
+    RoleDefinition role = roles().definition(login());
+    if (!role.has(RoleAttribute.LOGIN)) {
+      throw SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error(
+          "role \"%s\" is not permitted to log in", login());
+    }
+    actor(login()).require(Guarded.of(schema.get(), schema.get().database()), Privilege.CONNECT);
+    return role.settings();
+  }
+
+  public String sessionUser() {
+    return proven(settings.apply(SESSION_USER));
+  }
+
+  private String proven(String user) {
+    return user.equals(claimed) ? login() : user;
+  }
+
+  /** The value of {@code current_user}. */
+  public String user() {
+    String role = settings.apply(ROLE);
+    return definer.orElseGet(() -> role.equals(NO_ROLE) ? sessionUser() : role);
+  }
+
+  public State state() {
+    return new State(
+        store.access().policy().version(),
+        sessionUser(),
+        user(),
+        definer.isPresent(),
+        settings.apply("row_security").equals("on"),
+        readsPast);
+  }
+
+  public Roles roles() {
+    Schema now = schema.get();
+    long version = store.access().policy().version();
+    if (roles == null || !roles.schema().equals(now) || grants != version) {
+      roles = new Roles(now, store.access(), login());
+      grants = version;
+      actors.clear();
+      permittedSwitches.clear();
+      names.clear();
+    }
+    return roles;
+  }
+
+  public Optional<String> nameOf(long roleOid) {
+    Roles all = roles();
+    if (names.isEmpty()) {
+      all.names().forEach(name -> names.put(Roles.oidOf(name), name));
+    }
+    return Optional.ofNullable(names.get(roleOid));
+  }
+
+  public Actor actor(String role) {
+    Roles all = roles();
+    return actors.computeIfAbsent(role, name -> new Actor(all, name));
+  }
+
+  /** Fails if the session has lost the right to the role that it has set. */
+  public Actor current() {
+    checkSwitch(sessionUser(), settings.apply(ROLE));
+    return actor(user());
+  }
+
+  /**
+   * Checks a new value of {@link #ROLE} or {@link #SESSION_USER}, and returns whether it makes the
+   * session a superuser.
+   */
+  public boolean onSet(String setting, String value) {
+    if (definer.isPresent()) {
+      throw SqlState.INSUFFICIENT_PRIVILEGE.error(
+          "cannot set parameter \"%s\" within security-definer function", setting);
+    }
+    String user = setting.equals(ROLE) ? sessionUser() : proven(value);
+    String role = setting.equals(ROLE) ? value : NO_ROLE;
+    checkSwitch(user, role);
+    return actor(role.equals(NO_ROLE) ? user : role).isSuperuser();
+  }
+
+  private void checkSwitch(String user, String role) {
+    Roles all = roles();
+    if (permittedSwitches.contains(List.of(user, role))) {
+      return;
+    }
+    String wanted = role.equals(NO_ROLE) ? user : role;
+    if (!all.exists(user) || !all.exists(wanted)) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "role \"%s\" does not exist", all.exists(user) ? wanted : user);
+    } else if (!user.equals(all.login()) && !all.isSuperuser(all.login())) {
+      throw refuse("permission denied to set session authorization");
+    } else if (!all.isMember(user, wanted)) {
+      throw refuse("permission denied to set role \"" + role + "\"");
+    }
+    permittedSwitches.add(List.of(user, role));
+  }
+
+  /** Audits a refusal that concerns roles, and returns its error. */
+  public SqlException refuse(String message) {
+    store
+        .access()
+        .recordRefusal(
+            user(),
+            Action.ADMIN,
+            new TableName(TableName.DEFAULT_NAMESPACE, StoredNames.ROLE_PREFIX));
+    return SqlState.INSUFFICIENT_PRIVILEGE.error("%s", message);
+  }
+
+  /** Runs work as the owner of a function or materialized view. */
+  public <T extends @Nullable Object> T runAs(SqlObject object, Supplier<T> work) {
+    return runAs(object.protection().owner(), work);
+  }
+
+  @CanIgnoreReturnValue
+  public <T extends @Nullable Object> T runAs(String role, Supplier<T> work) {
+    Optional<String> before = definer;
+    definer = Optional.of(role);
+    try {
+      return work.get();
+    } finally {
+      definer = before;
+    }
+  }
+
+  /** Binds a query that will never run, without privileges and policies. */
+  public <T> T unchecked(Supplier<T> binding) {
+    boolean before = isChecking;
+    isChecking = false;
+    try {
+      return binding.get();
+    } finally {
+      isChecking = before;
+    }
+  }
+
+  public boolean isChecking() {
+    return isChecking;
+  }
+
+  /** Whether the catalog lists an object. As in PostgreSQL, the roles of SQL see all. */
+  public boolean canSee(TableSpec table) {
+    if (store.canSee(table) || roles().definition(user()).isDeclared()) {
+      return true;
+    }
+    Actor actor = current();
+    return Stream.of(table.name(), table.visibleName())
+        .flatMap(name -> schema.get().object(name).stream())
+        .map(Guarded::of)
+        .anyMatch(
+            object ->
+                actor.owns(object)
+                    || object.kind().privileges().stream()
+                        .anyMatch(each -> actor.permits(object, each)));
+  }
+
+  /** Notes that the transaction reads as of an earlier time. */
+  public void onReadOfPast() {
+    readsPast = true;
+  }
+
+  public void afterCommit(Predicate<Schema> isWanted, Runnable change) {
+    userChanges.add(new UserChange(isWanted, change));
+  }
+
+  /** The users of the cluster are not transactional, so they change after the commit. */
+  public void endTransaction(boolean isCommitted) {
+    readsPast = false;
+    try {
+      for (UserChange change : userChanges) {
+        if (isCommitted && change.isWanted().test(schema.get())) {
+          change.apply().run();
+        }
+      }
+    } catch (SqlException e) {
+      throw SqlState.STATEMENT_COMPLETION_UNKNOWN
+          .error(
+              "the transaction has committed, but the change of a user has failed: %s",
+              e.getMessage())
+          .withHint("Set the password or drop the role again.");
+    } finally {
+      userChanges.clear();
+    }
+  }
+}

@@ -1,0 +1,161 @@
+package dev.isochrone.sql.access;
+
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.sql.schema.Acl;
+import dev.isochrone.sql.schema.Database;
+import dev.isochrone.sql.schema.FunctionDefinition;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.Protection;
+import dev.isochrone.sql.schema.Protection.Flag;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SequenceDefinition;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.syntax.Privilege;
+import dev.isochrone.sql.syntax.Securable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Something that has an owner and privileges.
+ *
+ * @param holder stores them. The default database and implicit schemas get one with their first
+ *     change
+ * @param stored the name that the holder has or will have
+ */
+public record Guarded(
+    Securable kind,
+    String name,
+    Protection protection,
+    TableName stored,
+    Optional<SqlObject> holder) {
+  public static Guarded of(SqlObject object) {
+    return new Guarded(
+        kindOf(object.definition().body()),
+        object.name(),
+        object.protection(),
+        object.spec().name(),
+        Optional.of(object));
+  }
+
+  /** An index counts as its table. */
+  public static Guarded of(Schema schema, Relation relation) {
+    return of(schema.object(relation.spec().name()).orElseThrow());
+  }
+
+  public static Guarded of(Schema schema, Schema.Namespace namespace) {
+    Protection initial =
+        namespace.name().equals(Schema.PUBLIC)
+            ? Protection.of(Roles.DATABASE_OWNER)
+                .with(Flag.OWNED, true)
+                .with(
+                    Acl.initial(Securable.SCHEMA, Roles.DATABASE_OWNER)
+                        .plus(
+                            List.of(
+                                Acl.Item.of(
+                                    Acl.PUBLIC, Roles.DATABASE_OWNER, List.of(Privilege.USAGE)))))
+            : Protection.NONE;
+    TableName stored = new TableName(namespace.stored(), StoredNames.SCHEMA_TABLE);
+    Optional<SqlObject> holder =
+        namespace.object().or(() -> find(schema, stored, Securable.SCHEMA));
+    return new Guarded(
+        Securable.SCHEMA,
+        namespace.name(),
+        holder
+            .map(SqlObject::protection)
+            .filter(own -> !own.equals(Protection.NONE))
+            .orElse(initial),
+        stored,
+        holder);
+  }
+
+  public static Guarded of(Schema schema, Database database) {
+    TableName stored = new TableName(TableName.DEFAULT_NAMESPACE, StoredNames.DATABASE_TABLE);
+    return database
+        .object()
+        .or(() -> find(schema, stored, Securable.DATABASE))
+        .map(Guarded::of)
+        .orElseGet(
+            () ->
+                new Guarded(
+                    Securable.DATABASE,
+                    database.name(),
+                    Protection.NONE,
+                    stored,
+                    Optional.empty()));
+  }
+
+  /** The schema that has an object. */
+  public static Guarded around(Schema schema, SqlObject object) {
+    return of(schema, schema.around(object.spec().name()).namespace(object.schema()).orElseThrow());
+  }
+
+  private static Optional<SqlObject> find(Schema schema, TableName stored, Securable kind) {
+    return schema.object(stored).filter(found -> kindOf(found.definition().body()) == kind);
+  }
+
+  public static Securable kindOf(ObjectDefinition.Body body) {
+    if (body instanceof TableDefinition || body instanceof ObjectDefinition.Query) {
+      return Securable.TABLE;
+    } else if (body instanceof SequenceDefinition) {
+      return Securable.SEQUENCE;
+    } else if (body instanceof FunctionDefinition) {
+      return Securable.FUNCTION;
+    } else if (body instanceof ObjectDefinition.Namespace) {
+      return Securable.SCHEMA;
+    }
+    return body instanceof ObjectDefinition.DatabaseState ? Securable.DATABASE : Securable.TYPE;
+  }
+
+  public String owner() {
+    return protection.owner();
+  }
+
+  /** The privileges that count. A nominal owner has only those that it was granted. */
+  public Acl acl() {
+    return protection
+        .acl()
+        .orElseGet(
+            () ->
+                protection.has(Flag.OWNED)
+                    ? Acl.initial(kind, owner())
+                    : Acl.initial(kind, owner()).without(owner()));
+  }
+
+  /** As the catalog shows it, where a nominal owner looks like any other. */
+  public Optional<Acl> shownAcl() {
+    return protection.acl().map(acl -> protection.has(Flag.OWNED) ? acl : withOwner(acl));
+  }
+
+  private Acl withOwner(Acl acl) {
+    List<Acl.Item> items = new ArrayList<>(acl.items());
+    boolean isPublicFirst =
+        !kind.publicPrivileges().isEmpty()
+            && !items.isEmpty()
+            && items.get(0).grantee().equals(Acl.PUBLIC);
+    items.add(isPublicFirst ? 1 : 0, Acl.Item.of(owner(), owner(), kind.privileges()));
+    return new Acl(items);
+  }
+
+  /** The protection after a change of the owner. */
+  public Protection givenTo(String role) {
+    return new Protection(
+            role,
+            protection.flags(),
+            shownAcl().map(acl -> acl.replacing(owner(), role)),
+            protection.defaults())
+        .with(Flag.OWNED, true);
+  }
+
+  /** Such as {@code view orders}. */
+  public String describe() {
+    boolean isView =
+        holder
+            .filter(object -> object.definition().body() instanceof ObjectDefinition.Query)
+            .isPresent();
+    return (isView ? "view" : kind.word()) + " " + name;
+  }
+}

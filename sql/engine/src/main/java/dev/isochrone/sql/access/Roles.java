@@ -1,0 +1,174 @@
+package dev.isochrone.sql.access;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.access.AccessPolicy;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.access.Identity;
+import dev.isochrone.model.access.Principal;
+import dev.isochrone.model.access.Rights;
+import dev.isochrone.model.access.Target;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.Murmur3;
+import dev.isochrone.model.bytes.Utf8;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Acl;
+import dev.isochrone.sql.schema.Protection;
+import dev.isochrone.sql.schema.Protection.Flag;
+import dev.isochrone.sql.schema.RoleDefinition;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.store.StoreAccess;
+import dev.isochrone.sql.syntax.RoleAttribute;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The roles at one moment: those of SQL, the callers of the cluster, and the built-in ones.
+ *
+ * @param login the name under which the session has connected
+ */
+public record Roles(Schema schema, StoreAccess access, String login) {
+  static final String DATABASE_OWNER = "pg_database_owner";
+  static final String READ_ALL = "pg_read_all_data";
+  static final String WRITE_ALL = "pg_write_all_data";
+
+  private static final ImmutableMap<String, Long> BUILT_IN =
+      ImmutableMap.of(
+          Protection.NONE.owner(), 10L, DATABASE_OWNER, 6171L, READ_ALL, 6181L, WRITE_ALL, 6182L);
+
+  /** A role need not be stored, so its OID is a hash. Only the catalog uses it. */
+  public static long oidOf(String role) {
+    return role.equals(Acl.PUBLIC)
+        ? 0
+        : BUILT_IN.getOrDefault(
+            role, (1L << 30) + (Murmur3.of(Bytes.wrap(Utf8.encode(role))).low() >>> 34));
+  }
+
+  public static boolean isBuiltIn(String role) {
+    return BUILT_IN.containsKey(role);
+  }
+
+  /** Also the names that only definitions have, such as an owner whose user was dropped. */
+  public SortedSet<String> names() {
+    return Streams.concat(
+            BUILT_IN.keySet().stream(),
+            Stream.of(login),
+            callers(),
+            schema.roles().stream().map(SqlObject::name),
+            schema.namedRoles())
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private Stream<String> callers() {
+    AccessPolicy policy = access.policy();
+    return Streams.concat(
+        policy.users().keySet().stream(),
+        policy.roles().stream(),
+        policy.grants().stream().map(grant -> grant.holder().toString()));
+  }
+
+  /** Whether {@code CREATE ROLE} must refuse a name. */
+  public boolean isTaken(String role) {
+    return isBuiltIn(role)
+        || role.equals(login)
+        || schema.role(role).isPresent()
+        || callers().anyMatch(role::equals);
+  }
+
+  /** Certificates and tokens need no entry anywhere. */
+  public boolean exists(String role) {
+    return isTaken(role)
+        || !schema.objectsNaming(role).isEmpty()
+        || principal(role).filter(holder -> holder.kind() != Principal.Kind.LOCAL).isPresent();
+  }
+
+  @CanIgnoreReturnValue
+  public String require(String role) {
+    if (!exists(role)) {
+      throw SqlState.UNDEFINED_OBJECT.error("role \"%s\" does not exist", role);
+    }
+    return role;
+  }
+
+  public RoleDefinition definition(String role) {
+    return schema
+        .role(role)
+        .map(object -> (RoleDefinition) object.definition().body())
+        .orElse(RoleDefinition.IMPLIED);
+  }
+
+  /** Without access control every caller is one, unless {@code CREATE ROLE} has made its name. */
+  public boolean isSuperuser(String role) {
+    RoleDefinition definition = definition(role);
+    return definition.has(RoleAttribute.SUPERUSER)
+        || (access.caller().isEmpty()
+            ? (!definition.isDeclared() && (role.equals(login) || !role.startsWith("pg_")))
+            : rightsOf(role)
+                .filter(rights -> rights.permits(Action.ADMIN, Target.CLUSTER))
+                .isPresent());
+  }
+
+  /** The grants of the cluster. They count only while access control is on. */
+  Optional<Rights> rightsOf(String role) {
+    return access
+        .caller()
+        .flatMap(
+            caller -> role.equals(login) ? Optional.of(caller) : principal(role).map(Identity::of))
+        .map(access.policy()::rightsOf);
+  }
+
+  private static Optional<Principal> principal(String role) {
+    try {
+      return Optional.of(Principal.parse(role));
+    } catch (IllegalArgumentException noCaller) {
+      return Optional.empty();
+    }
+  }
+
+  /** A role, and all of which it is a member, also through others. */
+  public Set<String> memberships(String role) {
+    return ImmutableSet.copyOf(Traverser.forGraph(this::parents).breadthFirst(role));
+  }
+
+  /** Those of its memberships whose privileges it has without {@code SET ROLE}. */
+  public Set<String> inherited(String role) {
+    return ImmutableSet.copyOf(
+        Traverser.<String>forGraph(
+                each -> definition(each).has(RoleAttribute.INHERIT) ? parents(each) : List.of())
+            .breadthFirst(role));
+  }
+
+  public boolean isMember(String member, String role) {
+    return isSuperuser(member) || memberships(member).contains(role);
+  }
+
+  public boolean hasAdminOption(String member, String role) {
+    return isSuperuser(member)
+        || memberships(member).stream()
+            .anyMatch(each -> definition(each).memberships().getOrDefault(role, false));
+  }
+
+  private List<String> parents(String role) {
+    List<String> parents = new ArrayList<>(definition(role).memberships().keySet());
+    Protection database = Guarded.of(schema, schema.database()).protection();
+    if (database.has(Flag.OWNED) && database.owner().equals(role)) {
+      parents.add(DATABASE_OWNER);
+    }
+    if (role.equals(login)) {
+      access
+          .caller()
+          .ifPresent(caller -> caller.groups().forEach(group -> parents.add(group.toString())));
+    }
+    return parents;
+  }
+}

@@ -1,0 +1,145 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.model.access.AccessChange;
+import dev.isochrone.model.access.AccessPolicy;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.access.BuiltInRole;
+import dev.isochrone.model.access.Identity;
+import dev.isochrone.model.access.PasswordKey;
+import dev.isochrone.model.access.Principal;
+import dev.isochrone.model.access.Rights;
+import dev.isochrone.model.access.Target;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.server.access.Caller;
+import dev.isochrone.server.access.Demand;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.StoreAccess;
+import dev.isochrone.sql.store.StoreAccess.Coverage;
+import java.util.List;
+import java.util.Optional;
+
+/** The users and grants of the cluster, as SQL uses them for one caller. Its changes block. */
+record NodeAccess(SchemaGrants schema, DirectoryChanges changes, Waiter waiter)
+    implements StoreAccess {
+  private Caller own() {
+    return schema.grants().caller();
+  }
+
+  @Override
+  public AccessPolicy policy() {
+    return own().control().policy();
+  }
+
+  @Override
+  public Optional<Identity> caller() {
+    if (!policy().isEnabled() || own().isNode()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        own()
+            .identity()
+            .orElseThrow(
+                () ->
+                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error(
+                        "the credentials of this session have ended")));
+  }
+
+  @Override
+  public Coverage coverage(Rights rights, Action action, TableSpec table) {
+    Target rows = schema.grants().demands().table(table);
+    return rights.permits(action, rows)
+        ? Coverage.ALL
+        : rights.permitsPartly(action, rows) ? Coverage.SOME : Coverage.NONE;
+  }
+
+  @Override
+  public void vouchFor(TableSpec table) {
+    if (policy().isEnabled()) {
+      schema.grants().vouched().add(table.visibleName());
+    }
+  }
+
+  @Override
+  public boolean isVouchedFor(TableSpec table) {
+    return schema.grants().vouched().contains(table.visibleName());
+  }
+
+  @Override
+  public void recordRefusal(String role, Action action, TableName table) {
+    Demand demand =
+        Demand.toSee(Target.ofUnknown(table))
+            .withDetail(
+                role.equals(caller().map(each -> each.principal().toString()).orElse(""))
+                    ? "sql"
+                    : "sql as " + role);
+    schema
+        .audit()
+        .appendRefusal(own().event(callOf(action), demand, RefusalCode.NOT_PERMITTED.name()));
+  }
+
+  @Override
+  public void explainRefusal(Action action, TableSpec table) {
+    Demand demand =
+        Demand.toInspect(action)
+            .on(schema.grants().demands().table(table))
+            .withDetail(schema.grants().detail());
+    if (schema.grants().canSee(table) && !own().meets(demand)) {
+      SqlErrors.throwIfRefused(own().admit(callOf(action), demand));
+    }
+  }
+
+  private static String callOf(Action action) {
+    return switch (action) {
+      case READ -> "Data/Scan";
+      case WRITE -> "Data/Put";
+      case DELETE -> "Data/Delete";
+      default -> "Tables/SetAttributes";
+    };
+  }
+
+  @Override
+  public Runnable preparePassword(String user, String password) {
+    List<SchemaGrants.Need> needs =
+        admit(isUser(user) ? "Access/SetPassword" : "Access/CreateUser", user);
+    if (Principal.ifValid(Principal.Kind.LOCAL, user).isEmpty()
+        || BuiltInRole.named(user).isPresent()
+        || policy().roles().contains(user)) {
+      throw SqlState.INVALID_PARAMETER_VALUE
+          .error("a role with the name \"%s\" can't have a password", user)
+          .withHint(
+              "Use a letter and then [a-z0-9_.@-], and no name that 'isochrone role list' shows.");
+    }
+    PasswordKey key = SqlErrors.valueOf(waiter.await(own().control().logins().newKey(password)));
+    return () ->
+        apply(
+            needs,
+            isUser(user)
+                ? new AccessChange.SetPassword(user, key, Optional.empty())
+                : new AccessChange.CreateUser(user, key));
+  }
+
+  @Override
+  public Runnable prepareDrop(String name) {
+    List<SchemaGrants.Need> needs =
+        admit(isUser(name) ? "Access/DropUser" : "Access/DropRole", name);
+    AccessChange drop =
+        isUser(name) ? new AccessChange.DropUser(name) : new AccessChange.DropRole(name);
+    return () -> apply(needs, drop);
+  }
+
+  private boolean isUser(String name) {
+    return policy().users().containsKey(name);
+  }
+
+  private List<SchemaGrants.Need> admit(String call, String name) {
+    var needs = List.of(new SchemaGrants.Need(call, Demand.toChange(Action.ADMIN, name, "sql")));
+    schema.admit(needs);
+    return needs;
+  }
+
+  private void apply(List<SchemaGrants.Need> needs, AccessChange change) {
+    schema.audited(needs, waiter, () -> changes.changeAccess(change, waiter));
+  }
+}
