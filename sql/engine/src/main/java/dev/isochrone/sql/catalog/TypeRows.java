@@ -24,6 +24,7 @@ final class TypeRows {
                   .withKeyValueSeparator('=')
                   .split(
                       """
+                      bit_in=1564 cidr_in=1267 domain_in=2597 inet_in=910 macaddr_in=436 varbit_in=1579
                       aclitemin=1031 array_in=750 boolin=1242 bpcharin=1044 byteain=1244
                       charin=1245 date_in=1084 enum_in=3506 float4in=200 float8in=214 int2in=38
                       int2vectorin=40 int4in=42 int8in=460 interval_in=1160 json_in=321

@@ -34,6 +34,7 @@ public final class OperatorClasses {
   public static String defaultOf(Type type) {
     return switch (type.category()) {
       case 'A' -> "array_ops";
+      case 'I' -> "inet_ops";
       case 'E' -> "enum_ops";
       default -> (type.is(Types.VARCHAR) ? "text" : type.name()) + SUFFIX;
     };

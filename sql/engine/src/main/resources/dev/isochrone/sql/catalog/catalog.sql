@@ -189,7 +189,9 @@ INSERT INTO pg_opclass (oid, opcname, opcfamily, opcintype) VALUES
   (3125, 'numeric_ops', 1988, 1700), (1981, 'oid_ops', 1989, 26),
   (10032, 'oidvector_ops', 1991, 30), (10034, 'record_ops', 2994, 2249),
   (3126, 'text_ops', 1994, 25), (10038, 'time_ops', 1996, 1083), (3128, 'timestamp_ops', 434, 1114),
-  (3127, 'timestamptz_ops', 434, 1184), (10065, 'uuid_ops', 2968, 2950);
+  (3127, 'timestamptz_ops', 434, 1184), (10065, 'uuid_ops', 2968, 2950),
+  (10002, 'bit_ops', 423, 1560), (10043, 'varbit_ops', 2002, 1562), (10015, 'inet_ops', 1974, 869),
+  (10024, 'macaddr_ops', 1984, 829);
 INSERT INTO pg_opclass (oid, opcname, opcfamily, opcintype, opcdefault) VALUES
   (10044, 'varchar_ops', 1994, 25, false), (4217, 'text_pattern_ops', 2095, 25, false),
   (4218, 'varchar_pattern_ops', 2095, 25, false), (4219, 'bpchar_pattern_ops', 2097, 1042, false);
@@ -216,6 +218,34 @@ CREATE TABLE information_schema.tables (
   user_defined_type_schema name, user_defined_type_name name, is_insertable_into varchar(3),
   is_typed varchar(3) DEFAULT 'NO', commit_action varchar
 ) WITH (oid = 13425, view, key = table_name);
+
+CREATE TABLE information_schema.attributes (
+  udt_catalog name DEFAULT '$database', udt_schema name, udt_name name, attribute_name name,
+  ordinal_position int4, attribute_default varchar, is_nullable varchar(3), data_type varchar,
+  character_maximum_length int4, character_octet_length int4, character_set_catalog name,
+  character_set_schema name, character_set_name name, collation_catalog name, collation_schema name,
+  collation_name name, numeric_precision int4, numeric_precision_radix int4, numeric_scale int4,
+  datetime_precision int4, interval_type varchar, interval_precision int4,
+  attribute_udt_catalog name DEFAULT '$database', attribute_udt_schema name,
+  attribute_udt_name name, scope_catalog name, scope_schema name, scope_name name,
+  maximum_cardinality int4, dtd_identifier name, is_derived_reference_attribute varchar(3)
+) WITH (oid = 13245, view);
+
+CREATE TABLE information_schema.domain_constraints (
+  constraint_catalog name DEFAULT '$database', constraint_schema name, constraint_name name,
+  domain_catalog name DEFAULT '$database', domain_schema name, domain_name name,
+  is_deferrable varchar(3), initially_deferred varchar(3)
+) WITH (oid = 13310, view);
+
+CREATE TABLE information_schema.domains (
+  domain_catalog name DEFAULT '$database', domain_schema name, domain_name name, data_type varchar,
+  character_maximum_length int4, character_octet_length int4, character_set_catalog name,
+  character_set_schema name, character_set_name name, collation_catalog name, collation_schema name,
+  collation_name name, numeric_precision int4, numeric_precision_radix int4, numeric_scale int4,
+  datetime_precision int4, interval_type varchar, interval_precision int4, domain_default varchar,
+  udt_catalog name DEFAULT '$database', udt_schema name, udt_name name, scope_catalog name,
+  scope_schema name, scope_name name, maximum_cardinality int4, dtd_identifier name
+) WITH (oid = 13320, view);
 
 CREATE TABLE information_schema.columns (
   table_catalog name DEFAULT '$database', table_schema name, table_name name, column_name name,

@@ -27,6 +27,8 @@ final class BuiltIns {
     JsonBuilders.define(overloads);
     JsonReaders.define(overloads);
     JsonRecords.define(overloads);
+    NetworkFunctions.define(overloads);
+    BitFunctions.define(overloads);
     JsonbFunctions.define(overloads);
     GeneralAggregates.define(overloads);
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The aggregates that do no arithmetic: counts, extremes, logic, and lists of their rows. */
 final class GeneralAggregates {
   private static final String ORDERED_TYPES =
-      "int2 int4 int8 float4 float8 numeric oid text bpchar date time timestamp timestamptz interval anyarray anyenum";
+      "inet int2 int4 int8 float4 float8 numeric oid text bpchar date time timestamp timestamptz interval anyarray anyenum";
 
   private GeneralAggregates() {}
 
@@ -41,6 +41,18 @@ final class GeneralAggregates {
       fold(o, "bit_or(" + type + ") " + type, (a, b) -> (Long) a | (Long) b);
       fold(o, "bit_xor(" + type + ") " + type, (a, b) -> (Long) a ^ (Long) b);
     }
+    fold(
+        o,
+        "bit_and(bit) bit",
+        (a, b) -> BitFunctions.combine((String) a, (String) b, (x, y) -> x & y));
+    fold(
+        o,
+        "bit_or(bit) bit",
+        (a, b) -> BitFunctions.combine((String) a, (String) b, (x, y) -> x | y));
+    fold(
+        o,
+        "bit_xor(bit) bit",
+        (a, b) -> BitFunctions.combine((String) a, (String) b, (x, y) -> x ^ y));
     o.aggregate("array_agg(anyelement) anyarray nonstrict", (types, environment) -> new Elements());
     o.aggregate(
         "string_agg(text, text) text nonstrict",

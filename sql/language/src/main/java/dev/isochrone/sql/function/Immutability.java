@@ -13,7 +13,7 @@ public final class Immutability {
   /** In PostgreSQL, these depend on settings or on the catalog. */
   private static final Pattern STABLE =
       Pattern.compile(
-          "to_(char|date|number)|concat(_ws)?|format|array_to_string|.*to_jsonb?|jsonb?_build_.*|convert_.*|make_timestamptz|enum_.*|pg_.*");
+          "to_(char|date|number)|concat(_ws)?|format|array_to_string|.*to_jsonb?|jsonb?_build_.*|jsonb?_.*_record|convert_.*|make_timestamptz|enum_.*|pg_.*");
 
   /** The functions of a {@code timestamptz} that ignore the session's time zone. */
   private static final Set<String> FREE_OF_ZONE = Set.of("timezone", "isfinite", "date_bin");

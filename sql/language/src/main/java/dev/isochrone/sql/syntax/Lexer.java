@@ -107,7 +107,7 @@ final class Lexer {
     switch (charAt(next) == '\'' ? word : "") {
       case "e" -> string(/* hasEscapes= */ true);
       case "n" -> add(Kind.WORD, "nchar");
-      case "b", "x" -> throw SqlException.notSupported("bit strings").at(start);
+      case "b", "x" -> bits(word);
       default -> {
         if (word.equals("u") && (text.startsWith("&'", next) || text.startsWith("&\"", next))) {
           throw SqlException.notSupported("U& quotes").withHint("Write E'\\u00e4'.").at(start);
@@ -115,6 +115,13 @@ final class Lexer {
         add(Kind.WORD, Names.truncate(word, Names.BYTES_MAX));
       }
     }
+  }
+
+  /** Reads {@code X'1f'} as {@code bit 'x1f'}. */
+  private void bits(String radix) {
+    add(Kind.WORD, "bit");
+    string(/* hasEscapes= */ false);
+    add(Kind.STRING, radix + tokens.remove(tokens.size() - 1).text());
   }
 
   private void number() {

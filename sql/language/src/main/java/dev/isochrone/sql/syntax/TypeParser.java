@@ -122,7 +122,10 @@ final class TypeParser {
       case "varchar" -> named(at, "varchar", modifiers(in));
       case "interval" ->
           named(at, "interval", in.is("(") ? List.of(ALL_FIELDS, precision(in)) : List.of());
-      case "bit" -> named(at, in.accept("varying") ? "varbit" : "bit", modifiers(in));
+      case "bit" ->
+          in.accept("varying")
+              ? named(at, "varbit", modifiers(in))
+              : named(at, "bit", isConstant || in.is("(") ? modifiers(in) : List.of(1));
       case "char", "character", "nchar" ->
           in.accept("varying")
               ? named(at, "varchar", modifiers(in))

@@ -35,6 +35,8 @@ final class CastTable {
     addStrings();
     addTimes();
     addJson();
+    addNetworks();
+    addBits();
   }
 
   Optional<Entry> find(Type from, Type to) {
@@ -188,6 +190,22 @@ final class CastTable {
       throw SqlException.notSupported("the time of day of an infinite timestamp");
     }
     return timestamp.toLocalTime();
+  }
+
+  private void addNetworks() {
+    add(Types.CIDR, Types.INET, IMPLICIT, Cast.RELABEL);
+    add(Types.INET, Types.CIDR, ASSIGNMENT, (value, environment) -> ((Inet) value).network());
+    for (Type string : List.of(Types.TEXT, Types.VARCHAR, Types.BPCHAR)) {
+      add(Types.INET, string, ASSIGNMENT, (value, environment) -> ((Inet) value).textWithPrefix());
+    }
+  }
+
+  private void addBits() {
+    add(Types.BIT, Types.VARBIT, IMPLICIT, Cast.RELABEL);
+    add(Types.VARBIT, Types.BIT, IMPLICIT, Cast.RELABEL);
+    for (Type to : List.of(Types.INT4, Types.INT8)) {
+      add(Types.BIT, to, EXPLICIT, (value, environment) -> BitCodec.toInteger((String) value, to));
+    }
   }
 
   private void addJson() {

@@ -97,6 +97,11 @@ public final class Casts {
       return Optional.of(Cast.RELABEL);
     } else if (from.is(Types.UNKNOWN)) {
       return Optional.of(parse(to));
+    } else if (to.is(Types.BIT)
+        && use == Use.EXPLICIT
+        && (from.is(Types.INT4) || from.is(Types.INT8))) {
+      return Optional.of(
+          (value, environment) -> BitCodec.of((Long) value, Math.max(1, to.modifier())));
     }
     Optional<CastTable.Entry> listed = TABLE.find(from, to);
     if (listed.isPresent()) {

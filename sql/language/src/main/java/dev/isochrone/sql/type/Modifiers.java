@@ -27,12 +27,12 @@ final class Modifiers {
     int count = modifiers.size();
     if (type.domain().isPresent()) {
       throw SqlState.SYNTAX_ERROR.error("type modifier is not allowed for type \"%s\"", type);
-    } else if (type.is(Types.VARCHAR) || type.is(Types.BPCHAR)) {
+    } else if (type.is(Types.VARCHAR) || type.is(Types.BPCHAR) || type.category() == 'V') {
       require(count == 1, "invalid type modifier");
       require(
           first >= 1 && first <= LENGTH_MAX,
           "the length of a string type must be between 1 and " + LENGTH_MAX);
-      return first + OFFSET;
+      return type.category() == 'V' ? first : first + OFFSET;
     } else if (type.is(Types.NUMERIC)) {
       int scale = count == 2 ? modifiers.get(1) : 0;
       require(count <= 2, "invalid NUMERIC type modifier");
@@ -88,6 +88,8 @@ final class Modifiers {
     int modifier = type.modifier();
     if (modifier < 0) {
       return Cast.RELABEL;
+    } else if (type.category() == 'V') {
+      return (value, environment) -> BitCodec.fit((String) value, type, isExplicit);
     } else if (type.category() == 'S') {
       return (value, environment) -> fitLength((String) value, type, isExplicit);
     } else if (type.is(Types.NUMERIC)) {

@@ -127,7 +127,9 @@ public final class Type {
       return element.displayName() + "[]";
     }
     // A bare "character" would be read as character(1).
-    return is(Types.BPCHAR) && modifier < 0 ? name() : Modifiers.display(this, entry.sqlName());
+    return (is(Types.BPCHAR) || is(Types.BIT)) && modifier < 0
+        ? Names.quote(name())
+        : Modifiers.display(this, entry.sqlName());
   }
 
   /** PostgreSQL's {@code typmod}, or -1. An array has that of its elements. */

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * strings, "char", json, enums   String        timestamptz   Instant
  * jsonb                          Json          interval      Interval
  * arrays, int2vector, oidvector  SqlArray      record        List
+ * bit, varbit, macaddr           String        inet, cidr    Inet
  * </pre>
  *
  * <p>A numeric's scale is its display scale, and never negative. {@link Times} describes infinity
@@ -82,6 +83,13 @@ public final class Types {
   public static final Type INTERVAL = base(1186, 1187, "interval", 16, 'T', new IntervalCodec());
   public static final Type JSON = base(114, 199, "json", -1, 'U', TextCodec.JSON);
   public static final Type JSONB = base(3802, 3807, "jsonb", -1, 'U', new JsonbCodec());
+  public static final Type INET = register(869, 1041, "inet", "inet", -1, 'I', InetCodec.INET);
+  public static final Type CIDR = register(650, 651, "cidr", "cidr", -1, 'I', InetCodec.CIDR);
+  public static final Type MACADDR =
+      register(829, 1040, "macaddr", "macaddr", 6, 'U', new MacCodec());
+  public static final Type BIT = register(1560, 1561, "bit", "bit", -1, 'V', new BitCodec());
+  public static final Type VARBIT =
+      register(1562, 1563, "varbit", "bit varying", -1, 'V', new BitCodec());
   public static final Type OID = reference(26, 1028, "oid");
   public static final Type REGCLASS = reference(2205, 2210, "regclass");
   public static final Type REGTYPE = reference(2206, 2211, "regtype");
@@ -131,7 +139,14 @@ public final class Types {
 
   static final ImmutableSet<Integer> PREFERRED =
       ImmutableSet.of(
-          BOOL.oid(), FLOAT8.oid(), OID.oid(), TEXT.oid(), TIMESTAMPTZ.oid(), INTERVAL.oid());
+          BOOL.oid(),
+          FLOAT8.oid(),
+          OID.oid(),
+          TEXT.oid(),
+          TIMESTAMPTZ.oid(),
+          INTERVAL.oid(),
+          INET.oid(),
+          VARBIT.oid());
 
   private static final ImmutableList<Type> ALL =
       Stream.concat(
@@ -184,11 +199,11 @@ public final class Types {
               .omitEmptyStrings()
               .split(
                   """
-      bit box cid cidr circle datemultirange daterange inet int4multirange int4range
-      int8multirange int8range jsonpath line lseg macaddr macaddr8 money nummultirange
+      box cid circle datemultirange daterange int4multirange int4range
+      int8multirange int8range jsonpath line lseg macaddr8 money nummultirange
       numrange path pg_lsn pg_snapshot point polygon refcursor regcollation regconfig
       regdictionary regoper regoperator regrole tid timetz tsmultirange
-      tsquery tsrange tstzmultirange tstzrange tsvector txid_snapshot varbit xid xid8 xml
+      tsquery tsrange tstzmultirange tstzrange tsvector txid_snapshot xid xid8 xml
       """));
 
   private Types() {}
