@@ -5,6 +5,7 @@ import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.SystemTable;
+import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -79,6 +80,11 @@ public final class Catalog {
   /** See {@link dev.isochrone.sql.type.Environment#nameOf}. */
   public static String nameOf(Context context, int regTypeOid, long oid) {
     return new ObjectNames(new Visible(context)).nameOf(regTypeOid, oid);
+  }
+
+  /** The statement that would create an index in this session. */
+  public static String definitionOf(Context context, Index index) {
+    return DefinitionTexts.index(new Visible(context), index, /* isPretty= */ false);
   }
 
   private static SystemTable table(Declaration declared) {

@@ -26,7 +26,9 @@ final class RelationRows {
               .set("relname", entry.name())
               .set("relnamespace", visible.namespace(entry.schema()))
               .set("relkind", kind)
-              .set("relpersistence", entry.isTemporary() ? 't' : 'p')
+              .set(
+                  "relpersistence",
+                  entry.isTemporary() ? 't' : isUnlogged(visible, entry) ? 'u' : 'p')
               .set(
                   "relam",
                   kind == 'r' || kind == 'm'
@@ -37,6 +39,15 @@ final class RelationRows {
               .set("relreplident", entry.as(Table.class).isPresent() ? 'd' : 'n');
       entry.as(Table.class).ifPresent(table -> describe(visible, table, row));
     }
+  }
+
+  /** Indexes and sequences follow their table. */
+  private static boolean isUnlogged(Visible visible, RelationEntry entry) {
+    return visible
+        .tableOfPart(entry.oid())
+        .or(() -> entry.as(Sequence.class).flatMap(visible::owner))
+        .filter(table -> table.object().definition().isUnlogged())
+        .isPresent();
   }
 
   private static void describe(Visible visible, Table table, Rows.Row row) {
@@ -79,11 +90,12 @@ final class RelationRows {
             .set("attstorage", TypeRows.storage(type))
             .set("attcollation", TypeRows.collation(type))
             .set("attnotnull", column.isNotNull())
+            .set("attgenerated", column.isGenerated() ? "s" : "")
             .set("atthasdef", defaultOf(column).isPresent())
             .set(
                 "attidentity",
                 switch (column.identity()) {
-                  case NONE -> "";
+                  case NONE, STORED -> "";
                   case BY_DEFAULT -> "d";
                   case ALWAYS -> "a";
                 });
@@ -102,7 +114,7 @@ final class RelationRows {
 
   /** An identity column has no default in PostgreSQL. */
   static Optional<String> defaultOf(SqlColumn column) {
-    return column.defaultText().filter(text -> column.identity() == SqlColumn.Identity.NONE);
+    return column.defaultText().filter(text -> !column.isIdentity());
   }
 
   static void defaults(Visible visible, Rows rows) {
@@ -141,11 +153,9 @@ final class RelationRows {
   }
 
   static boolean isIdentity(Visible visible, Sequence sequence) {
-    int number = sequence.definition().owner().map(SequenceDefinition.Owner::column).orElse(0);
     return visible.owner(sequence).stream()
         .flatMap(table -> table.columns().stream())
-        .anyMatch(
-            column -> column.number() == number && column.identity() != SqlColumn.Identity.NONE);
+        .anyMatch(sequence::isIdentityOf);
   }
 
   static void tables(Visible visible, Rows rows) {

@@ -81,13 +81,16 @@ final class StandardRows {
   private static void setColumn(
       Visible visible, Rows.Row row, RelationEntry entry, SqlColumn column) {
     Type type = column.type();
-    boolean isIdentity = column.identity() != SqlColumn.Identity.NONE;
+    boolean isIdentity = column.isIdentity();
     row.set("table_schema", entry.schema())
         .set("table_name", entry.name())
         .set("column_name", column.name())
         .set("ordinal_position", column.number())
         .set("dtd_identifier", column.number())
-        .set("column_default", RelationRows.defaultOf(column))
+        .set("is_generated", column.isGenerated() ? "ALWAYS" : "NEVER")
+        .set(
+            column.isGenerated() ? "generation_expression" : "column_default",
+            RelationRows.defaultOf(column).map(new ObjectNames(visible)::respell))
         .set("is_nullable", !column.isNotNull())
         .set(
             "data_type",

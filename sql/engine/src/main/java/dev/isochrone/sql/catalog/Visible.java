@@ -111,6 +111,7 @@ record Visible(Context context, Optional<Set<Object>> keys) {
     var owner = Optional.of(new SequenceDefinition.Owner(table.id(), column.number()));
     return schema().sequencesOf(table).stream()
         .filter(sequence -> sequence.definition().owner().equals(owner))
+        .filter(sequence -> !column.isIdentity() || sequence.isIdentityOf(column))
         .findFirst();
   }
 

@@ -79,6 +79,9 @@ final class Alterations {
       SequenceHomes.set(editor, alter.name(), set.options());
     } else {
       new Alterations(editor, view.table(alter.name()), alter.actions()).runAll(alter.actions());
+      alter
+          .actions()
+          .forEach(action -> Identities.alterSequence(editor, view.table(alter.name()), action));
       SequenceHomes.follow(
           editor, view.table(alter.name()), view.schema(), setsPlacement(editor, alter));
       for (var set : Iterables.filter(alter.actions(), Alteration.SetOptions.class)) {
@@ -138,6 +141,8 @@ final class Alterations {
   private static int pass(Alteration action) {
     if (action instanceof Alteration.DropColumn
         || action instanceof Alteration.DropConstraint
+        || action instanceof Alteration.DropIdentity
+        || action instanceof Alteration.DropExpression
         || (action instanceof Alteration.SetDefault set && set.value().isEmpty())
         || (action instanceof Alteration.SetNotNull notNull && !notNull.isNotNull())) {
       return 0;
@@ -187,6 +192,14 @@ final class Alterations {
       return List.of(step((edit, current) -> Constraints.alter(edit, current, alter)));
     } else if (action instanceof Alteration.SetDefault set) {
       return List.of(step((edit, current) -> Columns.setDefault(edit, current, set)));
+    } else if (action instanceof Alteration.AddIdentity add) {
+      return List.of(step((edit, current) -> Identities.add(edit, current, add)));
+    } else if (action instanceof Alteration.SetIdentity set) {
+      return List.of(step((edit, current) -> Identities.set(edit, current, set)));
+    } else if (action instanceof Alteration.DropIdentity drop) {
+      return List.of(step((edit, current) -> Identities.drop(edit, current, drop)));
+    } else if (action instanceof Alteration.DropExpression drop) {
+      return List.of(step((edit, current) -> GeneratedColumns.dropExpression(edit, current, drop)));
     } else if (action instanceof Alteration.SetNotNull set) {
       return List.of(
           set.isNotNull()
@@ -342,6 +355,7 @@ final class Alterations {
           spec.with(options.applyTo(spec.attributes())),
           edit.schema().object(spec.name()).orElseThrow().definition());
     }
+    options.noteUnlogged(edit, table);
     options.ttl(table).ifPresent(ttl -> TtlOption.set(edit, edit.adopt(edit.current(table)), ttl));
   }
 }

@@ -82,6 +82,9 @@ public final class ColumnUndrop {
     if (!store.isOn(FormatFeature.UNDROPS_FROM_HISTORY)) {
       return List.of();
     }
+    if (column.isGenerated()) {
+      return table.object().definition().droppedColumns(); // ADD COLUMN computes it again.
+    }
     TableSpec spec = table.spec();
     boolean isReplaced = context.workspace().hasAllRows(spec);
     HlcTimestamp now =

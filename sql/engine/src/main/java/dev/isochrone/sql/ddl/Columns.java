@@ -52,6 +52,10 @@ final class Columns {
         "column \"%s\" of relation \"%s\" does not exist", name, relation.name());
   }
 
+  static String label(Table table, SqlColumn column) {
+    return "column \"%s\" of relation \"%s\"".formatted(column.name(), table.name());
+  }
+
   static SqlException repeated(String name) {
     return SqlState.DUPLICATE_COLUMN.error("column \"%s\" specified more than once", name);
   }
@@ -90,18 +94,14 @@ final class Columns {
   static void describe(Edit edit, Table before, Definition.Column written) {
     Table table = edit.current(before);
     SqlColumn column = get(table, written.name());
-    if (written.generation() != Generation.NONE) {
+    if (written.generation() == Generation.STORED) {
+      column =
+          GeneratedColumns.define(edit, table, column, written.defaultValue().orElseThrow().expr());
+    } else if (written.generation() != Generation.NONE) {
       String sequence = SequenceSettings.createFor(edit, table, column, written.sequence());
       column =
-          column
-              .withDefault(
-                  Optional.of("nextval(" + StoredTexts.regclass(table.schema(), sequence) + ")"))
-              .withIdentity(
-                  switch (written.generation()) {
-                    case BY_DEFAULT -> SqlColumn.Identity.BY_DEFAULT;
-                    case ALWAYS -> SqlColumn.Identity.ALWAYS;
-                    case NONE, SERIAL -> SqlColumn.Identity.NONE;
-                  });
+          Identities.filledBy(table, column, sequence)
+              .withIdentity(Identities.of(written.generation()));
     } else if (written.defaultValue().isPresent()) {
       column =
           column.withDefault(
@@ -158,7 +158,7 @@ final class Columns {
     return column
         .effectiveDefault()
         .map(text -> Defaults.bind(edit.library(), edit.context(), table, column))
-        .filter(each -> !each.isVolatile());
+        .filter(each -> !each.isVolatile() && !column.isGenerated());
   }
 
   /** Evaluates the volatile default of a new column for each existing row. */
@@ -182,6 +182,9 @@ final class Columns {
 
   static void setDefault(Edit edit, Table table, Alteration.SetDefault set) {
     SqlColumn column = get(table, set.column());
+    if (column.isGenerated()) {
+      throw SqlState.SYNTAX_ERROR.error("%s is a generated column", label(table, column));
+    }
     checkNoIdentity(table, column);
     Optional<String> text =
         set.value().flatMap(value -> StoredTexts.ofDefault(edit, table, column, value.expr()));
@@ -189,7 +192,7 @@ final class Columns {
   }
 
   private static void checkNoIdentity(Table table, SqlColumn column) {
-    if (column.identity() != SqlColumn.Identity.NONE) {
+    if (column.isIdentity()) {
       throw SqlState.SYNTAX_ERROR.error(
           "column \"%s\" of relation \"%s\" is an identity column", column.name(), table.name());
     }
@@ -316,6 +319,10 @@ final class Columns {
   }
 
   static void checkRetypable(Edit edit, Table table, SqlColumn column, Type type, boolean isKept) {
+    if (!GeneratedColumns.using(table.definition(), column).isEmpty()) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "cannot alter type of a column used by a generated column");
+    }
     List<View> views = Views.using(edit, table, column);
     if (!views.isEmpty()) {
       throw SqlState.FEATURE_NOT_SUPPORTED
@@ -341,7 +348,7 @@ final class Columns {
       throw SqlException.notSupported("converting the values of a counter or set");
     } else if (column.field().isEmpty()) {
       throw SqlException.notSupported("changing the type of a whole document");
-    } else if (column.identity() != SqlColumn.Identity.NONE) {
+    } else if (column.isIdentity()) {
       SequenceSettings.checkType(type, "identity column");
     }
     if (table.parts(Part.Indexed.class).stream()

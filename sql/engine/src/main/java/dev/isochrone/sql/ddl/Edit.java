@@ -205,6 +205,7 @@ final class Edit {
       } else {
         checkTransactional(spec);
       }
+      GeneratedColumns.check(spec, table);
       body = isCopy ? withoutLinks(table) : table;
     }
     Collation collation =

@@ -144,12 +144,16 @@ final class IndexShapes {
   }
 
   private static String textOf(RowExpression bound, String role) {
-    if (!Scalars.parts(bound.scalar())
-        .allMatch(part -> Portable.isByItself(part) && isImmutable(part))) {
+    if (!isImmutable(bound)) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error(
           "functions in index %s must be marked IMMUTABLE", role);
     }
     return bound.text(/* isPretty= */ false);
+  }
+
+  static boolean isImmutable(RowExpression bound) {
+    return Scalars.parts(bound.scalar())
+        .allMatch(part -> Portable.isByItself(part) && isImmutable(part));
   }
 
   private static boolean isImmutable(Scalar part) {

@@ -38,14 +38,19 @@ final class Indexes {
   private Indexes() {}
 
   static void create(Edit edit, Definition.CreateIndex create) {
-    Table table = tableOrView(edit, create.table());
+    create(edit, tableOrView(edit, create.table()), create.name(), create);
+  }
+
+  /** The same with this table and name in place of the statement's. */
+  static void create(
+      Edit edit, Table table, Optional<String> givenName, Definition.CreateIndex create) {
     boolean allowsPlainKeys =
         TableOptions.ofIndex(create.options(), edit.context()).allowsPlainKeys();
     IndexShape shape = IndexShapes.of(edit, table, create);
     checkWidth(shape.keys().size() + shape.included().size());
     List<String> names = ColumnNames.ofIndex(table, shape);
     String name =
-        create.name().orElseGet(() -> DefaultNames.ofRelation(edit.schema(), table, names, "idx"));
+        givenName.orElseGet(() -> DefaultNames.ofRelation(edit.schema(), table, names, "idx"));
     if (edit.isFree(table.schema(), name, create.ifNotExists())) {
       List<Integer> orders =
           create.keys().stream()

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -19,6 +20,7 @@ import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.RowWriter;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -28,6 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code CREATE TABLE}. */
@@ -69,8 +73,10 @@ final class NewTables {
     List<Type.Field> fields =
         create.columns().stream()
             .map(each -> new Type.Field(each.name(), edit.resolver().type(each.type())))
-            .toList();
-    List<Constraint.Key> keys = keys(create);
+            .collect(Collectors.toCollection(ArrayList::new));
+    List<Likeness> likes = create.likes().stream().map(like -> Likeness.of(edit, like)).toList();
+    Lists.reverse(likes).forEach(like -> like.addFields(fields));
+    List<Constraint.Key> keys = keys(create, likes);
     Optional<Constraint.Key> primary = keys.stream().filter(Constraint.Key::isPrimary).findFirst();
     Table table = begin(edit, schema, create.name().name(), fields, options);
     edit.context().workspace().temporary().setAction(table, create.onCommit());
@@ -81,6 +87,7 @@ final class NewTables {
             .orElse(List.of());
     int partitionKeyColumns = options.partitionKeyColumns(table, key);
     create.columns().forEach(column -> Columns.describe(edit, table, column));
+    likes.forEach(like -> like.describeColumns(table));
     for (Constraint constraint : create.constraints()) {
       if (constraint instanceof Constraint.Check check) {
         Constraints.addCheck(edit, edit.current(table), check, /* isValid= */ true);
@@ -90,6 +97,7 @@ final class NewTables {
         each ->
             Indexes.addKey(
                 edit, edit.current(table), each, partitionKeyColumns, options.allowsPlainKeys()));
+    likes.forEach(like -> like.addParts(table));
     MultiMasterTables.declare(edit, table, options);
     for (Constraint constraint : create.constraints()) {
       if (constraint instanceof Constraint.ForeignKey foreign) {
@@ -99,9 +107,9 @@ final class NewTables {
   }
 
   /** The primary key and then the unique constraints. Of equal ones PostgreSQL keeps the first. */
-  private static List<Constraint.Key> keys(Definition.CreateTable create) {
+  private static List<Constraint.Key> keys(Definition.CreateTable create, List<Likeness> likes) {
     List<Constraint.Key> all =
-        create.constraints().stream()
+        Stream.concat(create.constraints().stream(), likes.stream().flatMap(Likeness::keys))
             .filter(Constraint.Key.class::isInstance)
             .map(Constraint.Key.class::cast)
             .sorted(Comparator.comparing(key -> !key.isPrimary()))
@@ -158,6 +166,7 @@ final class NewTables {
         home.isPresent() ? definition.with(home.get().withNotNull(true)) : definition,
         options.placementOf(table),
         0);
+    options.noteUnlogged(edit, table);
     options.ttl(table).ifPresent(ttl -> TtlOption.set(edit, edit.current(table), ttl));
     return edit.current(table);
   }

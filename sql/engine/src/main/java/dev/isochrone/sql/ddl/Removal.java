@@ -224,7 +224,11 @@ final class Removal {
 
   private void dropDefault(Table table, SqlColumn column, String cause) {
     String where = "column " + column.name() + " of " + describe(table);
-    if (column.identity() != SqlColumn.Identity.NONE) {
+    if (column.isGenerated()) {
+      cascade(where, cause);
+      dropColumn(table, column.name());
+      return;
+    } else if (column.isIdentity()) {
       throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST.error(
           "cannot drop %s because %s requires it", cause, where);
     }
@@ -273,6 +277,8 @@ final class Removal {
           "dropping a column that decides the home or expiry of rows, or holds their documents");
     }
     Views.using(edit, table, column).forEach(view -> dropDependent(view, cause));
+    GeneratedColumns.using(edit.current(table).definition(), column)
+        .forEach(user -> dropDefault(edit.current(table), user, cause));
     for (Reference reference : edit.schema().referencesTo(edit.current(table))) {
       if (reference.key().parentColumns().contains(column.number())) {
         dropReference(reference, cause);

@@ -232,12 +232,14 @@ public final class RowUndrop {
         onConflict("its key");
       }
     }
+    RowChecks checks = RowChecks.of(backfill.library(), context, table);
+    rows.forEach(row -> checks.generate(row, context));
     for (Index index : table.allIndexes()) {
       if (index.isUnique() && !index.isKey()) {
         removeDuplicates(context, index.claims().orElse(index), rows, guard);
       }
     }
-    RowChecks checks = RowChecks.of(backfill.library(), context, table);
+
     rows.forEach(row -> checks.checkExisting(row, context));
     return rows;
   }

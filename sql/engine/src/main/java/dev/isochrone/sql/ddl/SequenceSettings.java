@@ -52,7 +52,21 @@ final class SequenceSettings {
   /** Creates the sequence of a serial or identity column, and returns its name. */
   static String createFor(Edit edit, Table table, SqlColumn column, SequenceOptions options) {
     checkType(column.type(), "identity column");
-    String name = DefaultNames.ofRelation(edit.schema(), table, List.of(column.name()), "seq");
+    if (options
+        .name()
+        .flatMap(QualifiedName::schema)
+        .filter(schema -> !schema.equals(table.schema()))
+        .isPresent()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "sequence must be in same schema as table it is linked to");
+    }
+    String name =
+        options
+            .name()
+            .map(QualifiedName::name)
+            .orElseGet(
+                () -> DefaultNames.ofRelation(edit.schema(), table, List.of(column.name()), "seq"));
+    edit.checkFree(table.schema(), name);
     SequenceDefinition definition = define(edit, options, column.type(), Optional.empty());
     TableSpec.Placement placement = Layouts.anchor(table.spec().placement(), edit.store().region());
     add(
@@ -126,6 +140,14 @@ final class SequenceSettings {
     }
     Sequence sequence = (Sequence) edit.relation(Definition.Kind.SEQUENCE, alter.name());
     SequenceDefinition old = sequence.definition();
+    if (alter.options().ownedBy().isPresent()
+        && old.owner()
+            .flatMap(owner -> edit.schema().table(owner.table()))
+            .filter(table -> table.columns().stream().anyMatch(sequence::isIdentityOf))
+            .isPresent()) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error("cannot change ownership of identity sequence");
+    }
+
     SequenceDefinition definition = define(edit, alter.options(), old.type(), Optional.of(old));
     if (!definition.suitsHomes()) {
       throw SequenceHomes.unsuitable(sequence);

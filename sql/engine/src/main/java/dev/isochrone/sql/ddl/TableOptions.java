@@ -20,6 +20,7 @@ import dev.isochrone.model.table.Ttl;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Constraint;
@@ -112,6 +113,7 @@ final class TableOptions {
             OF_PLACEMENT.contains(name)
                 || name.equals("history")
                 || name.equals("ttl")
+                || name.equals("unlogged")
                 || OF_MERGING.contains(name)
                 || name.equals(PLAIN_KEYS),
         environment);
@@ -166,6 +168,12 @@ final class TableOptions {
         }
       }
     }
+  }
+
+  void noteUnlogged(Edit edit, Table table) {
+    SqlObject object = edit.current(table).object();
+    flag("unlogged")
+        .ifPresent(value -> edit.put(object.spec(), object.definition().withUnlogged(value)));
   }
 
   boolean hasPlacement() {

@@ -9,6 +9,7 @@ import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.type.Types;
+import dev.isochrone.sql.write.RowChecks;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,11 +18,13 @@ import org.jspecify.annotations.Nullable;
 final class ChangedRows {
   private final List<ValueSlot> slots;
   private final List<Scalar> returning;
+  private final RowChecks checks;
   private final Execution run;
   private final RowSpool returned;
   private long count;
 
-  ChangedRows(List<ValueSlot> slots, List<Scalar> returning, Execution run) {
+  ChangedRows(List<ValueSlot> slots, List<Scalar> returning, RowChecks checks, Execution run) {
+    this.checks = checks;
     this.slots = slots;
     this.returning = returning;
     this.run = run;
@@ -36,8 +39,10 @@ final class ChangedRows {
   void add(@Nullable Object[] row, boolean isConflict) {
     count++;
     if (!returning.isEmpty()) {
+      checks.generate(row, run.context());
       run.load(slots, row);
       run.set(Iterables.getLast(slots), !isConflict);
+
       returned.add(run.evaluate(returning));
     }
   }

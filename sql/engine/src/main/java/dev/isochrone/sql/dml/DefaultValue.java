@@ -34,6 +34,7 @@ record DefaultValue(Library library, Table table, int position) implements Scala
 
   @Override
   public boolean isVolatile() {
-    return table.columns().get(position).effectiveDefault().isPresent();
+    return table.columns().get(position).effectiveDefault().isPresent()
+        && !table.columns().get(position).isGenerated();
   }
 }

@@ -11,6 +11,7 @@ import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowWriter;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +61,12 @@ record PlannedWrite(
 
   /** Writes all rows. The caller finishes the writer. */
   ChangedRows apply(Execution run, RowWriter writer) {
-    ChangedRows changed = new ChangedRows(target.outputs(), NamedValue.values(returning), run);
+    ChangedRows changed =
+        new ChangedRows(
+            target.outputs(),
+            NamedValue.values(returning),
+            RowChecks.of(library, run.context(), target.table()),
+            run);
     run.context().transaction().expectWrites(target.table().spec());
     change.apply(run, writer, changed);
     return changed;

@@ -74,7 +74,11 @@ record Target(Binding binding, FromBinder.Source source) {
 
   Scalar assigned(int position, Scalar value, boolean isOverriding) {
     SqlColumn column = table().columns().get(position);
-    if (column.isGeneratedAlways() && !isOverriding) {
+    if (column.isGenerated()) {
+      throw SqlState.GENERATED_ALWAYS
+          .error("column \"%s\" can only be set to DEFAULT", column.name())
+          .withDetail("It is a generated column.");
+    } else if (column.isGeneratedAlways() && !isOverriding) {
       throw SqlState.GENERATED_ALWAYS
           .error("column \"%s\" can only be set to DEFAULT", column.name())
           .withDetail("It is an identity column defined as GENERATED ALWAYS.")

@@ -69,7 +69,11 @@ final class DefinitionCodec {
 
   // A constant's position in its list is its stored number.
   private static final List<SqlColumn.Identity> IDENTITIES =
-      List.of(SqlColumn.Identity.NONE, SqlColumn.Identity.BY_DEFAULT, SqlColumn.Identity.ALWAYS);
+      List.of(
+          SqlColumn.Identity.NONE,
+          SqlColumn.Identity.BY_DEFAULT,
+          SqlColumn.Identity.ALWAYS,
+          SqlColumn.Identity.STORED);
   private static final List<Index.Kind> KINDS =
       List.of(
           Index.Kind.PRIMARY, Index.Kind.UNIQUE_CONSTRAINT, Index.Kind.UNIQUE, Index.Kind.PLAIN);

@@ -41,6 +41,8 @@ public record ObjectDefinition(
     List<DroppedColumn> droppedColumns,
     Optional<Collation> collation,
     Protection protection) {
+  private static final int UNLOGGED_SUBJECT = 1 << 16;
+
   public ObjectDefinition {
     comments = ImmutableSortedMap.copyOf(comments);
     namedIds = ImmutableSortedMap.copyOf(namedIds);
@@ -312,6 +314,8 @@ public record ObjectDefinition(
       return FormatFeature.SQL_OBJECTS.level();
     } else if (body instanceof DatabaseState) {
       return FormatFeature.DATABASES.level();
+    } else if (columns().stream().anyMatch(SqlColumn::isGenerated)) {
+      return FormatFeature.SQL_OBJECTS.level();
     } else if (body instanceof FunctionDefinition) {
       return FormatFeature.SQL_OBJECTS.level();
     } else if (filledAt().isPresent()) {
@@ -373,6 +377,15 @@ public record ObjectDefinition(
     return new ObjectDefinition(id, names.apply(storedName), name, comments, renamed)
         .withCollation(defaultCollation())
         .with(protection);
+  }
+
+  /** All tables are durable, so {@code UNLOGGED} is only a remark, stored like a comment. */
+  public boolean isUnlogged() {
+    return comments.containsKey(UNLOGGED_SUBJECT);
+  }
+
+  public ObjectDefinition withUnlogged(boolean isUnlogged) {
+    return withComment(UNLOGGED_SUBJECT, Optional.of("").filter(any -> isUnlogged));
   }
 
   public ObjectDefinition withComment(int subject, Optional<String> text) {

@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.syntax.Mention;
 import java.util.Optional;
 
 /** A sequence. */
@@ -64,5 +65,14 @@ public record Sequence(SqlObject object, SequenceDefinition definition) implemen
         isAscending ? "maximum" : "minimum",
         name(),
         isAscending ? definition.max() : definition.min());
+  }
+
+  /** Whether it fills this identity column of its owner, which may own further sequences. */
+  public boolean isIdentityOf(SqlColumn column) {
+    return column.isIdentity()
+        && column
+            .defaultText()
+            .orElseThrow()
+            .contains(SqlObject.textOf(Mention.Kind.RELATION, schema(), name()));
   }
 }

@@ -28,7 +28,9 @@ public record SqlColumn(
   public enum Identity {
     NONE,
     BY_DEFAULT,
-    ALWAYS
+    ALWAYS,
+    /** No identity: each write computes the default text from the other columns. */
+    STORED
   }
 
   /** A column without a default that may be null. */
@@ -47,6 +49,14 @@ public record SqlColumn(
   /** Its own default, or else that of its domain. */
   public Optional<String> effectiveDefault() {
     return defaultText.or(() -> type.domain().flatMap(Domain::defaultText));
+  }
+
+  public boolean isIdentity() {
+    return identity == Identity.BY_DEFAULT || identity == Identity.ALWAYS;
+  }
+
+  public boolean isGenerated() {
+    return identity == Identity.STORED;
   }
 
   public boolean isGeneratedAlways() {

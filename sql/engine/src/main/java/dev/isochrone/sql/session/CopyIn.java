@@ -58,7 +58,7 @@ final class CopyIn {
     List<String> all = found.columns().stream().map(SqlColumn::name).toList();
     List<String> names =
         copy.columns().isEmpty()
-            ? found.visibleColumns().stream().map(SqlColumn::name).toList()
+            ? columnsOf(found)
             : copy.columns().stream().map(Write.Target::name).toList();
     for (String name : names) {
       if (!all.contains(name)) {
@@ -68,6 +68,10 @@ final class CopyIn {
         throw SqlState.DUPLICATE_COLUMN.error("column \"%s\" specified more than once", name);
       }
       SqlColumn column = found.columns().get(all.indexOf(name));
+      if (column.isGenerated()) {
+        throw SqlState.INVALID_COLUMN_REFERENCE.error("column \"%s\" is a generated column", name);
+      }
+
       Cast fit =
           Casts.find(column.type().withoutModifier(), column.type(), Casts.Use.ASSIGNMENT)
               .orElseThrow();
@@ -240,5 +244,13 @@ final class CopyIn {
 
   private interface FieldReader {
     @Nullable Object read(int index, SqlColumn column);
+  }
+
+  /** The columns of a {@code COPY} that names none. */
+  static List<String> columnsOf(Table table) {
+    return table.visibleColumns().stream()
+        .filter(column -> !column.isGenerated())
+        .map(SqlColumn::name)
+        .toList();
   }
 }

@@ -1,18 +1,21 @@
 package dev.isochrone.sql.session;
 
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.sql.bind.Resolver;
 import dev.isochrone.sql.dml.Commands;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.optimize.Planner;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.ResultColumn;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -112,7 +115,12 @@ final class PreparedStatements {
       }
       return planCommand(declare.query(), types, /* returnsRows= */ false);
     } else if (statement instanceof Control.CopyOut copy) {
-      return planCommand(copy.query(), types, /* returnsRows= */ false);
+      Query query =
+          copy.wholeTable().flatMap(new Resolver(context.library(), context)::find).orElse(null)
+                  instanceof Table table
+              ? copy.select(CopyIn.columnsOf(table))
+              : copy.query();
+      return planCommand(query, types, /* returnsRows= */ false);
     } else if (statement == null
         || statement instanceof Control
         || statement instanceof Definition) {

@@ -30,7 +30,8 @@ public final class Defaults {
 
   /** The default of the column at a position, with the column's type. */
   public @Nullable Object of(Table table, int position) {
-    if (table.columns().get(position).effectiveDefault().isEmpty()) {
+    if (table.columns().get(position).effectiveDefault().isEmpty()
+        || table.columns().get(position).isGenerated()) {
       return null;
     }
     RowExpression expression =
@@ -61,7 +62,7 @@ public final class Defaults {
         library,
         StoredContext.of(context, table),
         table.name(),
-        List.of(),
+        column.isGenerated() ? table.fields() : List.of(),
         Parser.expression(column.effectiveDefault().orElse("NULL")),
         column.type(),
         "DEFAULT expressions");

@@ -2,12 +2,14 @@ package dev.isochrone.sql.write;
 
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.sql.bind.DomainChecks;
 import dev.isochrone.sql.bind.Expressions;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.type.Type;
@@ -18,18 +20,29 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The constraints of a table that concern each row alone: {@code NOT NULL} and {@code CHECK}. */
+/**
+ * The constraints of a table that concern each row alone: {@code NOT NULL} and {@code CHECK}. Each
+ * check first computes the generated columns in the given row.
+ */
 public final class RowChecks {
   private record Bound(Part.Check check, List<Integer> positions, RowExpression condition) {}
 
   private final Table table;
   private final List<Bound> checks;
 
+  /** By the positions of their columns. */
+  private final Map<Integer, RowExpression> generated = new TreeMap<>();
+
   /** By the positions of the columns. */
   private final Map<Integer, DomainChecks> domains = new TreeMap<>();
 
   private RowChecks(Library library, Context context, Table table) {
     this.table = table;
+    for (SqlColumn column : Iterables.filter(table.columns(), SqlColumn::isGenerated)) {
+      generated.put(
+          table.position(column.number()), Defaults.bind(library, context, table, column));
+    }
+
     for (int i = 0; i < table.columns().size(); i++) {
       Type type = table.columns().get(i).type();
       if (type.hasDomains()) {
@@ -72,6 +85,7 @@ public final class RowChecks {
    * @param before the row that it replaces, which passed the valid checks of the unchanged columns
    */
   void check(@Nullable Object @Nullable [] before, @Nullable Object[] row, Context context) {
+    generate(row, context);
     for (int i = 0; i < table.columns().size(); i++) {
       if (row[i] == null && table.columns().get(i).isNotNull()) {
         throw Violations.notNull(table, table.columns().get(i), row, context);
@@ -92,8 +106,13 @@ public final class RowChecks {
     }
   }
 
+  public void generate(@Nullable Object[] row, Context context) {
+    generated.forEach((position, value) -> row[position] = value.evaluate(row, context));
+  }
+
   /** Refuses a row that existed before the table was changed. */
   public void checkExisting(@Nullable Object[] row, Context context) {
+    generate(row, context);
     for (int i = 0; i < table.columns().size(); i++) {
       if (row[i] == null && table.columns().get(i).isNotNull()) {
         throw Violations.existingNull(table, table.columns().get(i));

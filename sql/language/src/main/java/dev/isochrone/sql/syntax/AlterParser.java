@@ -109,6 +109,9 @@ final class AlterParser {
     if (in.accept("owner", "to")) {
       return new Alteration.SetOwner(in.label());
     }
+    if ((in.peek(1).is("logged") || in.peek(1).is("unlogged")) && in.accept("set")) {
+      return new Alteration.SetOptions(TableParser.unlogged(in, in.next().is("unlogged")));
+    }
     if (in.peek(1).is("(") && in.accept("set")) {
       return new Alteration.SetOptions(in.listInParentheses(TableParser::option));
     }
@@ -141,6 +144,16 @@ final class AlterParser {
     }
     if (in.accept("drop", "default")) {
       return new Alteration.SetDefault(column, Optional.empty());
+    }
+    if (in.accept("add", "generated")) {
+      return new Alteration.AddIdentity(
+          column, SequenceParser.generation(in), SequenceParser.identity(in));
+    } else if (SequenceParser.changesIdentity(in)) {
+      return SequenceParser.setIdentity(in, column);
+    } else if (in.accept("drop", "identity")) {
+      return new Alteration.DropIdentity(column, in.accept("if", "exists"));
+    } else if (in.accept("drop", "expression")) {
+      return new Alteration.DropExpression(column, in.accept("if", "exists"));
     }
     boolean isSet = in.is("set");
     if (in.accept(isSet ? "set" : "drop", "not", "null")) {

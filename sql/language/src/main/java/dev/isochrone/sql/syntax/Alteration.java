@@ -13,6 +13,20 @@ public sealed interface Alteration {
   /** Without a value it is {@code DROP DEFAULT}. */
   record SetDefault(String column, Optional<Definition.Source> value) implements Alteration {}
 
+  record AddIdentity(
+      String column, Definition.Generation generation, Definition.SequenceOptions options)
+      implements Alteration {}
+
+  record SetIdentity(
+      String column,
+      Optional<Definition.Generation> generation,
+      List<Definition.SequenceOptions> options)
+      implements Alteration {}
+
+  record DropIdentity(String column, boolean ifExists) implements Alteration {}
+
+  record DropExpression(String column, boolean ifExists) implements Alteration {}
+
   record SetNotNull(String column, boolean isNotNull) implements Alteration {}
 
   record SetType(String column, TypeName type, Optional<Expr> using) implements Alteration {}

@@ -85,7 +85,16 @@ public sealed interface Control extends Statement {
       implements Control {}
 
   /** {@code COPY ... TO STDOUT}. For a table, the query selects its columns. */
-  record CopyOut(Query query, CopyOptions options) implements Control {}
+  record CopyOut(Query query, Optional<QualifiedName> wholeTable, CopyOptions options)
+      implements Control {
+    /** The query for these columns of the table. */
+    public Query select(List<String> columns) {
+      QualifiedName table = wholeTable.orElseThrow();
+      return QueryParser.columnsOf(
+          table,
+          columns.stream().map(name -> new Write.Target(table.at(), name, List.of())).toList());
+    }
+  }
 
   /**
    * The options of {@code COPY}, with the names of the syntax in parentheses. The parser does not

@@ -5,6 +5,7 @@ import dev.isochrone.sql.syntax.Token.Kind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 
 /** Parses {@code COPY}, with its options in parentheses or in the older syntax without. */
 final class CopyParser {
@@ -17,7 +18,7 @@ final class CopyParser {
       }
       Query query = QueryParser.query(in);
       in.expect(")", "to");
-      return new Control.CopyOut(query, options(in));
+      return new Control.CopyOut(query, Optional.empty(), options(in));
     }
     in.refuse("COPY BINARY before the table", "binary");
     QualifiedName table = in.qualifiedName();
@@ -26,7 +27,10 @@ final class CopyParser {
       return new Control.CopyIn(table, columns, options(in));
     }
     in.expect("to");
-    return new Control.CopyOut(QueryParser.columnsOf(table, columns), options(in));
+    return new Control.CopyOut(
+        QueryParser.columnsOf(table, columns),
+        Optional.of(table).filter(any -> columns.isEmpty()),
+        options(in));
   }
 
   private static Control.CopyOptions options(Tokens in) {

@@ -3,6 +3,7 @@ package dev.isochrone.sql.syntax;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** A statement that changes the schema. */
 public sealed interface Definition extends Statement {
@@ -47,12 +48,13 @@ public sealed interface Definition extends Statement {
       Generation generation,
       SequenceOptions sequence) {}
 
-  /** Whether a sequence fills a column: not, as {@code serial}, or as an identity. */
+  /** What fills a column: a sequence as {@code serial} or as an identity, or its expression. */
   enum Generation {
     NONE,
     SERIAL,
     BY_DEFAULT,
-    ALWAYS
+    ALWAYS,
+    STORED
   }
 
   /**
@@ -71,23 +73,49 @@ public sealed interface Definition extends Statement {
       Optional<Long> start,
       Optional<OptionalLong> restart,
       Optional<Boolean> isCycle,
-      Optional<List<String>> ownedBy) {
-    public static final SequenceOptions NONE =
-        new SequenceOptions(
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
+      Optional<List<String>> ownedBy,
+      Optional<QualifiedName> name) {
+    public static final SequenceOptions NONE = ofType(Optional.empty());
+
+    public static SequenceOptions ofType(Optional<TypeName> type) {
+      return new SequenceOptions(
+          type,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+    }
+  }
+
+  /**
+   * {@code LIKE} among the columns of a new table.
+   *
+   * @param position how many columns are written before it
+   */
+  record Like(int position, QualifiedName source, Set<Like.Aspect> aspects) {
+    /** What {@code INCLUDING} can name. */
+    public enum Aspect {
+      COMMENTS,
+      COMPRESSION,
+      CONSTRAINTS,
+      DEFAULTS,
+      GENERATED,
+      IDENTITY,
+      INDEXES,
+      STATISTICS,
+      STORAGE
+    }
   }
 
   record CreateTable(
       QualifiedName name,
       boolean ifNotExists,
       List<Column> columns,
+      List<Like> likes,
       List<Constraint> constraints,
       List<Option> options,
       OnCommit onCommit)

@@ -85,6 +85,8 @@ final class DefinitionParser {
             ? (in.is("table") || in.is("view") || in.is("recursive") || in.is("sequence"))
             : !hasScope);
 
+    boolean isUnlogged =
+        (in.peek(1).is("table") || in.peek(1).is("sequence")) && in.accept("unlogged");
     boolean isUnique = in.accept("unique");
     Token word = in.peek();
     Definition.Kind kind = kind(in, "CREATE");
@@ -93,7 +95,11 @@ final class DefinitionParser {
       throw in.unexpected(word);
     }
     return switch (kind) {
-      case TABLE -> TableParser.create(in, isTemporary);
+      case TABLE ->
+          TableParser.create(
+              in,
+              isTemporary,
+              isUnlogged ? TableParser.unlogged(in, /* isUnlogged= */ true) : List.of());
       case INDEX -> index(in, isUnique);
       case VIEW -> view(in, newName(in, isTemporary), orReplace);
       case MATERIALIZED_VIEW -> TableParser.createMaterializedView(in);

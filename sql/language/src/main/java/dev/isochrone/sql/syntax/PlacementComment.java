@@ -1,5 +1,7 @@
 package dev.isochrone.sql.syntax;
 
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -42,10 +44,14 @@ public final class PlacementComment {
     if (start < 0 || !text.startsWith(END, end)) {
       return List.of();
     }
-    Tokens in = new Tokens(text.substring(start + START.length(), end));
-    List<Option> options = in.list(TableParser::option);
-    in.require(in.is(Token.Kind.END));
-    return options;
+    try {
+      Tokens in = new Tokens(text.substring(start + START.length(), end));
+      List<Option> options = in.list(TableParser::option);
+      in.require(in.is(Token.Kind.END));
+      return options;
+    } catch (SqlException e) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error("invalid placement comment: %s", e.getMessage());
+    }
   }
 
   /** A text without the comment that {@link #parse} has found. */

@@ -1,8 +1,8 @@
 package dev.isochrone.sql.syntax;
 
-import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.syntax.Token.Kind;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -11,9 +11,54 @@ import java.util.Set;
 
 /** Parses the options of sequences and identity columns. */
 final class SequenceParser {
+  private static final Set<String> OF_IDENTITY =
+      Set.of("generated", "increment", "minvalue", "maxvalue", "no", "start", "cycle", "cache");
+
   private SequenceParser() {}
 
   static Definition.SequenceOptions options(Tokens in) {
+    Definition.SequenceOptions options = options(in, /* allowsSet= */ false);
+    if (options.name().isPresent()) {
+      throw SqlState.SYNTAX_ERROR.error("invalid sequence option SEQUENCE NAME");
+    }
+    return options;
+  }
+
+  /** Reads {@code ALWAYS} or {@code BY DEFAULT}. */
+  static Definition.Generation generation(Tokens in) {
+    if (in.accept("always")) {
+      return Definition.Generation.ALWAYS;
+    }
+    in.expect("by", "default");
+    return Definition.Generation.BY_DEFAULT;
+  }
+
+  /** Reads {@code AS IDENTITY} and its options. */
+  static Definition.SequenceOptions identity(Tokens in) {
+    in.expect("as", "identity");
+    return in.is("(")
+        ? in.inParentheses(rest -> options(rest, /* allowsSet= */ false))
+        : Definition.SequenceOptions.NONE;
+  }
+
+  static boolean changesIdentity(Tokens in) {
+    return in.is("restart") || (in.is("set") && OF_IDENTITY.contains(in.peek(1).key()));
+  }
+
+  static Alteration setIdentity(Tokens in, String column) {
+    Optional<Definition.Generation> generation = Optional.empty();
+    List<Definition.SequenceOptions> options = new ArrayList<>();
+    while (changesIdentity(in)) {
+      if (in.accept("set", "generated")) {
+        generation = Optional.of(generation(in));
+      } else {
+        options.add(options(in, /* allowsSet= */ true));
+      }
+    }
+    return new Alteration.SetIdentity(column, generation, options);
+  }
+
+  private static Definition.SequenceOptions options(Tokens in, boolean allowsSet) {
     Optional<TypeName> type = Optional.empty();
     Optional<Long> increment = Optional.empty();
     Optional<OptionalLong> min = Optional.empty();
@@ -22,8 +67,12 @@ final class SequenceParser {
     Optional<OptionalLong> restart = Optional.empty();
     Optional<Boolean> isCycle = Optional.empty();
     Optional<List<String>> ownedBy = Optional.empty();
+    Optional<QualifiedName> name = Optional.empty();
     Set<String> seen = new HashSet<>();
-    while (!in.isAtEndOfStatement() && !in.is(")")) {
+    while (!in.isAtEndOfStatement() && !in.is(")") && !in.is(",") && !in.is("set", "generated")) {
+      if (allowsSet) {
+        in.accept("set");
+      }
       boolean isNo =
           (in.peek(1).is("minvalue") || in.peek(1).is("maxvalue") || in.peek(1).is("cycle"))
               && in.accept("no");
@@ -44,7 +93,12 @@ final class SequenceParser {
           in.expect("by");
           ownedBy = Optional.of(in.accept("none") ? List.of() : in.dotted(in.name()));
         }
-        case "sequence" -> throw SqlException.notSupported("SEQUENCE NAME").at(word.at());
+        case "sequence" -> {
+          in.expect("name");
+          name = Optional.of(in.qualifiedName());
+        }
+        case "logged", "unlogged" -> {} // The sequence follows its table.
+
         default -> throw in.unexpected(word);
       }
       if (!seen.add(word.text())) {
@@ -52,7 +106,7 @@ final class SequenceParser {
       }
     }
     return new Definition.SequenceOptions(
-        type, increment, min, max, start, restart, isCycle, ownedBy);
+        type, increment, min, max, start, restart, isCycle, ownedBy, name);
   }
 
   private static long integerAfter(Tokens in, String optionalWord) {

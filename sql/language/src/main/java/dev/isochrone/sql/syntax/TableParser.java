@@ -5,11 +5,13 @@ import com.google.common.collect.Lists;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Parses {@code CREATE TABLE}, and the columns and constraints that {@code ALTER} shares. */
 final class TableParser {
@@ -27,22 +29,24 @@ final class TableParser {
 
   private TableParser() {}
 
-  static Definition create(Tokens in, boolean isTemporary) {
+  static Definition create(Tokens in, boolean isTemporary, List<Option> implied) {
     boolean ifNotExists = in.accept("if", "not", "exists");
     QualifiedName name = DefinitionParser.newName(in, isTemporary);
     in.refuse("typed tables", "of");
     refusePartitions(in);
     if (!in.is("(") || in.peek(2).is(",") || in.peek(2).is(")")) {
-      return createAs(in, name, ifNotExists).table();
+      return createAs(in, name, ifNotExists, implied).table();
     }
     List<Definition.Column> columns = new ArrayList<>();
     List<Constraint> constraints = new ArrayList<>();
+    List<Definition.Like> likes = new ArrayList<>();
     List<Option> options = new ArrayList<>();
     if (!in.accept("(", ")")) {
       in.expect("(");
       do {
-        in.refuse("CREATE TABLE with LIKE", "like");
-        if (isConstraint(in)) {
+        if (in.accept("like")) {
+          likes.add(like(in, columns.size()));
+        } else if (isConstraint(in)) {
           constraints.add(constraint(in).constraint()); // A new table has no rows to validate.
           options.addAll(in.placement());
         } else {
@@ -59,8 +63,30 @@ final class TableParser {
       removeCarriers(columns, constraints, options);
     }
     options.addAll(options(in));
+    options.addAll(implied);
     return new Definition.CreateTable(
-        name, ifNotExists, columns, constraints, options, onCommit(in, name));
+        name, ifNotExists, columns, likes, constraints, options, onCommit(in, name));
+  }
+
+  private static Definition.Like like(Tokens in, int position) {
+    QualifiedName source = in.qualifiedName();
+    Set<Definition.Like.Aspect> aspects = EnumSet.noneOf(Definition.Like.Aspect.class);
+    while (in.is("including") || in.is("excluding")) {
+      boolean isIncluded = in.next().is("including");
+      List<Definition.Like.Aspect> named =
+          Stream.of(Definition.Like.Aspect.values())
+              .filter(each -> in.is("all") || in.is(Ascii.toLowerCase(each.name())))
+              .toList();
+      in.require(!named.isEmpty());
+      in.next();
+      named.forEach(isIncluded ? aspects::add : aspects::remove);
+    }
+    return new Definition.Like(position, source, aspects);
+  }
+
+  /** {@code UNLOGGED} and {@code LOGGED} become an option of the table. */
+  static List<Option> unlogged(Tokens in, boolean isUnlogged) {
+    return List.of(new Option(in.at(), "unlogged", String.valueOf(isUnlogged)));
   }
 
   /** A dump declares the hidden column for PostgreSQL. Here the locality adds it. */
@@ -100,13 +126,14 @@ final class TableParser {
 
   static Definition createMaterializedView(Tokens in) {
     boolean ifNotExists = in.accept("if", "not", "exists");
-    return createAs(in, in.qualifiedName(), ifNotExists);
+    return createAs(in, in.qualifiedName(), ifNotExists, List.of());
   }
 
   private static Definition.CreateMaterializedView createAs(
-      Tokens in, QualifiedName name, boolean ifNotExists) {
+      Tokens in, QualifiedName name, boolean ifNotExists, List<Option> implied) {
     List<String> columns = in.optionalList(Tokens::name);
     List<Option> options = new ArrayList<>(options(in));
+    options.addAll(implied);
     Definition.OnCommit onCommit = onCommit(in, name);
     in.expect("as");
     options.addAll(in.placement());
@@ -190,7 +217,7 @@ final class TableParser {
         requireNoDefault(at);
         defaultValue = Optional.of(source(in, ExprParser::restricted));
       } else if (in.accept("generated")) {
-        identity(in, at);
+        generated(in, at);
       } else if (in.is("collate") && collation.isEmpty()) {
         collation = collation(in);
       } else {
@@ -199,16 +226,15 @@ final class TableParser {
       return true;
     }
 
-    private void identity(Tokens in, int at) {
-      in.refuse("generated columns", "always", "as", "(");
-      boolean isAlways = in.accept("always");
-      if (!isAlways) {
-        in.expect("by", "default");
-      }
-      in.expect("as", "identity");
-      generate(at, isAlways ? Definition.Generation.ALWAYS : Definition.Generation.BY_DEFAULT);
-      if (in.is("(")) {
-        sequence = in.inParentheses(SequenceParser::options);
+    private void generated(Tokens in, int at) {
+      if (in.accept("always", "as", "(")) {
+        requireNoDefault(at);
+        generation = Definition.Generation.STORED;
+        defaultValue = Optional.of(source(in, ExprParser::expression));
+        in.expect(")", "stored");
+      } else {
+        generate(at, SequenceParser.generation(in));
+        sequence = SequenceParser.identity(in);
       }
     }
 

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import com.google.common.io.Resources;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.testing.Postgres;
 import dev.isochrone.testing.InstalledTools;
 import java.io.IOException;
@@ -29,7 +31,7 @@ public final class Clients {
   private final Properties server;
   private final Path directory;
 
-  private Clients(String url, Path directory) {
+  public Clients(String url, Path directory) {
     this.url = url;
     this.server = requireNonNull(Driver.parseURL(url, null));
     this.directory = directory;
@@ -61,6 +63,25 @@ public final class Clients {
 
   public String psql(String commands) throws IOException, InterruptedException {
     return run(commands, Map.of(), Postgres.program("psql").toString(), "--no-psqlrc");
+  }
+
+  /** Runs a script up to its first error, and returns the rows of its queries. */
+  @CanIgnoreReturnValue
+  public String script(String commands) throws IOException, InterruptedException {
+    return run(
+        commands, Map.of(), Postgres.program("psql").toString(), "-XAtq", "--set=ON_ERROR_STOP=1");
+  }
+
+  /** Runs pg_dump or pg_restore with settings such as {@code -c name=value}. */
+  @CanIgnoreReturnValue
+  public String tool(String name, String settings, String... arguments)
+      throws IOException, InterruptedException {
+    List<String> command =
+        Lists.asList(
+            Postgres.program(name).toString(),
+            "--dbname=" + server.getProperty("PGDBNAME"),
+            arguments);
+    return run("", Map.of("PGOPTIONS", settings), command.toArray(String[]::new));
   }
 
   public String psycopg() throws IOException, InterruptedException {
