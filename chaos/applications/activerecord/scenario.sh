@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 setup() {
-  from_debian ruby3.1 libruby3.1 libyaml-0-2 libpq5 ruby-{activerecord,activemodel,activesupport,concurrent,i18n,minitest,pg,rubygems,tzinfo,zeitwerk}
+  from_debian ruby3.1 libruby3.1 libyaml-0-2 libpq5 rubygems-integration \
+    ruby-{activerecord,activemodel,activesupport,concurrent,i18n,minitest,pg,rubygems,tzinfo,zeitwerk}
 }
 
 # Runs the unpacked Ruby with its own libraries.

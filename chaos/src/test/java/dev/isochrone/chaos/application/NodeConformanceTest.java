@@ -211,6 +211,19 @@ class NodeConformanceTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"(SELECT id, n + 1 FROM t) s WHERE id = 1", "(TABLE t ORDER BY id LIMIT 1) s"})
+  void forUpdate_overASubquery_locksOnlyTheReturnedRows(String from) throws Exception {
+    try (Sql one = cluster.connectSql(Cluster.EU);
+        Sql two = cluster.connectSql(Cluster.EU)) {
+      one.run("CREATE TABLE t AS SELECT generate_series(1, 2) AS id, 0 AS n", "BEGIN");
+      assertThat(one.rows("SELECT id FROM " + from + " FOR UPDATE")).containsExactly("1");
+      assertThat(two.rows("SELECT id FROM t FOR UPDATE SKIP LOCKED")).containsExactly("2");
+      one.run("COMMIT");
+    }
+  }
+
   @Test
   void query_byOrderOrRange_readsFewRowsAtThePartitions() throws SQLException {
     try (Sql sql = cluster.connectSql(Cluster.EU)) {

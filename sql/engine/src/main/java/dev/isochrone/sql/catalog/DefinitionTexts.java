@@ -127,6 +127,7 @@ final class DefinitionTexts {
     for (Index key : PartRows.keys(table)) {
       if (key.oid() == oid) {
         return (key.kind() == Index.Kind.PRIMARY ? "PRIMARY KEY " : "UNIQUE ")
+            + (key.shape().areNullsEqual() ? "NULLS NOT DISTINCT " : "")
             + columns(table, key.definition().columns())
             + deferral(key.definition())
             + (key.kind() == Index.Kind.PRIMARY ? dump.commentOf(table) : "");
@@ -217,7 +218,8 @@ final class DefinitionTexts {
                             + shape.keys().get(i).operatorClass().map(name -> " " + name).orElse("")
                             + order(index.definition().orders().get(i)))
                 .collect(joining(", ")),
-            shape.included().isEmpty() ? "" : " INCLUDE " + columns(table, shape.included()),
+            (shape.included().isEmpty() ? "" : " INCLUDE " + columns(table, shape.included()))
+                + (shape.areNullsEqual() ? " NULLS NOT DISTINCT" : ""),
             index
                 .predicate()
                 .map(predicate -> " WHERE " + names.respell(predicate.text(isPretty)))

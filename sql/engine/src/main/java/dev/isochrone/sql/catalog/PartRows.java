@@ -40,6 +40,7 @@ final class PartRows {
           .set("indnatts", columns.size())
           .set("indnkeyatts", types.size())
           .set("indisunique", index.isUnique())
+          .set("indnullsnotdistinct", index.shape().areNullsEqual())
           .set("indisprimary", index.kind() == Index.Kind.PRIMARY)
           .set("indimmediate", !index.isDeferrable())
           .set("indisvalid", index.isValid())

@@ -21,7 +21,7 @@ final class StandardConstraintRows {
         boolean isPrimary = key.kind() == Index.Kind.PRIMARY;
         addDeferral(rows, table, key.definition())
             .set("constraint_type", isPrimary ? "PRIMARY KEY" : "UNIQUE")
-            .set("nulls_distinct", isPrimary ? Optional.empty() : true);
+            .set("nulls_distinct", isPrimary ? Optional.empty() : !key.shape().areNullsEqual());
       }
       for (Reference reference : visible.schema().referencesFrom(table)) {
         addDeferral(rows, table, reference.key()).set("constraint_type", "FOREIGN KEY");

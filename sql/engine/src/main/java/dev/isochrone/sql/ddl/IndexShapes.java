@@ -40,11 +40,17 @@ final class IndexShapes {
             create.keys().stream().map(key -> term(edit, table, method, key)).toList(),
             create.included().stream().map(name -> Indexes.number(table, name, "")).toList(),
             create.predicate().map(expr -> predicate(edit, table, expr)),
-            method);
+            method,
+            create.areNullsEqual());
+    return allowed(edit, shape);
+  }
+
+  /** Returns the shape if all nodes can read it. */
+  static IndexShape allowed(Edit edit, IndexShape shape) {
     if (!edit.store().isOn(FormatFeature.INDEX_SHAPES)
         && !shape.equals(IndexShape.of(shape.plainKeys()))) {
       throw SqlException.notSupported(
-              "expressions, operator classes, INCLUDE and WHERE in an index during an upgrade")
+              "expressions, operator classes, INCLUDE, NULLS NOT DISTINCT and WHERE in an index during an upgrade")
           .withHint("Run 'isochrone upgrade finalize'.");
     }
     return shape;

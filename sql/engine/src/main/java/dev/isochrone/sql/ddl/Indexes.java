@@ -135,6 +135,11 @@ final class Indexes {
     Part.Indexed part =
         part(table, name, columns, kind, Collections.nCopies(columns.size(), 0))
             .withDeferral(Constraints.allowed(edit, key.deferral()));
+    if (key.areNullsEqual()) {
+      part =
+          part.withEntries(
+              0, Optional.of(IndexShapes.allowed(edit, part.shape().withEqualNulls())));
+    }
     TableDefinition definition = table.definition();
     for (int at : key.isPrimary() ? table.positions(columns) : List.<Integer>of()) {
       definition = definition.with(table.columns().get(at).withNotNull(true));

@@ -66,7 +66,8 @@ record Likeness(Edit edit, Definition.Like like, SqlObject source, List<SqlColum
                     Optional.empty(),
                     index.kind() == Index.Kind.PRIMARY,
                     names(index.definition()),
-                    index.definition().deferral()));
+                    index.definition().deferral(),
+                    index.shape().areNullsEqual()));
   }
 
   private List<String> names(Part part) {

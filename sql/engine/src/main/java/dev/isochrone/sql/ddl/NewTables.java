@@ -120,7 +120,7 @@ final class NewTables {
     Map<List<Object>, Constraint.Key> distinct = new LinkedHashMap<>();
     for (Constraint.Key key : all) {
       distinct.merge(
-          List.of(key.columns(), key.deferral()),
+          List.of(key.columns(), key.deferral(), key.areNullsEqual()),
           key,
           (first, next) ->
               new Constraint.Key(
@@ -128,7 +128,8 @@ final class NewTables {
                   first.name().or(next::name),
                   first.isPrimary(),
                   first.columns(),
-                  first.deferral()));
+                  first.deferral(),
+                  first.areNullsEqual()));
     }
     return List.copyOf(distinct.values());
   }

@@ -66,6 +66,7 @@ final class DefinitionCodec {
   private static final int DEFERRABLE = 4;
   private static final int SHAPED_INDEX = 5;
   private static final int METHOD = 16;
+  private static final int EQUAL_NULLS = 17;
 
   // A constant's position in its list is its stored number.
   private static final List<SqlColumn.Identity> IDENTITIES =
@@ -383,6 +384,9 @@ final class DefinitionCodec {
         if (index.shape().method() != IndexMethod.BTREE) {
           out.u8(METHOD).u8(List.of(IndexMethod.values()).indexOf(index.shape().method()));
         }
+        if (index.shape().areNullsEqual()) {
+          out.u8(EQUAL_NULLS);
+        }
         out.u8(index.storedShape().isPresent() ? SHAPED_INDEX : INDEX)
             .u8(KINDS.indexOf(index.kind()));
         list(index.orders(), out::u8);
@@ -590,6 +594,8 @@ final class DefinitionCodec {
         method = oneOf(List.of(IndexMethod.values()));
         kind = in.u8();
       }
+      boolean areNullsEqual = kind == EQUAL_NULLS;
+      kind = areNullsEqual ? in.u8() : kind;
       return switch (kind) {
         case INDEX, SHAPED_INDEX ->
             new Part.Indexed(
@@ -601,7 +607,9 @@ final class DefinitionCodec {
                 in.list(1, ByteReader::u8),
                 in.u64(),
                 deferral,
-                kind == INDEX ? Optional.empty() : Optional.of(shape(columns, method)));
+                kind == INDEX
+                    ? Optional.empty()
+                    : Optional.of(shape(columns, method, areNullsEqual)));
         case POLICY -> ProtectionCodec.policy(in, number, name, columns);
         case CHECK -> new Part.Check(number, name, columns, isValid, in.string());
         case FOREIGN_KEY ->
@@ -620,13 +628,15 @@ final class DefinitionCodec {
       };
     }
 
-    private IndexShape shape(List<Integer> columns, IndexMethod method) throws FormatException {
+    private IndexShape shape(List<Integer> columns, IndexMethod method, boolean areNullsEqual)
+        throws FormatException {
       IndexShape shape =
           new IndexShape(
               in.list(1, same -> new IndexShape.Term(in.u16(), text(), text())),
               in.list(2, ByteReader::u16),
               text(),
-              method);
+              method,
+              areNullsEqual);
       if (!columns.containsAll(shape.plainKeys()) || !columns.containsAll(shape.included())) {
         throw FormatException.malformed("an index has an unknown column");
       }

@@ -87,6 +87,7 @@ public final class EntryCodec {
   private final Space space;
   private final IndexValues encoding;
   private final boolean isUnique;
+  private final boolean areNullsEqual;
   private final boolean hasLeadingNulls;
 
   /** The positions in the index of the columns of the home rule. */
@@ -103,11 +104,13 @@ public final class EntryCodec {
       List<String> fields,
       Supplier<List<Index.KeyPart>> keys,
       boolean isUnique,
+      boolean areNullsEqual,
       boolean hasLeadingNulls) {
     this.spec = spec;
     this.space = space;
     this.encoding = new IndexValues(keys);
     this.isUnique = isUnique;
+    this.areNullsEqual = areNullsEqual;
     this.hasLeadingNulls = hasLeadingNulls;
     this.domain =
         (spec.placement().rule() instanceof HomeRule.ByValue rule
@@ -168,8 +171,8 @@ public final class EntryCodec {
   /** The entry of a row with these values of the keys, and of the covered columns. */
   Optional<StoreTransaction.Row> entry(
       List<? extends @Nullable Object> values, Key row, List<? extends @Nullable Object> covered) {
-    boolean hasNull = values.stream().anyMatch(Objects::isNull);
-    if (hasNull && (space == Space.CLAIMS || (!hasLeadingNulls && values.get(0) == null))) {
+    boolean hasDistinctNull = !areNullsEqual && values.stream().anyMatch(Objects::isNull);
+    if (hasDistinctNull && (space == Space.CLAIMS || (!hasLeadingNulls && values.get(0) == null))) {
       return Optional.empty();
     }
 
@@ -178,7 +181,7 @@ public final class EntryCodec {
       fields.put(
           COVERED_FIELD, new Value.Listing(covered.stream().map(StoredValues::encode).toList()));
     }
-    if (isUnique && !hasNull) {
+    if (isUnique && !hasDistinctNull) {
       fields.put(ROW_FIELD, new Value.Binary(KeyTuple.encode(row)));
       return Optional.of(new StoreTransaction.Row(uniqueKey(values), Document.of(fields)));
     }

@@ -140,6 +140,7 @@ public final class Index implements Relation {
                         isInverted() ? List.of("") : fields,
                         isInverted() ? () -> TOKEN : keys,
                         isUnique(),
+                        shape.areNullsEqual(),
                         hasLeadingNulls()));
   }
 

@@ -9,9 +9,14 @@ import java.util.stream.Stream;
  * What an index contains. Its texts have the form of {@link Part.Check#text}.
  *
  * @param included the numbers of the columns of {@code INCLUDE}
+ * @param areNullsEqual whether it says {@code NULLS NOT DISTINCT}
  */
 public record IndexShape(
-    List<Term> keys, List<Integer> included, Optional<String> predicate, IndexMethod method) {
+    List<Term> keys,
+    List<Integer> included,
+    Optional<String> predicate,
+    IndexMethod method,
+    boolean areNullsEqual) {
   /**
    * A key of an index.
    *
@@ -28,7 +33,8 @@ public record IndexShape(
             .toList(),
         List.of(),
         Optional.empty(),
-        IndexMethod.BTREE);
+        IndexMethod.BTREE,
+        /* areNullsEqual= */ false);
   }
 
   /** The numbers of the columns that are keys by themselves. */
@@ -52,6 +58,11 @@ public record IndexShape(
             .toList(),
         included,
         predicate.map(change),
-        method);
+        method,
+        areNullsEqual);
+  }
+
+  public IndexShape withEqualNulls() {
+    return new IndexShape(keys, included, predicate, method, /* areNullsEqual= */ true);
   }
 }

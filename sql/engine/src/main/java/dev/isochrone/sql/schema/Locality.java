@@ -63,7 +63,10 @@ public record Locality(
             && keys.size() == 1
             && table.column(keys.get(0)).orElseThrow().type().is(Types.UUID);
     return index.kind() != Index.Kind.PLAIN
-        && !(isGlobal || isTrusted || keys.contains(column) || keys.contains(parentColumn));
+        && !(isGlobal
+            || isTrusted
+            || keys.contains(column)
+            || (keys.contains(parentColumn) && !index.shape().areNullsEqual()));
   }
 
   /** The same with other homes, of which there is at least one. */

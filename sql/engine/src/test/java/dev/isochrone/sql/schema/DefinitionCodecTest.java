@@ -204,7 +204,8 @@ class DefinitionCodecTest {
                 new IndexShape.Term(0, Optional.of("-a"), Optional.empty())),
             List.of(1),
             Optional.of("a>0"),
-            IndexMethod.BTREE);
+            IndexMethod.BTREE,
+            /* areNullsEqual= */ false);
     Part index =
         new Part.Indexed(1, "i", List.of(1), true, Index.Kind.UNIQUE, List.of(3, 0), 0)
             .withEntries(9, Optional.of(shape));

@@ -104,6 +104,7 @@ class KeyValuesTest {
                                 /* isDescending= */ false,
                                 /* areNullsFirst= */ false)),
                 /* isUnique= */ true,
+                /* areNullsEqual= */ false,
                 /* hasLeadingNulls= */ false)
             .entry(Arrays.asList("eu", new BigDecimal("-1.50"), 1.0, null), Key.of(7), List.of());
 
@@ -139,6 +140,7 @@ class KeyValuesTest {
                 List.of("", ""),
                 () -> List.of(key, key),
                 /* isUnique= */ true,
+                /* areNullsEqual= */ false,
                 /* hasLeadingNulls= */ true)
             .entry(Arrays.asList(null, "eu"), Key.of(7), List.of(5L));
 

@@ -11,7 +11,12 @@ public sealed interface Constraint {
 
   /** {@code PRIMARY KEY} or {@code UNIQUE}. */
   record Key(
-      int at, Optional<String> name, boolean isPrimary, List<String> columns, Deferral deferral)
+      int at,
+      Optional<String> name,
+      boolean isPrimary,
+      List<String> columns,
+      Deferral deferral,
+      boolean areNullsEqual)
       implements Constraint {}
 
   record Check(int at, Optional<String> name, Definition.Source condition) implements Constraint {}

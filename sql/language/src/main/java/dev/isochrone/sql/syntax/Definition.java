@@ -150,6 +150,7 @@ public sealed interface Definition extends Statement {
       String method,
       List<IndexKey> keys,
       List<String> included,
+      boolean areNullsEqual,
       List<Option> options,
       Optional<Expr> predicate)
       implements Definition {}

@@ -138,7 +138,7 @@ final class DefinitionParser {
     String method = in.after("using", Tokens::name).orElse("btree");
     List<Definition.IndexKey> keys = in.listInParentheses(DefinitionParser::indexKey);
     List<String> included = in.accept("include") ? in.listInParentheses(Tokens::name) : List.of();
-    TableParser.nullsDistinct(in);
+    boolean areNullsEqual = TableParser.areNullsEqual(in);
     List<Option> options = TableParser.options(in);
     Optional<Expr> predicate = in.after("where", ExprParser::expression);
     return new Definition.CreateIndex(
@@ -150,6 +150,7 @@ final class DefinitionParser {
         method,
         keys,
         included,
+        areNullsEqual,
         options,
         predicate);
   }

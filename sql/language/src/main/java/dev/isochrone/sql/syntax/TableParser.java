@@ -303,9 +303,10 @@ final class TableParser {
     } else if (in.is("primary") || in.is("unique")) {
       boolean isPrimary = in.next().is("primary");
       in.require(!isPrimary || in.accept("key"));
-      nullsDistinct(in);
+      boolean areNullsEqual = !isPrimary && areNullsEqual(in);
       in.refuse("USING INDEX", "using");
-      constraint = new Constraint.Key(at, name, isPrimary, columns(in, column), deferral(in));
+      constraint =
+          new Constraint.Key(at, name, isPrimary, columns(in, column), deferral(in), areNullsEqual);
       in.refuse("INCLUDE", "include");
       in.refuse("options of a constraint's index", "with");
       in.refuse("USING INDEX", "using");
@@ -345,9 +346,8 @@ final class TableParser {
     return column.isPresent() ? List.of(column.get()) : in.listInParentheses(Tokens::name);
   }
 
-  static void nullsDistinct(Tokens in) {
-    in.accept("nulls", "distinct");
-    in.refuse("NULLS NOT DISTINCT", "nulls", "not", "distinct");
+  static boolean areNullsEqual(Tokens in) {
+    return !in.accept("nulls", "distinct") && in.accept("nulls", "not", "distinct");
   }
 
   private static Constraint foreignKey(

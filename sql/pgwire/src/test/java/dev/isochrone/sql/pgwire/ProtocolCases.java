@@ -36,6 +36,35 @@ abstract class ProtocolCases {
   }
 
   @Test
+  void copy_inAnotherEncoding_isConverted() throws IOException {
+    assertThat(
+            client.copy(
+                "COPY t FROM STDIN (FORMAT csv, DELIMITER ';', ENCODING 'windows-1252')",
+                "1;\304\200\r\n"))
+        .startsWith("C(COPY 1)");
+    // The character spans two messages, and its second byte is a backslash.
+    assertThat(client.copy("COPY t FROM STDIN (ENCODING 'SJIS')", "2\t\225\\n\n"))
+        .startsWith("C(COPY 1)");
+    assertThat(rows()).isEqualTo("D(1,Ä€) D(2,表n)");
+    assertThat(client.copy("COPY t FROM STDIN (ENCODING 'SJIS')", "3\ta\n4\t\225"))
+        .startsWith("E(22021)");
+    assertThat(client.lastError()).contains("line 2");
+    assertThat(client.query("COPY t TO STDOUT (ENCODING 'LATIN1')")).contains("E(22P05)");
+  }
+
+  @Test
+  void clientEncoding_latin1_convertsStatementsParametersAndRows() throws IOException {
+    client.query("SET client_encoding = latin1");
+    // The client prints answers as UTF-8, in which these two bytes are one character.
+    assertThat(client.run("INSERT INTO t VALUES (1, '\303' || $1) RETURNING s", "\244").sync())
+        .contains("D(ä)");
+    assertThat(client.copy("COPY t FROM STDIN", "2\t\344\n")).startsWith("C(COPY 1)");
+    assertThat(client.query("SELECT chr(8364)")).contains("E(22P05)");
+    client.query("RESET client_encoding");
+    assertThat(rows()).isEqualTo("D(1,Ã¤) D(2,ä)");
+  }
+
+  @Test
   void query_ofSeveralStatements_isOneTransaction_untilACommit() throws IOException {
     assertThat(
             client.query(

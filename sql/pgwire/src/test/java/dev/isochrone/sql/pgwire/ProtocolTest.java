@@ -33,6 +33,19 @@ class ProtocolTest extends ProtocolCases {
     }
   }
 
+  @Test
+  void copy_byteOrderMark_isSkippedOnlyAtTheStartOfCsv() throws IOException {
+    try (RawClient client = logIn()) {
+      client.query("CREATE TABLE t (s text, n serial)");
+      String line = "\357\273\277a\n";
+      assertThat(client.copy("COPY t (s) FROM STDIN CSV", line + line)).startsWith("C");
+      assertThat(client.copy("COPY t (s) FROM STDIN", line)).startsWith("C");
+      assertThat(client.query("SELECT length(s) FROM t ORDER BY n")).contains("D(1) D(2) D(2)");
+      assertThat(client.copy("COPY t (s) FROM STDIN CSV HEADER", "\377\376s\0"))
+          .startsWith("E(22021)");
+    }
+  }
+
   @AfterAll
   void stop() {
     server.close();
