@@ -120,6 +120,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <re2j.version>1.8</re2j.version>
+    <scram.version>3.4</scram.version>
     <selenium.version>4.53.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
     <tink.version>1.24.0</tink.version>
@@ -517,6 +518,11 @@
         <groupId>com.password4j</groupId>
         <artifactId>password4j</artifactId>
         <version>${password4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.ongres.scram</groupId>
+        <artifactId>scram-common</artifactId>
+        <version>${scram.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

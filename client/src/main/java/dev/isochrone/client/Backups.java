@@ -163,7 +163,7 @@ public final class Backups {
 
   /** Creates a user with a password of a catalog. Idempotent. */
   public void restoreUser(String name, PasswordKey key) throws RefusedException {
-    Bytes change = AccessCodec.encode(new AccessChange.CreateUser(name, key));
+    Bytes change = AccessCodec.encode(new AccessChange.CreateUser(name, key.withoutScram()));
     var unused =
         client.askAnyNode(
             BackupsGrpc.getRestoreUserMethod(),

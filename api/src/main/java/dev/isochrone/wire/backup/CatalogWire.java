@@ -29,7 +29,8 @@ public final class CatalogWire {
     return ReadCatalogAnswer.newBuilder()
         .setDirectory(DirectoryWire.toProto(catalog.directory()))
         .setAccess(
-            ProtoBytes.toProto(AccessCodec.encode(PrefixGrants.removeFrom(catalog.access()))))
+            ProtoBytes.toProto(
+                AccessCodec.encodeForBackup(PrefixGrants.removeFrom(catalog.access()))))
         .addAllPrefixGrant(PrefixGrants.textsOf(catalog.access()))
         .setSubjects(ProtoBytes.toProto(SubjectCodec.encode(catalog.subjects())))
         .setHlc(catalog.at().packed())

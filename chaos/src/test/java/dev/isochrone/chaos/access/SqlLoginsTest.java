@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 import dev.isochrone.cli.sql.PemSockets;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
+import dev.isochrone.sql.testing.Postgres;
 import dev.isochrone.wire.grpc.Address;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Properties;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -51,6 +53,7 @@ class SqlLoginsTest {
     cluster.administer(
         "user create alice" + password,
         "user create bob" + password,
+        "user create isochrone" + password,
         "grant reader to alice",
         "grant admin to cert:local",
         "auth enable");
@@ -133,18 +136,43 @@ class SqlLoginsTest {
     String token = Files.readString(dir.resolve("token")).strip();
 
     assertThat(userOf(connect(EU, LOCAL, certificate()))).isEqualTo("cert:local");
+    assertThat(userOf(connect(EU, "isochrone", password(PASSWORD) + "&requireAuth=password")))
+        .isEqualTo("isochrone");
     assertThat(userOf(connect(EU, "alice", password(PASSWORD)))).isEqualTo("alice");
     assertThat(userOf(connect(EU, "alice", certificate() + "&" + password(PASSWORD))))
         .isEqualTo("alice");
-    assertThat(userOf(connect(EU, "bob", password(token) + "&sslNegotiation=direct")))
+    assertThat(userOf(connect(EU, "token", password(token) + "&sslNegotiation=direct")))
         .isEqualTo("alice");
+  }
+
+  @Test
+  void login_byScram_worksWithAndWithoutChannelBinding() throws Exception {
+    Address node = cluster.servers().sqlAddress(cluster.node(EU).id());
+    for (String binding : List.of("require", "disable")) {
+      assertThat(
+              userOf(
+                  connect(
+                      EU,
+                      "alice",
+                      password(PASSWORD) + "&requireAuth=scram-sha-256&channelBinding=" + binding)))
+          .isEqualTo("alice");
+      ProcessBuilder psql =
+          new ProcessBuilder(
+              Postgres.program("psql").toString(),
+              "-XAtwc",
+              "SELECT current_user",
+              "postgresql://alice@%s/isochrone?sslmode=require&channel_binding=%s"
+                  .formatted(node, binding));
+      psql.environment().put("PGPASSWORD", PASSWORD);
+      assertThat(psql.redirectErrorStream(true).start().getInputStream()).hasContent("alice\n");
+    }
   }
 
   @Test
   void login_withWrongCredentialsOrWithoutTls_isRefusedAndAudited() {
     assertFails(() -> connect(EU, "alice", password("incorrect horse")), "28P01");
     assertFails(() -> connect(EU, LOCAL, password(PASSWORD)), "28P01");
-    assertFails(() -> connect(EU, "alice", password("eyJa.b.c")), "28000");
+    assertFails(() -> connect(EU, "token", password("eyJa.b.c")), "28000");
     assertFails(() -> connect(EU, "alice", password(PASSWORD) + "&sslmode=disable"), "28000");
 
     await()

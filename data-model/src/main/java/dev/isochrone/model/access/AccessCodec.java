@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /** Encodes the access policy and its changes; see docs/formats.md, "Access policy". */
 public final class AccessCodec {
@@ -25,13 +26,25 @@ public final class AccessCodec {
   private static final int REMOVE_GRANT = 7;
   private static final int SET_ENABLED = 8;
 
+  /** A flag in the passes of a key. */
+  private static final int WITH_SCRAM = 0x80;
+
   private AccessCodec() {}
 
   public static Bytes encode(AccessPolicy policy) {
+    return encode(policy, UnaryOperator.identity());
+  }
+
+  /** Omits the verifiers of SCRAM, which 0.3.0 can't read and which are cheaper to attack. */
+  public static Bytes encodeForBackup(AccessPolicy policy) {
+    return encode(policy, PasswordKey::withoutScram);
+  }
+
+  private static Bytes encode(AccessPolicy policy, UnaryOperator<PasswordKey> keys) {
     ByteWriter out =
         new ByteWriter().u8(FORMAT).u64(policy.version()).u8(policy.isEnabled() ? 1 : 0);
     out.varint(policy.users().size());
-    policy.users().forEach((name, key) -> key(out.string(name), key));
+    policy.users().forEach((name, key) -> key(out.string(name), keys.apply(key)));
     out.varint(policy.roles().size());
     policy.roles().forEach(out::string);
     out.varint(policy.grants().size());
@@ -134,12 +147,25 @@ public final class AccessCodec {
 
   private static void key(ByteWriter out, PasswordKey key) {
     out.u32(key.cost().memoryKibibytes())
-        .u8(key.cost().passes())
+        .u8(key.cost().passes() | (key.scram().isPresent() ? WITH_SCRAM : 0))
         .bytes(key.salt())
         .bytes(key.publicKey());
+    key.scram()
+        .ifPresent(
+            scram ->
+                out.u32(scram.iterations())
+                    .bytes(scram.salt())
+                    .bytes(scram.storedKey())
+                    .bytes(scram.serverKey()));
   }
 
   private static PasswordKey key(ByteReader in) throws FormatException {
-    return new PasswordKey(new PasswordKey.Cost(in.u32(), in.u8()), in.bytes(), in.bytes());
+    int memory = in.u32();
+    int passes = in.u8();
+    PasswordKey key =
+        new PasswordKey(new PasswordKey.Cost(memory, passes & ~WITH_SCRAM), in.bytes(), in.bytes());
+    return (passes & WITH_SCRAM) == 0
+        ? key
+        : key.with(new PasswordKey.Scram(in.u32(), in.bytes(), in.bytes(), in.bytes()));
   }
 }

@@ -48,7 +48,8 @@ public final class PolicyEditor {
 
   private void apply(AccessChange change) throws RefusedException {
     if (change instanceof AccessChange.CreateUser create) {
-      if (!create.key().equals(users.get(create.name()))) {
+      PasswordKey known = users.get(create.name());
+      if (known == null || !create.key().withoutScram().equals(known.withoutScram())) {
         requireFree(create.name());
         users.put(create.name(), create.key());
       }

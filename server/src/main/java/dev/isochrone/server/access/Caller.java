@@ -6,8 +6,10 @@ import com.google.common.hash.Hashing;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.access.Identity;
+import dev.isochrone.model.access.PasswordKey;
 import dev.isochrone.model.access.Rights;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.WriteRequest;
@@ -125,18 +127,25 @@ public final class Caller {
    * refusal, if there is one.
    */
   public CompletableFuture<Optional<Refusal>> logIn(String user, String text) {
-    return control
-        .logins()
-        .prove(user, text, address())
-        .thenApply(
-            outcome ->
-                outcome.fold(
-                    proof -> {
-                      password = Optional.of(proof);
-                      standing = null;
-                      return Optional.empty();
-                    },
-                    Optional::of));
+    return adopt(control.logins().prove(user, text, address()));
+  }
+
+  /** The same after a {@link ScramExchange} with the verifier of this key. */
+  public CompletableFuture<Optional<Refusal>> logInByScram(
+      String user, PasswordKey key, boolean isProved) {
+    return adopt(control.logins().conclude(user, key, isProved, address()));
+  }
+
+  private CompletableFuture<Optional<Refusal>> adopt(CompletableFuture<Outcome<Proof>> login) {
+    return login.thenApply(
+        outcome ->
+            outcome.fold(
+                proof -> {
+                  password = Optional.of(proof);
+                  standing = null;
+                  return Optional.empty();
+                },
+                Optional::of));
   }
 
   /** The clock by which the node checks its callers. */

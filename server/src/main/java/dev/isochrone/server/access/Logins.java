@@ -7,6 +7,7 @@ import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import com.google.crypto.tink.subtle.Ed25519Sign;
 import com.google.crypto.tink.subtle.Random;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.access.AccessChange;
 import dev.isochrone.model.access.Identity;
 import dev.isochrone.model.access.PasswordKey;
@@ -185,11 +186,39 @@ public final class Logins implements AutoCloseable {
                 }));
   }
 
+  /** Counts and records a login by SCRAM. */
+  CompletableFuture<Outcome<Proof>> conclude(
+      String user, PasswordKey key, boolean isProved, String address) {
+    Guesser guesser = new Guesser(address, Optional.of(Principal.local(user)));
+    return recordLogin(
+        user, address, CompletableFuture.completedFuture(decide(guesser, key, isProved)));
+  }
+
+  /** Synchronized, so that parallel guesses can't pass the limit together. */
+  private synchronized Outcome<Proof> decide(Guesser guesser, PasswordKey key, boolean isProved) {
+    if (isBlocked(guesser)) {
+      return Outcome.refused(TOO_MANY_FAILURES);
+    } else if (!isProved) {
+      countFailure(guesser);
+      countFailure(new Guesser(guesser.address(), Optional.empty()));
+      return Outcome.refused(WRONG);
+    }
+    return Outcome.done(
+        new Proof(Identity.of(guesser.user().orElseThrow()), Long.MAX_VALUE, Optional.of(key)));
+  }
+
+  private PasswordKey keyOf(String password) {
+    PasswordKey key = Passwords.newKey(password);
+    return FormatFeature.SQL_OBJECTS.isOn(context.formatLevel().getAsInt())
+        ? key.with(ScramExchange.newVerifier(password))
+        : key;
+  }
+
   /** Returns the key of a new password. */
   public CompletableFuture<Outcome<PasswordKey>> newKey(String password) {
     return Passwords.checkLength(password)
         .map(Logins::<PasswordKey>refused)
-        .orElseGet(() -> compute(() -> Outcome.done(Passwords.newKey(password))));
+        .orElseGet(() -> compute(() -> Outcome.done(keyOf(password))));
   }
 
   /**
@@ -253,8 +282,7 @@ public final class Logins implements AutoCloseable {
                     oldPassword,
                     address,
                     (key, pair) ->
-                        new AccessChange.SetPassword(
-                            user, Passwords.newKey(newPassword), Optional.of(key))));
+                        new AccessChange.SetPassword(user, keyOf(newPassword), Optional.of(key))));
   }
 
   private <T> CompletableFuture<Outcome<T>> withPassword(

@@ -1,9 +1,9 @@
 package dev.isochrone.sql.pgwire;
 
+import dev.isochrone.server.access.ScramExchange;
 import dev.isochrone.sql.store.Store;
 import java.net.SocketAddress;
 import java.util.Optional;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 
 /** Decides who a new connection is. Thread-safe; may block. */
@@ -12,9 +12,16 @@ public interface Authenticator {
    * Checks the credentials of a connection, or throws {@code SqlException}.
    *
    * @param user the name that the client claims
-   * @param password asks the client for its password; call it at most once
    */
-  Login logIn(String user, SocketAddress peer, Optional<SSLSession> tls, Supplier<String> password);
+  Login logIn(String user, SocketAddress peer, Optional<SSLSession> tls, Prompt client);
+
+  /** Asks the client for its password or for a proof of it, at most once. */
+  interface Prompt extends ScramExchange.Client {
+    String password();
+
+    /** Sends the last message of SCRAM. */
+    void confirm(String signature);
+  }
 
   /**
    * An accepted user.

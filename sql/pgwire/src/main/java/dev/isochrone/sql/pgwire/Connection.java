@@ -129,8 +129,7 @@ final class Connection {
     Optional<SSLSession> tls = startup.tlsSession();
     tls.ifPresent(present -> isRevoked = server.revocations().watch(present));
     checkOpen();
-    Login login =
-        server.authenticator().logIn(user, socket.getRemoteSocketAddress(), tls, startup::password);
+    Login login = server.authenticator().logIn(user, socket.getRemoteSocketAddress(), tls, startup);
     if (!server.sessions().tryAcquire()) {
       throw SqlState.TOO_MANY_CONNECTIONS
           .error("sorry, too many clients already")

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.pgwire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.base.Splitter;
 import dev.isochrone.sql.error.SqlState;
 import java.io.ByteArrayInputStream;
@@ -29,13 +31,16 @@ import javax.net.ssl.SSLSocket;
  * The first messages of a connection: encryption, the protocol's version, and the password. It
  * reads without a buffer, so bytes that arrived before the TLS handshake never count as encrypted.
  */
-final class Startup {
+final class Startup implements Authenticator.Prompt {
   private static final int CANCEL_REQUEST = 80877102;
   private static final int SSL_REQUEST = 80877103;
   private static final int GSS_REQUEST = 80877104;
   private static final int VERSION = 3 << 16;
   private static final int TLS_HANDSHAKE = 22;
   private static final int CLEARTEXT_PASSWORD = 3;
+  private static final int SASL = 10;
+  private static final int SASL_CONTINUE = 11;
+  private static final int SASL_FINAL = 12;
 
   /** Has room for a token as the password. */
   private static final int MESSAGE_BYTES_MAX = 16 << 10;
@@ -89,16 +94,40 @@ final class Startup {
     }
   }
 
-  /** Asks for the password. */
-  String password() {
+  @Override
+  public String password() {
     out.begin('R').int32(CLEARTEXT_PASSWORD).end();
+    return response().string();
+  }
+
+  @Override
+  public Map.Entry<String, String> choose(List<String> mechanisms) {
+    out.begin('R').int32(SASL);
+    mechanisms.forEach(out::string);
+    out.int8(0).end();
+    Message first = response();
+    return Map.entry(first.string(), new String(first.bytes(first.int32()), UTF_8));
+  }
+
+  @Override
+  public String answer(String challenge) {
+    out.begin('R').int32(SASL_CONTINUE).bytes(challenge.getBytes(UTF_8)).end();
+    return new String(response().rest(), UTF_8);
+  }
+
+  @Override
+  public void confirm(String signature) {
+    out.begin('R').int32(SASL_FINAL).bytes(signature.getBytes(UTF_8)).end();
+  }
+
+  private Message response() {
     out.flush();
     try {
       DataInputStream in = new DataInputStream(socket.getInputStream());
       if (in.readUnsignedByte() != 'p') {
         throw SqlState.PROTOCOL_VIOLATION.error("expected a password message");
       }
-      return readBody(in, in.readInt()).string();
+      return readBody(in, in.readInt());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

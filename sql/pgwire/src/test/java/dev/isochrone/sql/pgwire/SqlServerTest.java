@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
@@ -38,8 +37,8 @@ class SqlServerTest {
   private volatile boolean isValid = true;
 
   private Authenticator.Login logIn(
-      String user, SocketAddress peer, Optional<SSLSession> tls, Supplier<String> password) {
-    if (user.equals("ann") && !password.get().equals("secret")) {
+      String user, SocketAddress peer, Optional<SSLSession> tls, Authenticator.Prompt client) {
+    if (user.equals("ann") && !client.password().equals("secret")) {
       throw SqlState.INVALID_PASSWORD.error("wrong");
     }
     return new Authenticator.Login(

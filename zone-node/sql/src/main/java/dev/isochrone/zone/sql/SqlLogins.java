@@ -1,55 +1,71 @@
 package dev.isochrone.zone.sql;
 
 import dev.isochrone.model.access.Identity;
+import dev.isochrone.model.access.PasswordKey;
 import dev.isochrone.model.access.Principal;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.access.Demand;
+import dev.isochrone.server.access.ScramExchange;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.pgwire.Authenticator;
 import dev.isochrone.sql.store.Store;
 import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSession;
 
 /**
  * Identifies SQL connections as the callers of gRPC are. A client logs in by its certificate if its
- * user name is the certificate's name or {@code cert:}. Otherwise it sends a password, or a token
- * in its place. Without access control, any user name is accepted.
+ * user name is the certificate's name or {@code cert:}. A user with a verifier logs in by SCRAM.
+ * Any other client sends a password, or a token in its place. Without access control, any user name
+ * is accepted.
  */
 public record SqlLogins(AccessControl access, Function<Caller, Store> stores)
     implements Authenticator {
   /** The name of the call in the audit log. */
   private static final String CONNECT = "Sql/Connect";
 
+  /** The command {@code isochrone sql} of all releases sends its token under this name. */
+  private static final String TOKEN_USER = "isochrone";
+
   /** A JSON Web Token. */
   private static final Pattern TOKEN = Pattern.compile("eyJ[\\w-]++\\.[\\w-]++\\.[\\w-]++");
 
   @Override
-  public Login logIn(
-      String user, SocketAddress peer, Optional<SSLSession> tls, Supplier<String> password) {
+  public Login logIn(String user, SocketAddress peer, Optional<SSLSession> tls, Prompt client) {
     Caller caller = access.callerOf(peer, tls.orElse(null), /* authorization= */ null);
     boolean isEnabled = access.policy().isEnabled();
     boolean isByCertificate =
         principal(caller).filter(holder -> isNamedBy(holder, user)).isPresent();
     if (isEnabled && !isByCertificate) {
-      String secret = password.get();
-      if (TOKEN.matcher(secret).matches()) {
-        caller.replaceToken(secret);
-      } else {
-        require(caller.logIn(user, secret).join(), SqlState.INVALID_PASSWORD);
-      }
+      ask(caller, user, tls, client);
     }
     return admit(
         caller,
         isEnabled || isByCertificate
             ? principal(caller).map(Principal::toString).orElse(user)
             : user);
+  }
+
+  private void ask(Caller caller, String user, Optional<SSLSession> tls, Prompt client) {
+    PasswordKey key = access.policy().users().get(user);
+    if (key != null && key.scram().isPresent() && !user.equals(TOKEN_USER)) {
+      Optional<String> signature = ScramExchange.run(key.scram().get(), tls, client);
+      require(
+          caller.logInByScram(user, key, signature.isPresent()).join(), SqlState.INVALID_PASSWORD);
+      client.confirm(signature.orElseThrow());
+      return;
+    }
+    String secret = client.password();
+    if (TOKEN.matcher(secret).matches()) {
+      caller.replaceToken(secret);
+    } else {
+      require(caller.logIn(user, secret).join(), SqlState.INVALID_PASSWORD);
+    }
   }
 
   /** Admits a caller that has shown its credentials, under this name. */

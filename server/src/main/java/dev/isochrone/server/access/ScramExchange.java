@@ -1,0 +1,124 @@
+package dev.isochrone.server.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.crypto.tink.subtle.Random;
+import com.ongres.scram.common.ScramFunctions;
+import com.ongres.scram.common.ScramMechanism;
+import com.ongres.scram.common.StringPreparation;
+import com.ongres.scram.common.util.TlsServerEndpoint;
+import dev.isochrone.model.access.PasswordKey;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLSession;
+
+/** The server's side of one login by SCRAM-SHA-256: RFC 5802 and 7677. */
+public final class ScramExchange {
+  private static final ScramMechanism PLAIN = ScramMechanism.SCRAM_SHA_256;
+  private static final String WITH_BINDING = ScramMechanism.SCRAM_SHA_256_PLUS.getName();
+  private static final String BINDING_HEADER = "p=tls-server-end-point,,";
+
+  /** PostgreSQL's number. Clients compute them for each connection. */
+  private static final int ITERATIONS = 4096;
+
+  private static final int NONCE_BYTES = 18;
+
+  /**
+   * The header, and the rest with the nonce. PostgreSQL takes the name from the startup message.
+   */
+  private static final Pattern FIRST = Pattern.compile("([^,]++,,)(n=[^,]*+,r=([!-~&&[^,]]++))");
+
+  private static final Pattern PROOF = Pattern.compile(",p=([A-Za-z0-9+/]{43}=)");
+
+  /** The other side. Its methods wait for the client's next message. */
+  public interface Client {
+    /** Returns the chosen mechanism and the first message. */
+    Map.Entry<String, String> choose(List<String> mechanisms);
+
+    String answer(String challenge);
+  }
+
+  private ScramExchange() {}
+
+  static PasswordKey.Scram newVerifier(String password) {
+    byte[] salt = Random.randBytes(PasswordKey.SALT_BYTES);
+    byte[] salted =
+        ScramFunctions.saltedPassword(
+            PLAIN,
+            StringPreparation.POSTGRESQL_PREPARATION,
+            password.toCharArray(),
+            salt,
+            ITERATIONS);
+    return new PasswordKey.Scram(
+        ITERATIONS,
+        Bytes.wrap(salt),
+        Bytes.wrap(ScramFunctions.storedKey(PLAIN, ScramFunctions.clientKey(PLAIN, salted))),
+        Bytes.wrap(ScramFunctions.serverKey(PLAIN, salted)));
+  }
+
+  /** Returns the server's last message; empty unless the client has proved the password. */
+  public static Optional<String> run(
+      PasswordKey.Scram verifier, Optional<SSLSession> tls, Client client) {
+    Optional<byte[]> binding = tls.flatMap(ScramExchange::bindingOf);
+    List<String> offered =
+        binding.isPresent() ? List.of(WITH_BINDING, PLAIN.getName()) : List.of(PLAIN.getName());
+    Map.Entry<String, String> choice = client.choose(offered);
+    boolean isBound = choice.getKey().equals(WITH_BINDING);
+    // With "y", the client says that it saw no offer of a binding.
+    Set<String> headers =
+        isBound
+            ? Set.of(BINDING_HEADER)
+            : binding.isPresent() ? Set.of("n,,") : Set.of("n,,", "y,,");
+    Matcher first = FIRST.matcher(choice.getValue());
+    if (!offered.contains(choice.getKey())
+        || !first.matches()
+        || !headers.contains(first.group(1))) {
+      return Optional.empty();
+    }
+    String nonce = first.group(3) + base64(Random.randBytes(NONCE_BYTES));
+    String challenge =
+        "r=%s,s=%s,i=%s".formatted(nonce, base64(verifier.salt().shared()), verifier.iterations());
+    ByteWriter channel = new ByteWriter().raw(Bytes.wrap(first.group(1).getBytes(UTF_8)));
+    binding.filter(any -> isBound).ifPresent(hash -> channel.raw(Bytes.wrap(hash)));
+    String expected = "c=%s,r=%s".formatted(base64(channel.toBytes().shared()), nonce);
+
+    String answer = client.answer(challenge);
+    Matcher proof =
+        PROOF.matcher(answer.startsWith(expected) ? answer.substring(expected.length()) : "");
+    String signed = String.join(",", first.group(2), challenge, expected);
+    return (proof.matches()
+            && ScramFunctions.verifyClientProof(
+                PLAIN,
+                Base64.getDecoder().decode(proof.group(1)),
+                verifier.storedKey().shared(),
+                signed))
+        ? Optional.of(
+            "v="
+                + base64(
+                    ScramFunctions.serverSignature(PLAIN, verifier.serverKey().shared(), signed)))
+        : Optional.empty();
+  }
+
+  /** Empty for a certificate whose signature names no hash function, such as Ed25519. */
+  private static Optional<byte[]> bindingOf(SSLSession tls) {
+    try {
+      return Optional.of(
+          TlsServerEndpoint.getChannelBindingHash((X509Certificate) tls.getLocalCertificates()[0]));
+    } catch (GeneralSecurityException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String base64(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+}
