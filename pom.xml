@@ -119,6 +119,7 @@
     <progressbar.version>0.10.1</progressbar.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
+    <lucene.version>9.12.3</lucene.version>
     <re2j.version>1.8</re2j.version>
     <scram.version>3.4</scram.version>
     <selenium.version>4.53.0</selenium.version>
@@ -305,6 +306,11 @@
         <groupId>com.ibm.icu</groupId>
         <artifactId>icu4j</artifactId>
         <version>${icu.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.lucene</groupId>
+        <artifactId>lucene-analysis-common</artifactId>
+        <version>${lucene.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>

@@ -115,10 +115,6 @@ SELECT '1' + '1';
 --> ERROR 42725
 SELECT no_such_function(1);
 --> ERROR 42883
-SELECT to_tsvector('a');
---> to_tsvector other
---> ''
---! ERROR 0A000
 SELECT ARRAY[ROW(1, 2), ROW(1.5, 3)];
 --> array _record
 --> {"(1,2)","(1.5,3)"}

@@ -36,6 +36,7 @@ public final class Catalog {
           .put("pg_constraint", PartRows::constraints)
           .put("pg_type", TypeRows::types)
           .put("pg_enum", TypeRows::labels)
+          .put("pg_ts_config", TypeRows::searchConfigs)
           .put("pg_description", Comments::rows)
           .put("pg_database", DatabaseRows::databases)
           .put("pg_namespace", DatabaseRows::namespaces)

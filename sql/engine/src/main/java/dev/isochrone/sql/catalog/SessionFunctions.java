@@ -7,6 +7,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
+import dev.isochrone.sql.function.SearchFunctions;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Keywords;
@@ -38,6 +39,7 @@ final class SessionFunctions {
         call -> Visible.of(call).path(/* withImplicit= */ false).stream().findFirst().orElse(null));
     functions.scalar(
         "current_schemas(bool) name[]", call -> SqlArray.of(Visible.of(call).path(call.get(0))));
+    SearchFunctions.defineForSession(functions, call -> setting(call, SearchFunctions.SETTING));
     functions.scalar("version() text", SessionFunctions::version);
     functions.scalar("current_setting(text) text", call -> setting(call, call.text(0)));
     functions.scalar(

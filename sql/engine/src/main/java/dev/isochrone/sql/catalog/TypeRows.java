@@ -8,6 +8,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import dev.isochrone.sql.schema.IndexMethod;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.type.SearchConfigs;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.Map;
@@ -72,6 +73,10 @@ final class TypeRows {
         .set("typalign", alignment(type))
         .set("typstorage", storage(type))
         .set("typcollation", collation(type));
+  }
+
+  static void searchConfigs(Visible visible, Rows rows) {
+    SearchConfigs.NAMES.forEach((oid, name) -> rows.add().set("oid", oid).set("cfgname", name));
   }
 
   static void labels(Visible visible, Rows rows) {

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.schema;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import com.google.common.collect.Iterables;
@@ -12,10 +13,13 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.SqlArray;
+import dev.isochrone.sql.type.TsQuery;
+import dev.isochrone.sql.type.TsVector;
 import dev.isochrone.sql.type.Type;
 import java.math.MathContext;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +34,7 @@ public record IndexTokens(Index index, int key) {
   /** The entries of one row must fit into an ordinary transaction. */
   private static final int PER_ROW_MAX = 100_000;
 
+  private static final int LEXEME_BYTES_MAX = 64;
   private static final MathContext HASHED_DIGITS = new MathContext(40);
 
   /** The tokens of all keys of a row; none if a partial index leaves the row out. */
@@ -61,7 +66,9 @@ public record IndexTokens(Index index, int key) {
       return Stream.concat(
           leaves(json, 0), hasNames() ? names(json).map(this::name) : Stream.empty());
     }
-    return Stream.empty();
+    return value instanceof TsVector vector
+        ? vector.lexemes().keySet().stream().map(this::lexeme)
+        : Stream.empty();
   }
 
   /** Whether {@link #query} knows an operator that has the key on its left. */
@@ -89,8 +96,29 @@ public record IndexTokens(Index index, int key) {
       case "?" -> TokenQuery.anyOf(Stream.of(name(value)));
       case "?|" -> TokenQuery.anyOf(withoutNulls((SqlArray) value).map(this::name));
       case "?&" -> TokenQuery.allOf(withoutNulls((SqlArray) value).map(this::name));
+      case "@@" -> query((TsQuery) value);
       default -> throw new IllegalArgumentException(operator);
     };
+  }
+
+  private TokenQuery query(TsQuery query) {
+    if (query instanceof TsQuery.Lexeme operand) {
+      return new TokenQuery(
+          List.of(Set.of(new TokenQuery.Term(lexeme(operand.word()), operand.isPrefix()))));
+    } else if (query instanceof TsQuery.Pair pair) {
+      TokenQuery left = query(pair.left());
+      TokenQuery right = query(pair.right());
+      return pair.operator() == TsQuery.Operator.OR ? left.or(right) : left.and(right);
+    }
+    return query.isEmpty() ? TokenQuery.NONE : TokenQuery.ALL;
+  }
+
+  private Bytes lexeme(String word) {
+    byte[] bytes = word.getBytes(UTF_8);
+    return new ByteWriter()
+        .u8(key + 1)
+        .raw(bytes, 0, Math.min(bytes.length, LEXEME_BYTES_MAX))
+        .toBytes();
   }
 
   private Type type() {

@@ -7,6 +7,7 @@ import dev.isochrone.model.table.DomainName;
 import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.SearchFunctions;
 import dev.isochrone.sql.optimize.Planner;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.syntax.Names;
@@ -85,6 +86,8 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
                   value -> Styles.DEFAULT.withDateStyle(value).dateStyle()),
               only("default_table_access_method", "heap"),
               only("default_tablespace", ""),
+              new Setting(
+                  SearchFunctions.SETTING, "pg_catalog.english", SettingValues::searchConfig),
               only("default_transaction_deferrable", "off"),
               choice("default_transaction_isolation", ISOLATIONS),
               flag("default_transaction_read_only", "off"),

@@ -11,6 +11,7 @@ import dev.isochrone.sql.plan.FixedContext;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.type.Interval;
+import dev.isochrone.sql.type.SearchConfigs;
 import dev.isochrone.sql.type.Times;
 import dev.isochrone.sql.type.Types;
 import dev.isochrone.sql.type.Zones;
@@ -45,6 +46,14 @@ final class SettingValues {
           Map.entry("ms", 1L));
 
   private SettingValues() {}
+
+  static String searchConfig(String value) {
+    return "pg_catalog."
+        + SearchConfigs.find(value)
+            .map(SearchConfigs::nameOf)
+            .orElseThrow(
+                () -> new IllegalArgumentException("pg_ts_config lists the configurations."));
+  }
 
   static boolean flag(String value) {
     return switch (Ascii.toLowerCase(value)) {

@@ -447,7 +447,7 @@ CREATE TABLE pg_catalog.pg_transform (
 ) WITH (oid = 3576);
 
 CREATE TABLE pg_catalog.pg_ts_config (
-  oid oid, cfgname name, cfgnamespace oid, cfgowner oid, cfgparser oid
+  oid oid, cfgname name, cfgnamespace oid DEFAULT 11, cfgowner oid DEFAULT 10, cfgparser oid DEFAULT 3722
 ) WITH (oid = 3602);
 
 CREATE TABLE pg_catalog.pg_ts_dict (

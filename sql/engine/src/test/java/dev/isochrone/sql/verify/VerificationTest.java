@@ -51,6 +51,17 @@ class VerificationTest {
   }
 
   @Test
+  void repairIndexes_invertedIndex_correctsEachToken() {
+    sql.run(
+        "UPDATE users SET note = 'a b c'; CREATE INDEX words ON users USING gin (to_tsvector('simple', note))");
+    tear("UPDATE users SET note = 'c d' WHERE id = 2", any -> true);
+
+    assertThat(call("repair_indexes('users')"))
+        .containsExactly("words|missing entries|2|2", "words|surplus entries|1|1");
+    assertThat(call("verify_indexes('users')")).isEmpty();
+  }
+
+  @Test
   void repairIndexes_twoRowsWithOneValue_reportsThemUntilOneHasGone() {
     tear("DELETE FROM users WHERE id = 1", any -> true);
     sql.run("INSERT INTO users VALUES (7, 'u1')");

@@ -23,6 +23,7 @@ final class BuiltIns {
     ByteaFunctions.define(overloads);
     LikeFunctions.define(overloads);
     RegexFunctions.define(overloads);
+    SearchFunctions.define(overloads);
     ArrayFunctions.define(overloads);
     JsonBuilders.define(overloads);
     JsonReaders.define(overloads);

@@ -44,6 +44,8 @@ final class Comparisons {
           "citext",
           "char",
           "bytea",
+          "tsvector",
+          "tsquery",
           "uuid",
           "inet",
           "macaddr",

@@ -102,7 +102,8 @@ final class CastTable {
             Types.REGTYPE,
             Types.REGPROC,
             Types.REGPROCEDURE,
-            Types.REGNAMESPACE)) {
+            Types.REGNAMESPACE,
+            Types.REGCONFIG)) {
       add(oid, Types.OID, IMPLICIT, Cast.RELABEL);
       add(Types.OID, oid, IMPLICIT, Cast.RELABEL);
       add(Types.INT2, oid, IMPLICIT, (value, environment) -> (Long) value & OidCodec.MAX);

@@ -1,7 +1,9 @@
 package dev.isochrone.sql.type;
 
 import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.document.ValueType;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Unsigned numbers of 32 bits. The types other than {@code oid} show the object's name. */
@@ -14,7 +16,11 @@ record OidCodec(int typeOid) implements Codec<Long> {
     if (typeOid == Types.OID.oid() || DIGITS.matcher(text).matches()) {
       return IntegerCodec.parse(text, "oid", Integer.MIN_VALUE, MAX) & MAX;
     }
-    return text.equals("-") ? 0 : environment.oidOf(typeOid, text);
+    return text.equals("-")
+        ? 0
+        : typeOid == Types.REGCONFIG.oid()
+            ? SearchConfigs.oidOf(text)
+            : environment.oidOf(typeOid, text);
   }
 
   @Override
@@ -22,7 +28,11 @@ record OidCodec(int typeOid) implements Codec<Long> {
     if (typeOid == Types.OID.oid()) {
       return value.toString();
     }
-    return value == 0 ? "-" : environment.nameOf(typeOid, value);
+    return value == 0
+        ? "-"
+        : typeOid == Types.REGCONFIG.oid()
+            ? SearchConfigs.NAMES.getOrDefault(value, value.toString())
+            : environment.nameOf(typeOid, value);
   }
 
   @Override
@@ -33,6 +43,11 @@ record OidCodec(int typeOid) implements Codec<Long> {
   @Override
   public void encode(Long value, ByteWriter out, Environment environment) {
     out.u32(value.intValue());
+  }
+
+  @Override
+  public Optional<ValueType> storedAs() {
+    return Optional.of(ValueType.INT64).filter(any -> typeOid == Types.REGCONFIG.oid());
   }
 
   @Override

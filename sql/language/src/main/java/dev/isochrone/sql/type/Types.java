@@ -96,6 +96,12 @@ public final class Types {
   public static final Type REGPROC = reference(24, 1008, "regproc");
   public static final Type REGPROCEDURE = reference(2202, 2207, "regprocedure");
   public static final Type REGNAMESPACE = reference(4089, 4090, "regnamespace");
+  public static final Type REGCONFIG =
+      register(3734, 3735, "regconfig", "regconfig", 4, 'N', new OidCodec(3734));
+  public static final Type TSVECTOR =
+      register(3614, 3643, "tsvector", "tsvector", -1, 'U', new TsVectorCodec());
+  public static final Type TSQUERY =
+      register(3615, 3645, "tsquery", "tsquery", -1, 'U', new TsQueryCodec());
   public static final Type INT2VECTOR = vector(22, 1006, INT2);
   public static final Type OIDVECTOR = vector(30, 1013, OID);
   public static final Type PG_NODE_TREE = base(194, 0, "pg_node_tree", -1, 'Z', TextCodec.PLAIN);
