@@ -34,7 +34,7 @@ public final class Binding {
   private int slotCount;
   private int partCount;
   private boolean isLocking;
-  private Optional<ViewText> viewText = Optional.empty();
+  private Optional<NameListener> viewText = Optional.empty();
 
   Binding(Resolver resolver, List<Type> parameterTypes, Set<Integer> distantTables) {
     this.resolver = resolver;
@@ -106,13 +106,14 @@ public final class Binding {
     isLocking = true;
   }
 
-  void report(ViewText listener) {
+  void report(NameListener listener) {
     viewText = Optional.of(listener);
   }
 
-  /** The listener for the names in a scope, while its view is being printed. */
-  Optional<ViewText> textOf(Scope scope) {
-    return viewText.filter(text -> text.isOf(scope));
+  /** The listener for the names in a scope, while its view is being printed or amended. */
+  Optional<NameListener> textOf(Scope scope) {
+    return viewText.filter(
+        text -> scope.view().filter(own -> own.oid() == text.view().oid()).isPresent());
   }
 
   /** See {@link Queries#keysOfGroups}. */

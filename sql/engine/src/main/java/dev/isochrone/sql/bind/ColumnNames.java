@@ -1,10 +1,13 @@
 package dev.isochrone.sql.bind;
 
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
+
 import com.google.common.collect.Iterables;
 import dev.isochrone.sql.schema.IndexShape;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.Query;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -71,7 +74,10 @@ public final class ColumnNames {
 
   private static Optional<String> weak(Expr expr) {
     if (expr instanceof Expr.Cast cast) {
-      return Optional.of(cast.type().name().name());
+      // B'1' is parsed as a cast that begins with its string.
+      return Optional.of(cast.type().name())
+          .filter(type -> type.at() != cast.operand().at())
+          .map(QualifiedName::name);
     }
     return expr instanceof Expr.Case
         ? Optional.of("case")

@@ -122,7 +122,7 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     }
     Relation relation =
         outer.view().map(view -> usedBy(view, name)).orElseGet(() -> resolver.relation(name));
-    binding.textOf(outer).ifPresent(text -> text.onRelation(name, relation));
+    binding.textOf(outer).ifPresent(text -> text.onRelation(named, relation));
     if (relation instanceof Table table) {
       binding.reads().add(table);
       Source source = table(table, width(table, table.columns().size()), alias);

@@ -108,6 +108,15 @@ public record Scope(
                 SqlState.UNDEFINED_TABLE.error("missing FROM-clause entry for table \"%s\"", name));
   }
 
+  /** The range with a name that has this column. */
+  Optional<Range> rangeOf(NamedValue column) {
+    return innermost(
+        scope ->
+            scope.ranges.stream()
+                .filter(range -> !range.name().isEmpty() && range.columns().contains(column))
+                .findFirst());
+  }
+
   private Optional<Range> findRange(String name) {
     return innermost(
         scope ->

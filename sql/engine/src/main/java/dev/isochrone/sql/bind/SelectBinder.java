@@ -107,6 +107,9 @@ final class SelectBinder {
         key instanceof Expr.Name name
             && name.parts().size() == 1
             && scope.ownColumn(name.parts().get(0)).isPresent();
+    if (!isInput && key instanceof Expr.Name name) {
+      binding.textOf(scope).ifPresent(text -> text.onGroupedResult(name));
+    }
     Scalar value =
         (isInput ? Optional.<Scalar>empty() : Ordering.findColumn(key, columns, "GROUP BY"))
             .orElseGet(() -> exprs.in("GROUP BY", SelectCalls.Kind.GENERATOR).bind(key));

@@ -15,6 +15,7 @@ import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.From;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.syntax.QualifiedName;
 import java.util.List;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  * Amends the stored text of a view, so that it would define the same view today. It binds the query
  * to add schemas, and to keep out the columns that its tables have gained. It serves one call.
  */
-public final class ViewText {
+public final class ViewText implements NameListener {
   private record Replacement(int end, String text) {}
 
   private final View view;
@@ -86,23 +87,28 @@ public final class ViewText {
                 String.join(", ", Lists.transform(wanted, Names::quote)));
   }
 
-  boolean isOf(Scope scope) {
-    return scope.view().filter(own -> own.oid() == view.oid()).isPresent();
+  @Override
+  public View view() {
+    return view;
   }
 
-  void onRelation(QualifiedName name, Relation relation) {
+  @Override
+  public void onRelation(From.Named named, Relation relation) {
+    QualifiedName name = named.name();
     if (name.schema().isEmpty() && !isOnPath.test(relation)) {
       replacements.put(name.at(), new Replacement(name.at(), Names.quote(relation.schema()) + "."));
     }
   }
 
-  void onColumn(Expr.Name name, NamedValue column, Scope scope) {
+  @Override
+  public void onColumn(Expr.Name name, NamedValue column, Scope scope) {
     if (name.parts().size() == 1 && gained.containsValue(column.name())) {
       replacements.put(name.at(), new Replacement(name.at(), qualifier(column, scope)));
     }
   }
 
-  void onStar(Expr.Star star, List<NamedValue> columns, Scope scope) {
+  @Override
+  public void onStar(Expr.Star star, List<NamedValue> columns, Scope scope) {
     if (columns.stream().noneMatch(column -> gained.containsKey(column.tableOid()))) {
       return;
     }
@@ -120,7 +126,8 @@ public final class ViewText {
   }
 
   /** Refuses a join that would compare further columns. */
-  void onNaturalJoin(Scope left, Scope right, List<String> compared) {
+  @Override
+  public void onNaturalJoin(Scope left, Scope right, List<String> compared) {
     if (!compared.containsAll(Sets.intersection(namesToday(left), namesToday(right)))) {
       throw SqlException.notSupported(
               "printing view \"%s\", whose NATURAL JOIN would compare further columns"
@@ -138,14 +145,7 @@ public final class ViewText {
   }
 
   /** Empty for a column that {@code USING} has merged. */
-  private static String qualifier(NamedValue column, Scope innermost) {
-    for (Scope scope = innermost; scope != null; scope = scope.outer()) {
-      for (Range range : scope.ranges()) {
-        if (!range.name().isEmpty() && range.columns().contains(column)) {
-          return Names.quote(range.name()) + ".";
-        }
-      }
-    }
-    return "";
+  static String qualifier(NamedValue column, Scope scope) {
+    return scope.rangeOf(column).map(range -> Names.quote(range.name()) + ".").orElse("");
   }
 }

@@ -71,7 +71,17 @@ final class Comments {
 
   private void addTypesAndSchemas(Schema schema) {
     for (Schema.UserType each : schema.userTypes()) {
-      add("pg_type", each.type().oid(), 0, each.object().comment(0));
+      int oid = each.object().oid();
+      each.object()
+          .definition()
+          .comments()
+          .forEach(
+              (subject, text) ->
+                  all.add(
+                      subject < 0
+                          ? new Comment("pg_constraint", oid - subject, 0, text)
+                          : new Comment(
+                              subject == 0 ? "pg_type" : "pg_class", oid, subject, text)));
     }
     for (Schema.Namespace each : schema.namespaces()) {
       add("pg_namespace", each.oid(), 0, each.object().flatMap(object -> object.comment(0)));

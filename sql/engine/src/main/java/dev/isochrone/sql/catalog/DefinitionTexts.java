@@ -118,7 +118,7 @@ final class DefinitionTexts {
     long oid = call.integer(0);
     Table table = visible.tableOfPart(oid).orElse(null);
     if (table == null) {
-      return null;
+      return DomainRows.definition(library, visible, (int) oid, isPretty).orElse(null);
     }
     DumpForm dump = new DumpForm(visible);
     if (oid == table.oid() && dump.needsCarrier(table)) {

@@ -150,7 +150,8 @@ record ObjectNames(Visible visible) {
     return Optional.ofNullable(Declaration.ALL.get(name))
         .filter(table -> table.schema().equals(schema))
         .map(Declaration::oid)
-        .or(() -> visible.schema().relation(schema, name).map(Relation::oid));
+        .or(() -> visible.schema().relation(schema, name).map(Relation::oid))
+        .or(() -> visible.schema().type(schema, name).filter(Type::isComposite).map(Type::oid));
   }
 
   private Optional<Type> type(String schema, String name) {

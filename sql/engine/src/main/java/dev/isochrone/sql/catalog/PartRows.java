@@ -66,6 +66,7 @@ final class PartRows {
   }
 
   static void constraints(Visible visible, Rows rows) {
+    DomainRows.constraints(visible, rows);
     for (Table table : visible.relations(Table.class)) {
       DumpForm dump = new DumpForm(visible);
       if (dump.needsCarrier(table)) {

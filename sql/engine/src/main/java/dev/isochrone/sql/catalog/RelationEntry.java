@@ -6,8 +6,10 @@ import dev.isochrone.sql.bind.ColumnNames;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.schema.TypeDefinition;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -19,7 +21,7 @@ import java.util.Optional;
  * A relation of the user or of the system, in the form in which the catalog lists both.
  *
  * @param kind as in {@code pg_class.relkind}
- * @param relation empty for a system table
+ * @param relation empty for a system table or composite type
  */
 record RelationEntry(
     int oid,
@@ -39,6 +41,20 @@ record RelationEntry(
     char kind = table.isView() ? 'v' : 'r';
     return new RelationEntry(
         table.oid(), table.schema(), table.name(), kind, table.columns(), Optional.empty());
+  }
+
+  /** Present for the types of {@code CREATE TYPE AS}. */
+  static Optional<RelationEntry> ofComposite(SqlObject object) {
+    return object.definition().body() instanceof TypeDefinition type && !type.isDomain()
+        ? Optional.of(
+            new RelationEntry(
+                object.oid(),
+                object.schema(),
+                object.name(),
+                'c',
+                type.shape().columns(),
+                Optional.empty()))
+        : Optional.empty();
   }
 
   static RelationEntry of(Relation relation) {

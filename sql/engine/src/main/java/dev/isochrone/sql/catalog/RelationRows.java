@@ -27,6 +27,9 @@ final class RelationRows {
               .set("relnamespace", visible.namespace(entry.schema()))
               .set("relkind", kind)
               .set(
+                  "reltype",
+                  kind != 'i' && visible.schema().type(entry.oid()).isPresent() ? entry.oid() : 0)
+              .set(
                   "relpersistence",
                   entry.isTemporary() ? 't' : isUnlogged(visible, entry) ? 'u' : 'p')
               .set(
@@ -81,8 +84,8 @@ final class RelationRows {
             .set("attrelid", entry.oid())
             .set("attname", column.name())
             .set("attnum", column.number())
-            .set("atttypid", type.oid())
-            .set("atttypmod", type.modifier())
+            .set("atttypid", type.catalogOid())
+            .set("atttypmod", TypeRows.modifier(type))
             .set("attlen", type.length())
             .set("attndims", entry.kind() == 'r' && type.element().isPresent() ? 1 : 0)
             .set("attbyval", TypeRows.isByValue(type))

@@ -45,6 +45,7 @@ final class StandardConstraintRows {
   }
 
   static void checks(Visible visible, Rows rows) {
+    DomainRows.clauses(visible, rows);
     for (Table table : visible.relations(Table.class)) {
       BiConsumer<String, String> add =
           (name, clause) ->

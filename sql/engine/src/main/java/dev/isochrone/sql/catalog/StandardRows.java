@@ -6,8 +6,10 @@ import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.type.Domain;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.util.List;
 import java.util.Optional;
 
 /** The rows of {@code information_schema} about schemas, relations and columns. */
@@ -91,16 +93,18 @@ final class StandardRows {
         .set(
             column.isGenerated() ? "generation_expression" : "column_default",
             RelationRows.defaultOf(column).map(new ObjectNames(visible)::respell))
-        .set("is_nullable", !column.isNotNull())
         .set(
-            "data_type",
-            type.element().isPresent() ? "ARRAY" : type.category() == 'E' ? "USER-DEFINED" : type)
-        .set("udt_schema", visible.schemaOf(type))
-        .set("udt_name", type.name())
+            "is_nullable", !column.isNotNull() && type.domain().filter(Domain::isNotNull).isEmpty())
         .set("is_updatable", entry.as(Table.class).isPresent())
         .set("is_identity", isIdentity)
         .set("identity_cycle", false);
-    setLimits(row, type);
+    setType(visible, row, "udt", type.domain().map(Domain::base).orElse(type));
+    type.domain()
+        .ifPresent(
+            domain ->
+                row.set("domain_catalog", visible.schema().database().name())
+                    .set("domain_schema", visible.schemaOf(type))
+                    .set("domain_name", domain.name()));
     if (isIdentity) {
       row.set("identity_generation", column.isGeneratedAlways() ? "ALWAYS" : "BY DEFAULT");
       entry
@@ -115,6 +119,36 @@ final class StandardRows {
                       .set("identity_maximum", sequence.max())
                       .set("identity_cycle", sequence.isCycle()));
     }
+  }
+
+  static void attributes(Visible visible, Rows rows) {
+    for (RelationEntry entry : visible.entries()) {
+      for (SqlColumn column : entry.kind() == 'c' ? entry.columns() : List.<SqlColumn>of()) {
+        Rows.Row row =
+            rows.add()
+                .set("udt_schema", entry.schema())
+                .set("udt_name", entry.name())
+                .set("attribute_name", column.name())
+                .set("ordinal_position", column.number())
+                .set("dtd_identifier", column.number())
+                .set("is_nullable", true)
+                .set("is_derived_reference_attribute", false);
+        setType(visible, row, "attribute_udt", column.type());
+      }
+    }
+  }
+
+  /** Describes a type. The columns for its schema and name begin with the prefix. */
+  static void setType(Visible visible, Rows.Row row, String prefix, Type type) {
+    String schema = visible.schemaOf(type);
+    row.set(
+            "data_type",
+            type.element().isPresent()
+                ? "ARRAY"
+                : schema.equals(Visible.CATALOG) ? type : "USER-DEFINED")
+        .set(prefix + "_schema", schema)
+        .set(prefix + "_name", TypeRows.name(type));
+    setLimits(row, type);
   }
 
   /** Sets the lengths and precisions that apply to the type. */
@@ -138,6 +172,7 @@ final class StandardRows {
           row.set("numeric_precision", size.map(bits -> bits >> 16))
               .set("numeric_precision_radix", 10)
               .set("numeric_scale", size.map(bits -> bits & 0xFFFF));
+      case "bit", "varbit" -> row.set("character_maximum_length", modifier);
       case "date" -> row.set("datetime_precision", 0);
       case "time", "timestamp", "timestamptz" ->
           row.set("datetime_precision", modifier.orElse(FRACTION_DIGITS));

@@ -6,8 +6,11 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.schema.IndexMethod;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.type.Domain;
 import dev.isochrone.sql.type.SearchConfigs;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -43,19 +46,45 @@ final class TypeRows {
 
   static void types(Visible visible, Rows rows) {
     Types.all().forEach(type -> add(rows, type, visible.namespace(Visible.CATALOG)));
-    for (Schema.UserType enumeration : visible.schema().userTypes()) {
-      int namespace = visible.namespace(enumeration.object().schema());
-      add(rows, enumeration.type(), namespace);
-      add(rows, enumeration.type().array(), namespace);
+    for (SqlObject object : visible.schema().objects()) {
+      visible.type(object.oid()).ifPresent(type -> addDefined(visible, rows, object, type));
     }
   }
 
-  private static void add(Rows rows, Type type, int namespace) {
+  private static void addDefined(Visible visible, Rows rows, SqlObject object, Type type) {
+    int namespace = visible.namespace(object.schema());
+    Rows.Row row = add(rows, type, namespace);
+    if (type.domain().isPresent()) {
+      DomainRows.describe(row, type.domain().get());
+    } else if (type.isComposite()) {
+      row.set("typtype", 'c').set("typrelid", object.oid());
+    }
+    if (type.arrayOid() != 0) {
+      add(rows, type.array(), namespace);
+    }
+  }
+
+  /** A domain keeps its modifier to itself. */
+  static int modifier(Type type) {
+    return type.isUserDefined() ? -1 : type.modifier();
+  }
+
+  /** The name in {@code pg_type}. */
+  static String name(Type type) {
+    return type.domain()
+        .map(Domain::name)
+        .or(() -> type.element().flatMap(Type::domain).map(each -> "_" + each.name()))
+        .orElse(type.name());
+  }
+
+  @CanIgnoreReturnValue
+  private static Rows.Row add(Rows rows, Type type, int namespace) {
     char category = type.category();
-    String input = isArray(type) ? "array" : category == 'E' ? "enum" : type.name();
-    rows.add()
-        .set("oid", type.oid())
-        .set("typname", type.name())
+    String input =
+        isArray(type) ? "array" : category == 'E' ? "enum" : type.isRow() ? "record" : type.name();
+    return rows.add()
+        .set("oid", type.catalogOid())
+        .set("typname", name(type))
         .set("typnamespace", namespace)
         .set("typlen", type.length())
         .set("typbyval", isByValue(type))
@@ -64,7 +93,7 @@ final class TypeRows {
         .set("typispreferred", type.isPreferred())
         .set(
             "typelem",
-            type.is(Types.NAME) ? Types.CHAR.oid() : type.element().map(Type::oid).orElse(0))
+            type.is(Types.NAME) ? Types.CHAR.oid() : type.element().map(Type::catalogOid).orElse(0))
         .set("typarray", type.arrayOid())
         .set(
             "typinput",
@@ -82,7 +111,7 @@ final class TypeRows {
   static void labels(Visible visible, Rows rows) {
     for (Schema.UserType enumeration : visible.schema().userTypes()) {
       Type type = enumeration.type();
-      for (int i = 0; i < type.labels().size(); i++) {
+      for (int i = 0; type.domain().isEmpty() && i < type.labels().size(); i++) {
         rows.add()
             .set("oid", RelationRows.memberOid(type.oid(), i))
             .set("enumtypid", type.oid())
@@ -109,13 +138,13 @@ final class TypeRows {
       case "bool", "char", "name", "uuid", "unknown" -> 'c';
       case "int2" -> 's';
       case "interval", "record" -> 'd';
-      default -> type.length() == Long.BYTES ? 'd' : 'i';
+      default -> type.isComposite() || type.length() == Long.BYTES ? 'd' : 'i';
     };
   }
 
   static char storage(Type type) {
     boolean isPlain = type.length() != -1 || (type.element().isPresent() && !isArray(type));
-    return isPlain ? 'p' : type.is(Types.NUMERIC) ? 'm' : 'x';
+    return isPlain ? 'p' : type.is(Types.NUMERIC) || type.category() == 'I' ? 'm' : 'x';
   }
 
   static int collation(Type type) {

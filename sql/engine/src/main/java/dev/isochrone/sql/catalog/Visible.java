@@ -2,6 +2,7 @@ package dev.isochrone.sql.catalog;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Relation;
@@ -85,15 +86,19 @@ record Visible(Context context, Optional<Set<Object>> keys) {
   }
 
   List<RelationEntry> entries() {
-    return Stream.concat(
+    return Streams.concat(
             SYSTEM_TABLES.values().stream().filter(this::isWanted),
+            schema().userTypes().stream()
+                .flatMap(type -> RelationEntry.ofComposite(type.object()).stream())
+                .filter(this::isWanted),
             relations(Relation.class).stream().map(RelationEntry::of))
         .toList();
   }
 
   Optional<RelationEntry> entry(long oid) {
     return Optional.ofNullable(SYSTEM_TABLES.get((int) oid))
-        .or(() -> relation(oid, Relation.class).map(RelationEntry::of));
+        .or(() -> relation(oid, Relation.class).map(RelationEntry::of))
+        .or(() -> schema().objectWithOid((int) oid).flatMap(RelationEntry::ofComposite));
   }
 
   /** The table to which the OID of an index or constraint belongs. */

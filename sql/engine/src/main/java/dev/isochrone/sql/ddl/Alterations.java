@@ -65,6 +65,10 @@ final class Alterations {
                   "relation \"%s\" does not exist, skipping", alter.name().name()));
     } else if (alter.actions().get(0) instanceof Alteration.Rename rename) {
       editor.run(edit -> Renames.object(edit, alter.kind(), alter.name(), rename.newName()));
+    } else if (alter.actions().get(0) instanceof Alteration.SetSchema set) {
+      editor.run(edit -> Renames.setSchema(edit, alter.kind(), alter.name(), set.schema()));
+    } else if (alter.actions().get(0) instanceof Alteration.RenameLabel rename) {
+      LabelRename.run(editor, alter.name(), rename);
     } else if (alter.actions().get(0) instanceof Alteration.RenameColumn rename) {
       editor.run(edit -> Renames.column(edit, edit.resolver().relation(alter.name()), rename));
     } else if (alter.actions().stream().allMatch(Alteration.SetOwner.class::isInstance)) {

@@ -334,6 +334,11 @@ final class Columns {
                   + column.name()
                   + "\"");
     }
+    checkConvertible(edit, table, column, type, isKept);
+  }
+
+  static void checkConvertible(
+      Edit edit, Table table, SqlColumn column, Type type, boolean isKept) {
     int number = column.number();
     boolean isInForeignKey =
         table.parts(Part.ForeignKey.class).stream().anyMatch(key -> key.columns().contains(number))

@@ -121,11 +121,16 @@ public final class Definitions {
     return "COMMENT";
   }
 
-  private static void createSchema(Edit edit, Definition.CreateSchema create) {
-    String name = create.name();
+  static void checkSchemaName(String name) {
     if (name.startsWith("pg_") || name.equals("information_schema")) {
       throw SqlState.RESERVED_NAME.error("unacceptable schema name \"%s\"", name);
-    } else if (!create.ifNotExists()
+    }
+  }
+
+  private static void createSchema(Edit edit, Definition.CreateSchema create) {
+    String name = create.name();
+    checkSchemaName(name);
+    if (!create.ifNotExists()
         && name.equals(Schema.PUBLIC)
         && edit.schema().relations().stream().noneMatch(each -> each.schema().equals(name))) {
       return; // DROP SCHEMA only empties it.

@@ -49,7 +49,7 @@ final class EnumTypes {
     UserTypes.reviseTables(edit, type.object());
   }
 
-  private static Schema.UserType get(Edit edit, QualifiedName name) {
+  static Schema.UserType get(Edit edit, QualifiedName name) {
     Schema.UserType type = UserTypes.get(edit, name);
     if (!(type.object().definition().body() instanceof ObjectDefinition.Labels)) {
       throw SqlState.WRONG_OBJECT_TYPE.error("%s is not an enum", name);
@@ -57,7 +57,7 @@ final class EnumTypes {
     return type;
   }
 
-  private static void checkLabel(String label) {
+  static void checkLabel(String label) {
     if (Utf8.encode(label).length > Names.BYTES_MAX) {
       throw SqlState.INVALID_NAME
           .error("invalid enum label \"%s\"", label)

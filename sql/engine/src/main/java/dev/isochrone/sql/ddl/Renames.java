@@ -1,8 +1,11 @@
 package dev.isochrone.sql.ddl;
 
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.bind.ViewRename;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.AddOn;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
@@ -12,19 +15,22 @@ import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Alteration;
 import dev.isochrone.sql.syntax.Definition.Kind;
 import dev.isochrone.sql.syntax.QualifiedName;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
-/** Renames objects. Defaults and checks follow; a view whose text has the old name prevents it. */
+/** Renames objects, and moves them to other schemas. The texts that name them follow. */
 final class Renames {
   private Renames() {}
 
   static void object(Edit edit, Kind kind, QualifiedName name, String newName) {
     if (kind == Kind.SCHEMA) {
-      throw SqlException.notSupported("renaming a schema");
+      schema(edit, edit.namespace(name.name()), newName);
     } else if (kind.isType()) {
       Schema.UserType type = UserTypes.get(edit, kind, name);
       UserTypes.checkFree(edit, type.object().schema(), newName);
@@ -45,15 +51,83 @@ final class Renames {
   }
 
   private static void rename(Edit edit, SqlObject object, String newName, String wanted) {
-    checkUnused(edit.schema().dependencies().viewsOn(object.oid()), "\"" + object.name() + "\"");
-    TableSpec old = object.spec();
-    TableSpec spec = old.as(old.id(), edit.storedName(object.schema(), wanted), old.load());
+    move(edit, object, edit.storedName(object.schema(), wanted), newName);
+    follow(edit, List.of(object), UnaryOperator.identity());
+  }
 
+  /** Indexes and owned sequences move with their table. */
+  static void setSchema(Edit edit, Kind kind, QualifiedName name, String schema) {
+    SqlObject object =
+        kind.isType()
+            ? UserTypes.get(edit, kind, name).object()
+            : edit.schema()
+                .object(
+                    (kind == Kind.TABLE
+                            ? edit.resolver().relation(name)
+                            : edit.relation(kind, name))
+                        .spec()
+                        .name())
+                .orElseThrow();
+    if (object.definition().owner().isPresent()
+        || !object.name().equals(name.name())
+        || Temporary.has(object.spec())
+        || name.in(schema).isTemporary()) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "cannot move an index, an owned sequence or a temporary object into another schema");
+    } else if (edit.namespaceFor(name.in(schema)).name().equals(object.schema())) {
+      return;
+    }
+    List<SqlObject> moved = new ArrayList<>(List.of(object));
+    moved.addAll(edit.schema().dependencies().ownedBy(object));
+    moved.stream()
+        .flatMap(each -> edit.schema().relationsAround(each.oid()))
+        .forEach(relation -> edit.checkFree(schema, relation.name()));
+    UserTypes.checkFree(edit, schema, object.name());
+    moved.forEach(
+        each -> move(edit, each, edit.storedName(schema, each.spec().name().table()), each.name()));
+    follow(edit, moved, UnaryOperator.identity());
+  }
+
+  /** All members move to another stored namespace, so that every interface sees the new name. */
+  private static void schema(Edit edit, Schema.Namespace old, String newName) {
+    Definitions.checkSchemaName(newName);
+    List<SqlObject> members = List.copyOf(edit.schema().objectsIn(old));
+    if (edit.schema().hasSchema(newName)) {
+      throw SqlState.DUPLICATE_SCHEMA.error("schema \"%s\" already exists", newName);
+    } else if (old.name().equals(Schema.PUBLIC)
+        || old.object().isEmpty()
+        || !members.stream().allMatch(Renames::canMove)) {
+      throw SqlException.notSupported(
+              "renaming a schema that CREATE SCHEMA did not make, or that has collations or extensions")
+          .withHint("Move its objects with SET SCHEMA.");
+    }
+    String stored = StoredNames.namespace(newName, edit.schema());
+    members.forEach(
+        each ->
+            move(
+                edit,
+                each,
+                new TableName(stored, each.spec().name().table()),
+                each.oid() == old.oid() ? newName : each.name()));
+    follow(edit, members, each -> each.equals(old.name()) ? newName : each);
+  }
+
+  private static boolean canMove(SqlObject member) {
+    ObjectDefinition.Body body = member.definition().body();
+    return !Temporary.has(member.spec()) && !(body instanceof AddOn);
+  }
+
+  private static void move(Edit edit, SqlObject object, TableName stored, String name) {
+    TableSpec old = object.spec();
     edit.put(old, object.definition());
     edit.put(
-        spec,
-        edit.schema().object(old.name()).orElseThrow().definition().named(spec.name(), newName));
-    StoredTexts.rename(edit, object, newName);
+        old.as(old.id(), stored, old.load()),
+        edit.schema().object(old.name()).orElseThrow().definition().named(stored, name));
+  }
+
+  private static void follow(Edit edit, List<SqlObject> moved, UnaryOperator<String> schemas) {
+    StoredTexts.rename(edit, moved);
+    RenamedViews.followObjects(edit, moved, schemas);
   }
 
   static void column(Edit edit, Relation relation, Alteration.RenameColumn rename) {
@@ -72,8 +146,7 @@ final class Renames {
     if (columns.stream().anyMatch(each -> each.name().equals(rename.newName()))) {
       throw Columns.exists(relation, rename.newName());
     }
-    String what = "column \"" + column.name() + "\"";
-    checkUnused(Views.using(edit, relation, column), what);
+
     SqlColumn renamed = column.withName(rename.newName());
     if (relation instanceof View view) {
       ObjectDefinition.Query query = view.definition();
@@ -86,8 +159,8 @@ final class Renames {
       StoredTexts.renameColumn(
           edit, edit.change(table, each -> each.with(renamed)), column, rename.newName());
     }
-    // The new name may also make a name in a view ambiguous.
-    checkUnused(StoredTexts.findBroken(edit, relation.oid()).stream().toList(), what);
+    RenamedViews.followColumn(
+        edit, new ViewRename.Column(relation.oid(), column, rename.newName()));
   }
 
   static void constraint(Edit edit, Table table, Alteration.RenameConstraint rename) {
@@ -104,13 +177,5 @@ final class Renames {
   private static void part(Edit edit, Table table, Part part, String newName) {
     Constraints.checkFree(table, newName);
     edit.change(table, each -> each.with(part.with(newName, part.isValid())));
-  }
-
-  private static void checkUnused(List<View> views, String what) {
-    if (!views.isEmpty()) {
-      throw SqlException.notSupported(
-              "renaming " + what + " while view " + views.get(0).name() + " uses the name")
-          .withHint("Drop that, and create it again afterwards.");
-    }
   }
 }

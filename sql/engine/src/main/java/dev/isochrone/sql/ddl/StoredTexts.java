@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.sql.bind.Expressions;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -7,13 +8,12 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Dependency;
+import dev.isochrone.sql.schema.FunctionDefinition;
+import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
-import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.schema.TableDefinition;
-import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Names;
@@ -25,9 +25,11 @@ import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.StoredContext;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Keeps the texts of defaults and checks such that they bind to what their author meant. */
 final class StoredTexts {
@@ -115,41 +117,55 @@ final class StoredTexts {
         mention -> Names.quote(newName));
   }
 
-  /** Follows the rename of a type or relation. The object is as it was before this edit. */
-  static void rename(Edit edit, SqlObject object, String newName) {
-    Schema before = edit.draft().basis();
-    Dependencies graph = before.dependencies();
-    graph.on(object.oid()).stream()
-        .map(Dependency::dependent)
-        .filter(user -> user.definition().shape().isPresent())
-        .distinct()
-        .forEach(
-            user ->
-                respell(
-                    edit,
-                    edit.schema().objectWithOid(user.oid()).orElseThrow(),
-                    mention -> graph.meaningOf(user, mention).equals(Optional.of(object)),
-                    mention -> SqlObject.textOf(mention.kind(), object.schema(), newName)));
+  /** Follows the new names and schemas of objects, which are as they were before this edit. */
+  static void rename(Edit edit, List<SqlObject> objects) {
+    Dependencies graph = edit.draft().basis().dependencies();
+    Set<Integer> oids = Set.copyOf(Lists.transform(objects, SqlObject::oid));
+    for (SqlObject user :
+        oids.stream()
+            .flatMap(oid -> graph.on(oid).stream())
+            .map(Dependency::dependent)
+            .distinct()
+            .toList()) {
+      change(
+          edit,
+          user,
+          text ->
+              Mention.replace(
+                  text,
+                  mention ->
+                      graph
+                          .meaningOf(user, mention)
+                          .map(SqlObject::oid)
+                          .filter(oids::contains)
+                          .flatMap(edit.schema()::objectWithOid)
+                          .map(
+                              target ->
+                                  SqlObject.textOf(
+                                      mention.kind(), target.schema(), target.name()))));
+    }
+  }
+
+  /** Changes the printed expressions of a table, type or function. */
+  static void change(Edit edit, SqlObject user, UnaryOperator<String> change) {
+    SqlObject current = edit.schema().objectWithOid(user.oid()).orElseThrow();
+    ObjectDefinition old = current.definition();
+    ObjectDefinition next =
+        old.body() instanceof FunctionDefinition function
+            ? old.with(function.withTexts(change))
+            : old.shape().map(shape -> old.withShape(shape.withTexts(change))).orElse(old);
+    if (!next.equals(old)) {
+      edit.put(current.spec(), next);
+    }
   }
 
   private static void respell(
       Edit edit, SqlObject user, Predicate<Mention> isRenamed, Function<Mention, String> spelling) {
-    TableDefinition shape = user.definition().shape().orElseThrow();
-    TableDefinition next =
-        shape.respelled(mention -> Optional.of(mention).filter(isRenamed).map(spelling));
-    if (!next.equals(shape)) {
-      edit.put(user.spec(), user.definition().withShape(next));
-    }
-  }
-
-  /** A view on an object whose query could be bound before this edit, but can't now. */
-  static Optional<View> findBroken(Edit edit, int oid) {
-    Schema before = edit.draft().basis();
-    return before.dependencies().viewsOn(oid).stream()
-        .filter(
-            view ->
-                !Views.isIntact(edit, edit.schema(), view) && Views.isIntact(edit, before, view))
-        .findFirst();
+    change(
+        edit,
+        user,
+        text ->
+            Mention.replace(text, mention -> Optional.of(mention).filter(isRenamed).map(spelling)));
   }
 
   private static boolean succeeds(Supplier<?> binding) {

@@ -10,10 +10,12 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.ResultColumn;
+import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.schema.View;
@@ -235,13 +237,17 @@ final class Views {
         uses.put(table.spec().name(), new ObjectDefinition.Use(use.width() - 1, use.columns()));
         var narrowed =
             new ObjectDefinition.Query(query.text(), query.searchPath(), query.columns(), uses);
-        edit.schema()
-            .table(view.spec().name())
-            .flatMap(Table::materialization)
-            .ifPresentOrElse(
-                stored -> edit.put(stored.state(), stored.definition().with(narrowed)),
-                () -> edit.put(view.object(), narrowed));
+        store(edit, view, narrowed);
       }
     }
+  }
+
+  /** Gives a view or materialized view another form of its query. */
+  static void store(Edit edit, View view, ObjectDefinition.Query query) {
+    SqlObject object = edit.schema().objectWithOid(view.oid()).orElseThrow();
+    Optional<Materialization> stored =
+        edit.schema().asTable(object).flatMap(Table::materialization);
+    stored.ifPresent(found -> edit.put(found.state(), found.definition().with(query)));
+    edit.put(object, stored.isPresent() ? object.definition().body() : query);
   }
 }

@@ -339,7 +339,14 @@ public final class Arrivals {
                           nameOf(target)
                               .map(
                                   name ->
-                                      SqlObject.textOf(mention.kind(), target.schema(), name))));
+                                      SqlObject.textOf(mention.kind(), schemaOf(target), name))));
+    }
+
+    private String schemaOf(SqlObject object) {
+      return liveFormOf(object)
+          .filter(any -> !renamed.containsKey(object.oid()))
+          .orElse(object)
+          .schema();
     }
 
     /** The name that a saved object has afterwards; empty if it will not exist. */

@@ -214,6 +214,10 @@ public final class Dependencies {
     return meaningOf(table, name(table, Kind.CHECK, 0, mention, PUBLIC));
   }
 
+  public Optional<SqlObject> meaningOf(View view, Mention mention) {
+    return meaningOf(view.object(), name(view.object(), Kind.QUERY, 0, mention, view.searchPath()));
+  }
+
   /** The first schema of a search path that has the object of an unqualified mention. */
   public Optional<String> schemaOf(Mention mention, List<String> path) {
     return path.stream().filter(each -> oidOf(schema, mention, each).isPresent()).findFirst();

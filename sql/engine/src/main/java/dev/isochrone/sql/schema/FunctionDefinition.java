@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -92,15 +93,16 @@ public record FunctionDefinition(
    * See {@link Mention#replace}. It changes the defaults; the source binds its names at each call.
    */
   public FunctionDefinition respelled(Function<Mention, Optional<String>> spelling) {
+    return withTexts(text -> Mention.replace(text, spelling));
+  }
+
+  public FunctionDefinition withTexts(UnaryOperator<String> change) {
     List<Parameter> next =
         parameters.stream()
             .map(
                 each ->
                     new Parameter(
-                        each.mode(),
-                        each.name(),
-                        each.type(),
-                        each.defaultText().map(text -> Mention.replace(text, spelling))))
+                        each.mode(), each.name(), each.type(), each.defaultText().map(change)))
             .toList();
     return new FunctionDefinition(
         isProcedure, next, result, returnsSet, isSql, source, traits, settings);

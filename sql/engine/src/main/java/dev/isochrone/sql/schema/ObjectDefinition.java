@@ -104,7 +104,11 @@ public record ObjectDefinition(
   public record Query(
       String text, List<String> searchPath, List<SqlColumn> columns, SortedMap<TableName, Use> uses)
       implements Body {
-    Query renaming(UnaryOperator<TableName> names) {
+    public Query withText(String other, List<String> path) {
+      return new Query(other, path, columns, uses);
+    }
+
+    public Query renaming(UnaryOperator<TableName> names) {
       SortedMap<TableName, Use> renamed = new TreeMap<>();
       uses.forEach((name, use) -> renamed.put(names.apply(name), use));
       return new Query(text, searchPath, columns, renamed);

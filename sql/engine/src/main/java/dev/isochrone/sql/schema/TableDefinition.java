@@ -73,7 +73,10 @@ public record TableDefinition(
 
   /** A copy with other spellings of names in the defaults, checks and indexes. */
   public TableDefinition respelled(Function<Mention, Optional<String>> spelling) {
-    UnaryOperator<String> change = text -> Mention.replace(text, spelling);
+    return withTexts(text -> Mention.replace(text, spelling));
+  }
+
+  public TableDefinition withTexts(UnaryOperator<String> change) {
     return new TableDefinition(
         columns.stream()
             .map(column -> column.withDefault(column.defaultText().map(change)))

@@ -30,6 +30,22 @@ final class AlterParser {
     if (in.accept("rename", "to")) {
       return new Definition.Alter(kind, name, ifExists, List.of(new Alteration.Rename(in.name())));
     }
+    if (kind != Definition.Kind.SCHEMA
+        && kind != Definition.Kind.INDEX
+        && in.accept("set", "schema")) {
+      return new Definition.Alter(
+          kind, name, ifExists, List.of(new Alteration.SetSchema(in.name())));
+    }
+    if (kind == Definition.Kind.TYPE && in.accept("rename", "value")) {
+      String label = in.string();
+      in.expect("to");
+      return new Definition.Alter(
+          kind, name, ifExists, List.of(new Alteration.RenameLabel(label, in.string())));
+    }
+    if ((kind == Definition.Kind.VIEW || kind == Definition.Kind.MATERIALIZED_VIEW)
+        && in.accept("rename")) {
+      return new Definition.Alter(kind, name, ifExists, List.of(rename(in)));
+    }
     if (kind == Definition.Kind.TABLE) {
       return new Definition.Alter(
           kind, name, ifExists, in.accept("rename") ? List.of(rename(in)) : actions(in));

@@ -45,6 +45,10 @@ public sealed interface Alteration {
 
   record Rename(String newName) implements Alteration {}
 
+  record SetSchema(String schema) implements Alteration {}
+
+  record RenameLabel(String label, String newLabel) implements Alteration {}
+
   record RenameColumn(String column, String newName) implements Alteration {}
 
   record ValidateConstraint(String name) implements Alteration {}

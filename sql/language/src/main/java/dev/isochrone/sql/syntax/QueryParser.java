@@ -191,6 +191,9 @@ final class QueryParser {
     Expr expr = ExprParser.expression(in);
     boolean hasAlias =
         in.accept("as") || (in.peek().isLabel() && Keywords.isBareLabel(in.peek().key()));
+    if (!hasAlias) {
+      in.onBareItem(expr);
+    }
     return new Query.Item(expr, hasAlias ? Optional.of(in.label()) : Optional.empty());
   }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -41,6 +42,9 @@ final class Tokens {
 
   /** Takes the table of {@code SELECT INTO}, while that is allowed. */
   private Optional<Consumer<QualifiedName>> onInto = Optional.empty();
+
+  /** Learns of each item of a select list that has no alias, and of the index after it. */
+  private ObjIntConsumer<Expr> bareItems = (item, end) -> {};
 
   /** For a text that may name any database, because it may have been copied from a template. */
   Tokens(String text) {
@@ -249,6 +253,14 @@ final class Tokens {
     return gap.stripLeading().startsWith("/*")
         ? PlacementComment.parse(gap.substring(0, gap.indexOf("*/") + 2))
         : List.of();
+  }
+
+  void reportBareItems(ObjIntConsumer<Expr> listener) {
+    bareItems = listener;
+  }
+
+  void onBareItem(Expr item) {
+    bareItems.accept(item, tokens.get(next - 1).end());
   }
 
   /** The number of the next token. */

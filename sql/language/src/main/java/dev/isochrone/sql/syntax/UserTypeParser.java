@@ -31,7 +31,8 @@ final class UserTypeParser {
           if (!names.add(name)) {
             throw SqlState.DUPLICATE_COLUMN.error("column \"%s\" specified more than once", name);
           }
-          return new Definition.Attribute(name, TypeParser.type(list));
+          return new Definition.Attribute(
+              name, TypeParser.type(list).collated(TableParser.collation(list)));
         });
   }
 

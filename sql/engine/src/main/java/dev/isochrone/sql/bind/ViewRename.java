@@ -1,0 +1,121 @@
+package dev.isochrone.sql.bind;
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.From;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.syntax.QueryText;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Amends the text of a view for new names of its relations, or of one column. Aliases keep the old
+ * names for the rest of the text. The caller must check that the result can be bound.
+ *
+ * @param relations the new qualified name of a relation, if it gets one
+ */
+public record ViewRename(
+    View view,
+    QueryText text,
+    Function<Relation, Optional<String>> relations,
+    Optional<Column> renamed)
+    implements NameListener {
+  /** A column of the relation with this OID. */
+  public record Column(int relation, SqlColumn old, String newName) {}
+
+  /** The context has the schema before the rename. */
+  public void amend(Library library, Context context) {
+    Binding binding = new Binding(new Resolver(library, context), List.of(), Set.of());
+    binding.report(this);
+    var unused = Queries.nodes(binding, view);
+    renamed
+        .map(column -> column.old().name())
+        .ifPresent(old -> text.label(item -> ColumnNames.of(item).equals(old), old));
+  }
+
+  public static SqlException refusal(View view) {
+    return SqlException.notSupported(
+            "this rename, because the text of view " + view.name() + " can't follow it")
+        .withHint("Drop the view, and create it again afterwards.");
+  }
+
+  @Override
+  public void onRelation(From.Named named, Relation relation) {
+    String alias = named.alias().isPresent() ? "" : " AS " + Names.quote(relation.name());
+    relations.apply(relation).ifPresent(name -> text.replace(named.name().at(), name + alias));
+  }
+
+  /** Qualifies the names that the renamed column could capture, and drops their schemas. */
+  @Override
+  public void onColumn(Expr.Name name, NamedValue column, Scope scope) {
+    if (name.parts().size() > 2 || isNewName(column.name()) || isRenamed(column, scope)) {
+      Range range = scope.rangeOf(column).orElseThrow(() -> refusal(view));
+      require(scope.range(List.of(range.name())).equals(range));
+      text.replace(name.at(), spell(column, scope));
+    }
+  }
+
+  @Override
+  public void onStar(Expr.Star star, List<NamedValue> columns, Scope scope) {
+    if (columns.stream().anyMatch(column -> isRenamed(column, scope))) {
+      text.replace(
+          star.at(),
+          columns.stream()
+              .map(
+                  column ->
+                      spell(column, scope)
+                          + (isRenamed(column, scope) ? " AS " + Names.quote(column.name()) : ""))
+              .collect(Collectors.joining(", ")));
+    }
+  }
+
+  @Override
+  public void onNaturalJoin(Scope left, Scope right, List<String> compared) {
+    require(renamed.filter(column -> compared.contains(column.old().name())).isEmpty());
+    require(
+        Stream.concat(left.ownColumns().stream(), right.ownColumns().stream())
+            .noneMatch(column -> isNewName(column.name())));
+  }
+
+  @Override
+  public void onGroupedResult(Expr.Name name) {
+    require(name.parts().size() > 1 || !isNewName(name.parts().get(0)));
+  }
+
+  private String spell(NamedValue column, Scope scope) {
+    return ViewText.qualifier(column, scope)
+        + Names.quote(isRenamed(column, scope) ? renamed.orElseThrow().newName() : column.name());
+  }
+
+  private boolean isNewName(String name) {
+    return renamed.filter(column -> column.newName().equals(name)).isPresent();
+  }
+
+  /** False if the column has come through a subquery, which keeps its old name. */
+  private boolean isRenamed(NamedValue column, Scope scope) {
+    return renamed
+        .filter(
+            own ->
+                own.relation() == column.tableOid()
+                    && own.old().number() == column.columnNumber()
+                    && own.old().name().equals(column.name()))
+        .flatMap(any -> scope.rangeOf(column))
+        .filter(range -> range.scan().isPresent() || range.row().isPresent())
+        .isPresent();
+  }
+
+  private void require(boolean condition) {
+    if (!condition) {
+      throw refusal(view);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package dev.isochrone.sql.syntax;
+
+import com.google.common.collect.Lists;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Collects changes to the text of a valid query. All indexes refer to the original text. */
+public final class QueryText {
+  private record Change(int at, int end, String text) {}
+
+  private final String text;
+  private final List<Token> tokens;
+  private final SortedSet<Change> changes =
+      new TreeSet<>(Comparator.comparingInt(Change::at).thenComparingInt(Change::end).reversed());
+
+  public QueryText(String text) {
+    this.text = text;
+    this.tokens = Lexer.split(text);
+  }
+
+  /**
+   * Replaces the name, star or string that begins at an index, with all that follows after dots.
+   */
+  public void replace(int at, String other) {
+    int last = Collections.binarySearch(Lists.transform(tokens, Token::at), at);
+    while (tokens.get(last + 1).is(".")) {
+      last += 2;
+    }
+    changes.add(new Change(at, tokens.get(last).end(), other));
+  }
+
+  /** Gives an alias to the items of select lists that have none, and pass a test. */
+  public void label(Predicate<Expr> test, String alias) {
+    Tokens in = new Tokens(text);
+    in.reportBareItems(
+        (item, end) -> {
+          if (test.test(item)) {
+            changes.add(new Change(end, end, " AS " + Names.quote(alias)));
+          }
+        });
+    Query unused = QueryParser.query(in);
+  }
+
+  @Override
+  public String toString() {
+    StringBuilder out = new StringBuilder(text);
+    changes.forEach(change -> out.replace(change.at(), change.end(), change.text()));
+    return out.toString();
+  }
+}
