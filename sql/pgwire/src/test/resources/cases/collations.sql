@@ -258,3 +258,32 @@ SELECT count(DISTINCT w COLLATE loose) FROM unnest(ARRAY['a', 'A', 'ä']) w;
 --> 2
 SELECT * FROM tags WHERE name LIKE 'z%';
 --> ERROR 0A000
+
+-- The catalog
+COMMENT ON COLLATION loose IS 'ignores cases';
+--> COMMENT
+SELECT collname, collprovider, collisdeterministic, colliculocale FROM pg_collation WHERE collname IN ('C', 'de-x-icu', 'loose') ORDER BY 1;
+--> collname name | collprovider char | collisdeterministic bool | colliculocale text
+--> C | c | t | NULL
+--> de-x-icu | i | t | de
+--> loose | i | f | und-u-ks-level2
+SELECT attname, collname FROM pg_attribute JOIN pg_collation c ON c.oid = attcollation WHERE attrelid IN ('words'::regclass, 'tags'::regclass) ORDER BY 1;
+--> attname name | collname name
+--> de | sv-x-icu
+--> name | loose
+--> plain | default
+--> sv | sv-x-icu
+SELECT collation_schema, collation_name FROM information_schema.columns WHERE table_name = 'tags' ORDER BY 1;
+--> collation_schema name | collation_name name
+--> public | loose
+--> NULL | NULL
+SELECT datcollate, current_setting('lc_ctype') FROM pg_database WHERE datname = current_database();
+--> datcollate text | current_setting text
+--> C.UTF-8 | C.UTF-8
+CREATE DOMAIN german AS text COLLATE "de-x-icu" CHECK (VALUE <> '');
+--> CREATE DOMAIN
+CREATE TABLE typed (word german DEFAULT 'ä', big text GENERATED ALWAYS AS (upper(word || 'ß')) STORED);
+--> CREATE TABLE
+INSERT INTO typed DEFAULT VALUES RETURNING big, word < 'B';
+--> big text | ?column? bool
+--> ÄSS | t

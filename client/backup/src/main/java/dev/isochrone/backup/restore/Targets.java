@@ -116,7 +116,7 @@ final class Targets {
     copied()
         .flatMap(table -> saved.dependencies().of(table).stream())
         .map(Dependency::target)
-        .filter(need -> need.definition().isType() && !arrivals.isLive(need))
+        .filter(need -> (need.definition().isType() || need.isAddOn()) && !arrivals.isLive(need))
         .forEach(roots::add);
     return Stream.concat(tables.stream(), arrivals.withNeeds(roots).stream().map(SqlObject::spec))
         .distinct()

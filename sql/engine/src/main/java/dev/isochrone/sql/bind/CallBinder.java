@@ -55,7 +55,8 @@ record CallBinder(ExprBinder exprs) {
   private static final Set<String> NEVER_STORED =
       Set.of("erase", "erase_subject", "create_subject");
 
-  Scalar bind(Expr.Call call) {
+  Scalar bind(Expr.Call written) {
+    Expr.Call call = exprs.binding().resolver().within(exprs.scope()).throughExtensions(written);
     String name = call.name().name();
     if (!call.name().schema().stream().allMatch(SCHEMAS::contains)) {
       throw SqlState.UNDEFINED_FUNCTION.error("function %s does not exist", call.name());

@@ -2,13 +2,16 @@ package dev.isochrone.sql.bind;
 
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.SystemTable;
 import dev.isochrone.sql.schema.AddOn;
+import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.UserFunction;
+import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.TypeName;
 import dev.isochrone.sql.type.Collation;
@@ -72,6 +75,25 @@ public record Resolver(Library library, Context context, List<String> searchPath
             library.tables().stream()
                 .filter(table -> table.name().equals(name.name()) && table.schema().equals(schema))
                 .findAny());
+  }
+
+  /**
+   * A call of an extension's function gets the name of its routine. Other calls stay as they are.
+   */
+  Expr.Call throughExtensions(Expr.Call call) {
+    QualifiedName name = call.name();
+    if (name.schema().isEmpty() && Routines.isBuiltIn(name.name())) {
+      return call;
+    }
+    return search(name, schema -> context.schema().extensionWith(schema, name))
+        .filter(
+            any ->
+                functions(name).stream()
+                    .noneMatch(
+                        own -> own.definition().parameters().size() == call.arguments().size()))
+        .flatMap(found -> ((Extension) found.definition().body()).routine(name))
+        .map(routine -> call.named(new QualifiedName(name.at(), Optional.empty(), routine)))
+        .orElse(call);
   }
 
   /** Applies {@code COLLATE}. */

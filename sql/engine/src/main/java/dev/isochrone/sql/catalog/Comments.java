@@ -1,9 +1,13 @@
 package dev.isochrone.sql.catalog;
 
+import com.google.common.collect.Iterables;
+import dev.isochrone.sql.schema.AddOn;
+import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import java.util.ArrayList;
@@ -82,6 +86,11 @@ final class Comments {
                           ? new Comment("pg_constraint", oid - subject, 0, text)
                           : new Comment(
                               subject == 0 ? "pg_type" : "pg_class", oid, subject, text)));
+    }
+    add("pg_extension", AddOnRows.PLPGSQL_OID, 0, Optional.of(Extension.PLPGSQL.comment()));
+    for (SqlObject each :
+        Iterables.concat(schema.addOns(Extension.class), schema.addOns(AddOn.OfCollation.class))) {
+      add(AddOnRows.catalogOf(each), each.oid(), 0, each.comment(0));
     }
     for (Schema.Namespace each : schema.namespaces()) {
       add("pg_namespace", each.oid(), 0, each.object().flatMap(object -> object.comment(0)));

@@ -5,7 +5,9 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.type.Collation;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The rows about databases, schemas, roles and settings. Objects have no owners, so the catalog
@@ -21,9 +23,20 @@ final class DatabaseRows {
   static void databases(Visible visible, Rows rows) {
     for (Database database : visible.schema().databases()) {
       if (database.exists()) {
+        Collation collation =
+            visible
+                .context()
+                .collation()
+                .map(any -> visible.schema().in(database).collation())
+                .orElse(Collation.C);
         rows.add()
             .set("oid", database.oid())
             .set("datname", database.name())
+            .set("datlocprovider", collation.isIcu() ? 'i' : 'c')
+            .set("datcollate", collation.libcLocale())
+            .set("datctype", collation.libcLocale())
+            .set("daticulocale", Optional.of(collation.locale()).filter(any -> collation.isIcu()))
+            .set("datcollversion", collation.version())
             .set("datistemplate", database.state().isTemplate())
             .set("datallowconn", database.state().allowsConnections());
       }

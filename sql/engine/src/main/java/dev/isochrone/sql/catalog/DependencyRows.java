@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.entry;
 
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Dependency;
+import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
@@ -14,6 +15,7 @@ import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.UserFunction;
+import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Optional;
 
@@ -59,7 +61,9 @@ record DependencyRows(Visible visible, Rows rows) {
   /** Empty for hidden tables, schemas and databases, and without a right. */
   private Optional<Address> addressOf(SqlObject object) {
     int oid = object.oid();
-    if (visible.schema().relation(oid).isPresent()) {
+    if (object.isAddOn()) {
+      return Optional.of(new Address(AddOnRows.catalogOf(object), oid));
+    } else if (visible.schema().relation(oid).isPresent()) {
       return visible.relation(oid, Relation.class).map(any -> new Address(CLASS, oid));
     }
     return UserFunction.of(object)
@@ -71,6 +75,10 @@ record DependencyRows(Visible visible, Rows rows) {
     Dependencies graph = visible.schema().dependencies();
     add(own, new Address("pg_namespace", visible.namespace(object.schema())), 'n');
     graph.queryOf(object).ifPresent(view -> add(ruleOf(view.oid()), own, 'i'));
+    if (object.definition().body() == Extension.CITEXT) {
+      add(new Address("pg_type", Types.CITEXT.oid()), own, 'e');
+      add(new Address("pg_type", Types.CITEXT.arrayOid()), own, 'e');
+    }
     for (Dependency edge : graph.of(object)) {
       if (edge.kind() != Dependency.Kind.OWNED && edge.kind() != Dependency.Kind.FOREIGN_KEY) {
         addressOf(edge.target())

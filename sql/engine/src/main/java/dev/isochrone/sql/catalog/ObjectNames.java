@@ -89,7 +89,7 @@ record ObjectNames(Visible visible) {
 
   /** Puts the schema before a printed type, if it is needed. */
   String typeName(Type type, String printed) {
-    return type.catalogOid() < SqlObject.FIRST_OID || isOnPath(type)
+    return visible.schemaOf(type).equals(Visible.CATALOG) || isOnPath(type)
         ? printed
         : Names.quote(visible.schemaOf(type)) + "." + printed;
   }

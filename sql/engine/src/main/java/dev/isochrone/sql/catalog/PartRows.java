@@ -47,7 +47,9 @@ final class PartRows {
           .set("indkey", columns)
           .set("indexprs", DefinitionTexts.expressions(index))
           .set("indpred", shape.predicate())
-          .set("indcollation", types.stream().map(TypeRows::collation).toList())
+          .set(
+              "indcollation",
+              types.stream().map(type -> AddOnRows.collationOf(visible, type)).toList())
           .set(
               "indclass",
               classes.map(name -> TypeRows.operatorClass(shape.method(), name)).toList())

@@ -91,7 +91,7 @@ final class RelationRows {
             .set("attbyval", TypeRows.isByValue(type))
             .set("attalign", TypeRows.alignment(type))
             .set("attstorage", TypeRows.storage(type))
-            .set("attcollation", TypeRows.collation(type))
+            .set("attcollation", AddOnRows.collationOf(visible, type))
             .set("attnotnull", column.isNotNull())
             .set("attgenerated", column.isGenerated() ? "s" : "")
             .set("atthasdef", defaultOf(column).isPresent())

@@ -7,6 +7,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.IndexMethod;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
@@ -49,6 +50,10 @@ final class TypeRows {
     for (SqlObject object : visible.schema().objects()) {
       visible.type(object.oid()).ifPresent(type -> addDefined(visible, rows, object, type));
     }
+    visible
+        .schema()
+        .extension(Extension.CITEXT)
+        .ifPresent(object -> addDefined(visible, rows, object, Types.CITEXT));
   }
 
   private static void addDefined(Visible visible, Rows rows, SqlObject object, Type type) {
@@ -56,6 +61,7 @@ final class TypeRows {
     Rows.Row row = add(rows, type, namespace);
     if (type.domain().isPresent()) {
       DomainRows.describe(row, type.domain().get());
+      row.set("typcollation", AddOnRows.collationOf(visible, type));
     } else if (type.isComposite()) {
       row.set("typtype", 'c').set("typrelid", object.oid());
     }

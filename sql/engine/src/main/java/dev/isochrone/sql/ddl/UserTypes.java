@@ -131,7 +131,9 @@ final class UserTypes {
     if (type.id() == user.id()) {
       throw SqlState.INVALID_TABLE_DEFINITION.error(
           "composite type %s cannot be made a member of itself", type.name());
-    } else if (user.body() instanceof TableDefinition && !type.definition().isType()) {
+    } else if (user.body() instanceof TableDefinition
+        && !type.definition().isType()
+        && !type.isAddOn()) {
       throw SqlException.notSupported("storing the row type of " + type.name() + " in a column")
           .withHint("Use a type from CREATE TYPE, or jsonb.");
     }

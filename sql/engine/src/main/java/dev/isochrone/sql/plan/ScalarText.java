@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import dev.isochrone.sql.plan.Scalar.Conversion;
+import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Names;
@@ -14,6 +15,7 @@ import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +85,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
           "%s %s %s (%s)"
               .formatted(
                   print(each.left(), Level.SUM),
-                  each.operator().name(),
+                  symbol(each.operator().name(), each.left()),
                   each.isAll() ? "ALL" : "ANY",
                   print(each.array(), Level.OR));
       return enclose(text, Level.OR, around);
@@ -136,7 +138,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
     if (operands.isEmpty() && KEYWORDS.contains(name)) {
       return name.toUpperCase(Locale.ROOT);
     } else if (Character.isLetter(name.charAt(0)) || name.charAt(0) == '_') {
-      return Names.quote(name) + "(" + of(operands, ", ") + ")";
+      return functionName(name) + "(" + of(operands, ", ") + ")";
     } else if (operands.size() == 1) {
       return enclose(name + " " + print(operands.get(0), Level.ATOM), Level.OPERATOR, around);
     }
@@ -148,7 +150,33 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
         };
     String left = print(operands.get(0), own == Level.OPERATOR ? Level.ATOM : own);
     String right = print(operands.get(1), own == Level.SUM ? Level.PRODUCT : Level.ATOM);
-    return enclose(left + " " + name + " " + right, own, around);
+    return enclose(left + " " + symbol(name, operands.get(0)) + " " + right, own, around);
+  }
+
+  /** The routine of an extension begins with the extension's name and a dot. */
+  private String functionName(String routine) {
+    int dot = routine.indexOf('.');
+    return Extension.named(routine.substring(0, Math.max(0, dot)))
+        .flatMap(this::schemaOf)
+        .map(schema -> SqlObject.textOf(schema, routine.substring(dot + 1)))
+        .orElse(Names.quote(routine));
+  }
+
+  /**
+   * A restore has no search path, and without the schema PostgreSQL would compare citext as text.
+   */
+  private String symbol(String operator, Scalar left) {
+    return (left.type().is(Types.CITEXT) && !operator.equals("||"))
+        ? schemaOf(Extension.CITEXT)
+            .map(schema -> "OPERATOR(%s.%s)".formatted(Names.quote(schema), operator))
+            .orElse(operator)
+        : operator;
+  }
+
+  private Optional<String> schemaOf(Extension extension) {
+    return environment instanceof Context context
+        ? context.schema().extension(extension).map(SqlObject::schema)
+        : Optional.empty();
   }
 
   private String special(Scalar.Special special, Level around) {
@@ -209,7 +237,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
 
   /** A user's type may need its schema. */
   private String typeName(Type type) {
-    return type.isUserDefined()
+    return (type.isUserDefined() || type.element().orElse(type).is(Types.CITEXT))
         ? environment.nameOf(Types.REGTYPE.oid(), type.catalogOid())
         : type.displayName();
   }

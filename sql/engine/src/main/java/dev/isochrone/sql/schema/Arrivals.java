@@ -334,6 +334,7 @@ public final class Arrivals {
           mention ->
               graph
                   .meaningOf(object, mention)
+                  .filter(target -> !target.isAddOn())
                   .flatMap(
                       target ->
                           nameOf(target)

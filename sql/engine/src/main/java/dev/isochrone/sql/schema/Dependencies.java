@@ -71,7 +71,7 @@ public final class Dependencies {
     TableName stored = target.spec().name();
     if (target.definition().body() instanceof ObjectDefinition.Namespace) {
       return definitions.inNamespace(stored.namespace()).stream();
-    } else if (target.definition().body() instanceof AddOn) {
+    } else if (target.isAddOn()) {
       return schema.around(stored).objects().stream();
     }
     return Stream.of(
@@ -141,7 +141,7 @@ public final class Dependencies {
               .type()
               .collation()
               .flatMap(used -> own.collationObject(used.schema(), used.name())));
-      add.to(Kind.COLUMN, column.number(), schema.objectWithOid(column.type().catalogOid()));
+      add.to(Kind.COLUMN, column.number(), own.objectWithOid(column.type().catalogOid()));
     }
     for (Reference reference : table.map(schema::referencesFrom).orElse(List.of())) {
       add.to(Kind.FOREIGN_KEY, reference.key().number(), Optional.of(reference.parent().object()));
@@ -149,7 +149,7 @@ public final class Dependencies {
     if (object.definition().body() instanceof FunctionDefinition function) {
       function
           .types()
-          .forEach(type -> add.to(Kind.SIGNATURE, 0, schema.objectWithOid(type.catalogOid())));
+          .forEach(type -> add.to(Kind.SIGNATURE, 0, own.objectWithOid(type.catalogOid())));
     }
     return edges;
   }
@@ -234,7 +234,7 @@ public final class Dependencies {
     for (Name name : namesIn(object)) {
       name.holder()
           .filter(holder -> holder.id() != 0 && !holder.isCopy())
-          .filter(holder -> !(holder.definition().body() instanceof AddOn))
+          .filter(holder -> !holder.isAddOn())
           .ifPresent(holder -> ids.put(name.key(), holder.id()));
     }
     return ids;
@@ -289,7 +289,8 @@ public final class Dependencies {
   private Stream<Name> functionNames(
       SqlObject user, Kind kind, int number, Mention call, List<String> path) {
     if (kind == Kind.QUERY) {
-      return Stream.empty();
+      return Stream.of(name(user, kind, number, call, path))
+          .filter(name -> name.holder().filter(SqlObject::isAddOn).isPresent());
     }
     String prefix = call.kind() + " " + call.name() + " ";
     List<Name> present =
@@ -308,9 +309,11 @@ public final class Dependencies {
 
   private static Stream<SqlObject> overloads(Schema schema, Mention call, String inSchema) {
     QualifiedName name = call.name();
-    return schema.functions(inSchema, name.name()).stream()
-        .filter(any -> name.schema().isPresent() || !Routines.isBuiltIn(name.name()))
-        .map(UserFunction::object);
+    return Stream.concat(
+        schema.functions(inSchema, name.name()).stream()
+            .filter(any -> name.schema().isPresent() || !Routines.isBuiltIn(name.name()))
+            .map(UserFunction::object),
+        schema.extensionWith(inSchema, name).stream());
   }
 
   private static Stream<Mention> objectsIn(String text) {
@@ -324,7 +327,7 @@ public final class Dependencies {
             .flatMap(
                 candidate -> oidOf(schema.around(user.spec().name()), mention, candidate).stream())
             .findFirst()
-            .flatMap(schema::objectWithOid);
+            .flatMap(schema.around(user.spec().name())::objectWithOid);
     return new Name(kind, number, mention.kind() + " " + name, holder);
   }
 

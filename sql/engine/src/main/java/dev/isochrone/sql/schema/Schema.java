@@ -6,6 +6,7 @@ import dev.isochrone.model.Delta;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -269,6 +270,16 @@ public final class Schema {
         .findAny();
   }
 
+  /** The extension that has put a function into a schema. */
+  public Optional<SqlObject> extensionWith(String schema, QualifiedName function) {
+    return addOns(Extension.class).stream()
+        .filter(
+            each ->
+                each.schema().equals(schema)
+                    && ((Extension) each.definition().body()).routine(function).isPresent())
+        .findAny();
+  }
+
   public Optional<SqlObject> collationObject(String schema, String name) {
     return named(schema, name)
         .filter(each -> each.definition().body() instanceof AddOn.OfCollation)
@@ -329,6 +340,9 @@ public final class Schema {
 
   /** The object that defines a relation or an enum type. For an index, that is its table. */
   public Optional<SqlObject> objectWithOid(int oid) {
+    if (oid == Types.CITEXT.oid() || oid == Types.CITEXT.arrayOid()) {
+      return extension(Extension.CITEXT);
+    }
     return oid < SqlObject.FIRST_OID
         ? Optional.empty()
         : definitions.withOid(SqlObject.oidOfOwner(oid));
@@ -414,6 +428,10 @@ public final class Schema {
 
   /** A {@link UserType}, or the row type of a table or view. */
   public Optional<Type> type(String schema, String name) {
+    if (name.equals(Types.CITEXT.name())
+        && extension(Extension.CITEXT).filter(found -> found.schema().equals(schema)).isPresent()) {
+      return Optional.of(Types.CITEXT);
+    }
     return named(schema, name).flatMap(object -> definitions.typeOf(object).stream()).findFirst();
   }
 

@@ -52,6 +52,10 @@ public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition
     return definition.protection();
   }
 
+  public boolean isAddOn() {
+    return definition.body() instanceof AddOn;
+  }
+
   public boolean isCopy() {
     return !definition.storedName().equals(spec.name());
   }

@@ -254,9 +254,10 @@ record Runner(
   private List<@Nullable Object[]> show(Optional<String> name) {
     List<@Nullable Object[]> rows = new ArrayList<>();
     if (name.isPresent()) {
-      rows.add(new Object[] {settings.get(name.get())});
+      rows.add(
+          new Object[] {context.setting(name.get()).orElseGet(() -> settings.get(name.get()))});
     } else {
-      settings.all().forEach((each, value) -> rows.add(new Object[] {each, value, ""}));
+      context.settings().forEach((each, value) -> rows.add(new Object[] {each, value, ""}));
     }
     return rows;
   }

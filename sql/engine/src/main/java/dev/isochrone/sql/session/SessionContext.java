@@ -27,6 +27,7 @@ import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Encoding;
 import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.workspace.Workspace;
@@ -261,12 +262,21 @@ class SessionContext implements Context {
 
   @Override
   public Optional<String> setting(String name) {
-    return settings.find(name);
+    return isLocale(name)
+        ? Optional.of(collation().orElse(Collation.C).libcLocale())
+        : settings.find(name);
   }
 
   @Override
   public Map<String, String> settings() {
-    return settings.all();
+    Map<String, String> all = settings.all();
+    all.replaceAll((name, value) -> isLocale(name) ? setting(name).orElseThrow() : value);
+    return all;
+  }
+
+  /** These settings show the default collation of the database. */
+  private static boolean isLocale(String setting) {
+    return setting.equals("lc_collate") || setting.equals("lc_ctype");
   }
 
   @Override

@@ -110,7 +110,7 @@ public class StoredContext implements Context {
     Optional<SqlObject> owner = schema.objectWithOid((int) oid);
     if (regTypeOid == Types.REGTYPE.oid() && owner.isPresent()) {
       return SqlObject.textOf(Mention.Kind.TYPE, owner.get().schema(), owner.get().name())
-          + (oid == owner.get().oid() ? "" : "[]");
+          + ((oid == owner.get().oid() || oid == Types.CITEXT.oid()) ? "" : "[]");
     }
     return schema
         .relation((int) oid)

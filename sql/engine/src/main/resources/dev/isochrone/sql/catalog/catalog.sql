@@ -172,7 +172,7 @@ CREATE TABLE pg_catalog.pg_collation (
   collcollate text, collctype text, colliculocale text, collversion text
 ) WITH (oid = 3456);
 INSERT INTO pg_collation (oid, collname, collprovider, collcollate, collctype) VALUES
-  (100, 'default', 'd', NULL, NULL), (950, 'C', 'c', 'C', 'C'), (951, 'POSIX', 'c', 'POSIX', 'POSIX');
+  (100, 'default', 'd', NULL, NULL);
 
 CREATE TABLE pg_catalog.pg_opclass (
   oid oid NOT NULL, opcmethod oid DEFAULT 403, opcname name NOT NULL, opcnamespace oid DEFAULT 11,
@@ -188,6 +188,7 @@ INSERT INTO pg_opclass (oid, opcname, opcfamily, opcintype) VALUES
   (10088, 'jsonb_ops', 4033, 3802), (10028, 'name_ops', 1994, 19),
   (3125, 'numeric_ops', 1988, 1700), (1981, 'oid_ops', 1989, 26),
   (10032, 'oidvector_ops', 1991, 30), (10034, 'record_ops', 2994, 2249),
+  (16002, 'citext_ops', 16003, 16000),
   (3126, 'text_ops', 1994, 25), (10038, 'time_ops', 1996, 1083), (3128, 'timestamp_ops', 434, 1114),
   (3127, 'timestamptz_ops', 434, 1184), (10065, 'uuid_ops', 2968, 2950),
   (10002, 'bit_ops', 423, 1560), (10043, 'varbit_ops', 2002, 1562), (10015, 'inet_ops', 1974, 869),
@@ -473,7 +474,7 @@ CREATE TABLE pg_catalog.pg_event_trigger (
 ) WITH (oid = 3466);
 
 CREATE TABLE pg_catalog.pg_extension (
-  oid oid, extname name, extowner oid, extnamespace oid, extrelocatable bool, extversion text,
+  oid oid, extname name, extowner oid DEFAULT 10, extnamespace oid, extrelocatable bool, extversion text,
   extconfig oid[], extcondition text[]
 ) WITH (oid = 3079);
 

@@ -22,6 +22,7 @@ final class BuiltIns {
     TextFunctions.define(overloads);
     ByteaFunctions.define(overloads);
     LikeFunctions.define(overloads);
+    ExtensionFunctions.define(overloads);
     RegexFunctions.define(overloads);
     SearchFunctions.define(overloads);
     ArrayFunctions.define(overloads);

@@ -1,11 +1,9 @@
 package dev.isochrone.sql.function;
 
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Numerics;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.DoubleUnaryOperator;
 
 /** Arithmetic and mathematical functions of floating-point numbers, and random values. */
@@ -42,7 +40,8 @@ final class FloatFunctions {
         call -> widthBucket(call.get(0), call.get(1), call.get(2), call.integer(3)));
     overloads.scalar(
         "random() float8 volatile", call -> (call.environment().random() >>> 11) * 0x1p-53);
-    overloads.scalar("gen_random_uuid() uuid volatile", call -> randomUuid(call.environment()));
+    overloads.scalar(
+        "gen_random_uuid() uuid volatile", call -> ExtensionFunctions.random(call.environment()));
     definePowers(overloads);
     defineAngles(overloads);
   }
@@ -143,8 +142,4 @@ final class FloatFunctions {
   }
 
   /** A UUID of version 4. */
-  private static UUID randomUuid(Environment environment) {
-    return new UUID(
-        (environment.random() & ~0xF000L) | 0x4000, (environment.random() >>> 2) | Long.MIN_VALUE);
-  }
 }

@@ -26,7 +26,7 @@ public final class Immutability {
     if (routine.isVolatile() || STABLE.matcher(name).matches()) {
       return false;
     } else if (types.isEmpty()) {
-      return name.equals("pi");
+      return name.equals("pi") || name.startsWith("uuid-ossp.");
     } else if (types.size() == 1 && name.equals(routine.result().name())) {
       return isImmutable(types.get(0), routine.result());
     } else if (name.startsWith("quote_")

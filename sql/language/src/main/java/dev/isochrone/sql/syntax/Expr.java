@@ -96,6 +96,10 @@ public sealed interface Expr {
       Optional<Expr> filter,
       Optional<Window> over)
       implements Expr {
+    public Call named(QualifiedName other) {
+      return new Call(at, other, arguments, isStar, isDistinct, orderBy, filter, over);
+    }
+
     /**
      * The aggregates with {@code WITHIN GROUP}. Its key is their order, and their last argument.
      */

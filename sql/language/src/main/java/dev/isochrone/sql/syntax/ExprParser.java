@@ -131,9 +131,10 @@ final class ExprParser {
     if (!in.accept("operator", "(")) {
       return in.expect(Kind.OPERATOR);
     }
-    in.accept("pg_catalog", ".");
     if (in.peek(1).is(".")) {
-      throw in.notSupported("operators outside pg_catalog");
+      // Dumps give the operators of citext a schema. Their operands identify them.
+      var unused = in.name();
+      in.expect(".");
     }
     String symbol = in.expect(Kind.OPERATOR);
     in.expect(")");

@@ -66,7 +66,9 @@ public record Mention(Kind kind, QualifiedName name, int end) {
           calls.poll();
         } else if (get(i).kind() == Token.Kind.STRING) {
           string(i).ifPresent(found::add);
-        } else if (get(i).isLabel() && !get(i - 1).is(".")) {
+        } else if (get(i).isLabel()
+            && !get(i - 1).is(".")
+            && !(get(i + 1).is(".") && get(i + 2).kind() == Token.Kind.OPERATOR)) {
           name(i, /* isInCast= */ Objects.equals(calls.peek(), "cast")).ifPresent(found::add);
         }
       }

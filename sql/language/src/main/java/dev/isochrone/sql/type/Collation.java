@@ -123,6 +123,11 @@ public record Collation(
             && isDeterministic == other.isDeterministic);
   }
 
+  /** What a database with this default shows as {@code lc_collate} and {@code lc_ctype}. */
+  public String libcLocale() {
+    return isIcu ? UNICODE.locale : locale;
+  }
+
   /** The version of its rules. Code points have none. */
   public Optional<String> version() {
     return isBytewise() ? Optional.empty() : Optional.of(Icu.VERSION);

@@ -227,6 +227,7 @@ class PostgresComparisonTest {
   private static List<Overload> overloads() {
     return Routines.BUILT_IN.overloads().stream()
         .filter(overload -> !overload.signature().isVolatile())
+        .filter(overload -> !overload.signature().name().contains("."))
         .filter(overload -> !overload.signature().parameters().contains(Parameter.named("citext")))
         .filter(overload -> !NOT_CALLED.matcher(overload.signature().name()).matches())
         .filter(

@@ -82,7 +82,7 @@ public record Answer(List<String> lines, String message) {
     Optional<Type> type = Types.withOid(field.getOID());
     String name =
         field.getMod() < 0
-            ? type.map(Type::name).orElse("other")
+            ? type.filter(Types.all()::contains).map(Type::name).orElse("other")
             : type.map(t -> Types.withModifier(t, field.getMod()).displayName()).orElse("other");
     return field.getColumnLabel() + " " + name;
   }
