@@ -249,7 +249,6 @@ SELECT set_config('app.tenant', '7', false);
 SELECT set_config('app.tenant', NULL, false);
 --> set_config text
 --> ''
---! ERROR 0A000
 SELECT current_setting('none');
 --> ERROR 42704
 SELECT setting FROM pg_settings WHERE name = 'application_name';

@@ -94,3 +94,14 @@ SET statement_timeout = 50;
 --> SET
 SELECT pg_sleep(60);
 --> ERROR 57014
+RESET statement_timeout;
+--> RESET
+-- A restore fills materialized views after it has created all of them.
+CREATE MATERIALIZED VIEW first AS SELECT 1 AS a WITH NO DATA;
+--> CREATE MATERIALIZED VIEW
+CREATE MATERIALIZED VIEW second AS TABLE first WITH NO DATA;
+--> CREATE MATERIALIZED VIEW
+REFRESH MATERIALIZED VIEW second;
+--> ERROR 55000
+CREATE SEQUENCE s CACHE 0;
+--> ERROR 22023

@@ -2,7 +2,6 @@ package dev.isochrone.sql.bind;
 
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.sql.schema.IndexShape;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Expr;
@@ -52,7 +51,7 @@ public final class ColumnNames {
     if (expr instanceof Expr.Name name) {
       return Optional.of(name.parts().get(name.parts().size() - 1));
     } else if (expr instanceof Expr.Star star && !star.qualifier().isEmpty()) {
-      return Optional.of(Iterables.getLast(star.qualifier()));
+      return Optional.of(star.qualifier().get(star.qualifier().size() - 1));
     } else if (expr instanceof Expr.Field field) {
       return Optional.of(field.name());
     } else if (expr instanceof Expr.Call call) {

@@ -42,6 +42,7 @@ public final class Catalog {
           .put("pg_ts_config", TypeRows::searchConfigs)
           .put("pg_description", Comments::rows)
           .put("pg_database", DatabaseRows::databases)
+          .put("pg_db_role_setting", DatabaseRows::loginSettings)
           .put("pg_namespace", DatabaseRows::namespaces)
           .put("pg_roles", DatabaseRows::roles)
           .put("pg_user", DatabaseRows::users)

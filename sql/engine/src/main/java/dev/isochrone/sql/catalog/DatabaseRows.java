@@ -6,6 +6,8 @@ import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Collation;
+import dev.isochrone.sql.type.SqlArray;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -40,6 +42,21 @@ final class DatabaseRows {
             .set("datistemplate", database.state().isTemplate())
             .set("datallowconn", database.state().allowsConnections());
       }
+    }
+  }
+
+  /** Custom settings can be secrets, so a session sees only those of its own database. */
+  static void loginSettings(Visible visible, Rows rows) {
+    Database database = visible.schema().database();
+    List<String> settings =
+        database.state().settings().entrySet().stream()
+            .map(each -> each.getKey() + "=" + each.getValue())
+            .toList();
+    if (!settings.isEmpty()) {
+      rows.add()
+          .set("setdatabase", database.oid())
+          .set("setrole", 0)
+          .set("setconfig", SqlArray.of(settings));
     }
   }
 

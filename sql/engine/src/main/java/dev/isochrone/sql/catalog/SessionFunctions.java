@@ -3,7 +3,6 @@ package dev.isochrone.sql.catalog;
 import com.google.common.base.Ascii;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.Key;
-import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
@@ -101,10 +100,10 @@ final class SessionFunctions {
   }
 
   private static String set(FunctionCall call) {
-    if (call.orNull(0) == null || call.orNull(1) == null) {
-      throw SqlException.notSupported("set_config with NULL").withHint("Use RESET.");
+    if (call.orNull(0) == null) {
+      throw SqlState.NULL_VALUE_NOT_ALLOWED.error("SET requires parameter name");
     }
-    context(call).set(call.text(0), call.text(1), Boolean.TRUE.equals(call.orNull(2)));
+    context(call).set(call.text(0), (String) call.orNull(1), Boolean.TRUE.equals(call.orNull(2)));
     return setting(call, call.text(0));
   }
 

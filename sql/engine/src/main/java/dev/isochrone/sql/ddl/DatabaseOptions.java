@@ -61,7 +61,7 @@ record DatabaseOptions(
       }
     }
     return new DatabaseOptions(
-        new DatabaseState(/* isDropped= */ false, isTemplate, allowsConnections),
+        new DatabaseState(/* isDropped= */ false, isTemplate, allowsConnections, before.settings()),
         template,
         locales.isEmpty() ? Optional.empty() : Optional.of(collation(locales)));
   }

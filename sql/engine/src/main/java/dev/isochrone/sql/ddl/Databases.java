@@ -16,16 +16,19 @@ import dev.isochrone.sql.schema.ObjectDefinition.DatabaseState;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
-import dev.isochrone.sql.syntax.Option;
 import dev.isochrone.sql.type.Collation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Creates, alters and drops databases, in the session's transaction. */
 public final class Databases {
@@ -34,7 +37,7 @@ public final class Databases {
 
   private static final DatabaseState DROPPED =
       new DatabaseState(
-          /* isDropped= */ true, /* isTemplate= */ false, /* allowsConnections= */ false);
+          /* isDropped= */ true, /* isTemplate= */ false, /* allowsConnections= */ false, Map.of());
 
   /** A session ends a moment after its client has left. PostgreSQL waits as long. */
   private static final Duration SESSIONS_WAIT = Duration.ofSeconds(5);
@@ -55,12 +58,14 @@ public final class Databases {
    * Returns the command tag.
    *
    * @param checkAlone refuses the statement with this tag in a transaction block
+   * @param onSet applies a {@code SET} or {@code RESET} to stored settings
    */
   public static String run(
       Library library,
       Context context,
       Definition.OfDatabase statement,
-      Consumer<String> checkAlone) {
+      Consumer<String> checkAlone,
+      BiFunction<Map<String, String>, Control, Map<String, String>> onSet) {
     Databases databases = new Databases(library, context, statement.name());
     if (!context.store().isOn(FormatFeature.DATABASES)) {
       throw SqlException.notSupported("a change of databases during an upgrade")
@@ -75,7 +80,14 @@ public final class Databases {
       return "DROP DATABASE";
     }
     databases.editor.run(
-        edit -> databases.alter(edit, ((Definition.AlterDatabase) statement).options()));
+        edit ->
+            databases.alter(
+                edit,
+                state ->
+                    statement instanceof Definition.SetInDatabase set
+                        ? state.withSettings(onSet.apply(state.settings(), set.change()))
+                        : DatabaseOptions.alter(
+                            state, ((Definition.AlterDatabase) statement).options(), context)));
     return "ALTER DATABASE";
   }
 
@@ -133,9 +145,9 @@ public final class Databases {
     return edit.createWithoutRows(new TableName(namespace, table), name, state);
   }
 
-  private void alter(Edit edit, List<Option> options) {
+  private void alter(Edit edit, UnaryOperator<DatabaseState> change) {
     Database database = get(name);
-    DatabaseState state = DatabaseOptions.alter(database.state(), options, context);
+    DatabaseState state = change.apply(database.state());
     if (!state.allowsConnections() && isCurrent(database)) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "cannot disallow connections for current database");

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.dml;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.sql.bind.NamedValue;
 import dev.isochrone.sql.bind.Range;
 import dev.isochrone.sql.plan.Execution;
@@ -41,7 +40,7 @@ final class ChangedRows {
     if (!returning.isEmpty()) {
       checks.generate(row, run.context());
       run.load(slots, row);
-      run.set(Iterables.getLast(slots), !isConflict);
+      run.set(slots.get(slots.size() - 1), !isConflict);
 
       returned.add(run.evaluate(returning));
     }
@@ -62,7 +61,7 @@ final class ChangedRows {
         Form.CASE.of(
             Types.OID,
             List.of(
-                Iterables.getLast(slots),
+                slots.get(slots.size() - 1),
                 new Scalar.Constant(Types.OID, 0L),
                 new Scalar.Constant(Types.OID, 1L)));
     return new Range(

@@ -13,6 +13,7 @@ import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Write;
+import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Binds the {@code SET} of one update. */
 final class SetClause {
@@ -77,12 +79,14 @@ final class SetClause {
       Scalar subquery = new SubqueryBinder(exprs).row(query.query());
       ValueSlot slot = exprs.binding().slot(subquery.type(), "", "row");
       subqueries.put(slot, subquery);
-      return Streams.mapWithIndex(
-              slot.type().fields().stream(),
-              (field, index) ->
+      List<Type.Field> fields = slot.type().fields();
+      return IntStream.range(0, fields.size())
+          .mapToObj(
+              i ->
                   Optional.<Scalar>of(
                       Form.FIELD.of(
-                          field.type(), List.of(slot, new Scalar.Constant(Types.INT4, index)))))
+                          fields.get(i).type(),
+                          List.of(slot, new Scalar.Constant(Types.INT4, (long) i)))))
           .toList();
     }
     throw SqlException.notSupported(

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The session, as its statements see it. */
 public interface Context extends Environment {
@@ -72,8 +73,8 @@ public interface Context extends Environment {
 
   Map<String, String> settings();
 
-  /** Changes a setting; if it is local, until the transaction ends. */
-  void set(String name, String value, boolean isLocal);
+  /** Changes a setting; if it is local, until the transaction ends. Null resets it. */
+  void set(String name, @Nullable String value, boolean isLocal);
 
   void notice(SqlException notice);
 

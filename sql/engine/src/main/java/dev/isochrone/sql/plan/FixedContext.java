@@ -18,6 +18,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The context of immutable expressions, which need no session. */
 public record FixedContext(Runnable onCheck) implements Context {
@@ -89,7 +90,7 @@ public record FixedContext(Runnable onCheck) implements Context {
   }
 
   @Override
-  public void set(String name, String value, boolean isLocal) {
+  public void set(String name, @Nullable String value, boolean isLocal) {
     throw noSession();
   }
 

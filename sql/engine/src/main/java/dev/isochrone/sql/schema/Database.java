@@ -5,6 +5,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.ObjectDefinition.DatabaseState;
 import dev.isochrone.sql.syntax.QualifiedName;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -21,7 +22,10 @@ public record Database(
           QualifiedName.DATABASE,
           "",
           new DatabaseState(
-              /* isDropped= */ false, /* isTemplate= */ false, /* allowsConnections= */ true),
+              /* isDropped= */ false,
+              /* isTemplate= */ false,
+              /* allowsConnections= */ true,
+              Map.of()),
           Optional.empty());
 
   /** Clients expect these names in every cluster. All of them mean the default database. */

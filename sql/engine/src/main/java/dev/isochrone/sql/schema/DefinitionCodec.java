@@ -259,6 +259,8 @@ final class DefinitionCodec {
         flag(state.isDropped());
         flag(state.isTemplate());
         flag(state.allowsConnections());
+        list(
+            state.settings().entrySet(), each -> out.string(each.getKey()).string(each.getValue()));
         return DATABASE;
       }
       return SCHEMA;
@@ -443,7 +445,13 @@ final class DefinitionCodec {
         case TYPE -> new TypeDefinition(oneOf(FLAGS), table());
         case SCHEMA -> new ObjectDefinition.Namespace();
         case DATABASE ->
-            new ObjectDefinition.DatabaseState(oneOf(FLAGS), oneOf(FLAGS), oneOf(FLAGS));
+            new ObjectDefinition.DatabaseState(
+                oneOf(FLAGS),
+                oneOf(FLAGS),
+                oneOf(FLAGS),
+                ImmutableMap.<String, String>builder()
+                    .putAll(in.list(2, same -> Map.entry(in.string(), in.string())))
+                    .buildKeepingLast());
         default -> throw unknown(kind);
       };
     }

@@ -10,6 +10,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.type.Collation;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -152,8 +153,16 @@ public record ObjectDefinition(
    *
    * @param isDropped whether only its name is left, so that connections are refused
    */
-  public record DatabaseState(boolean isDropped, boolean isTemplate, boolean allowsConnections)
-      implements Body {}
+  public record DatabaseState(
+      boolean isDropped,
+      boolean isTemplate,
+      boolean allowsConnections,
+      Map<String, String> settings)
+      implements Body {
+    public DatabaseState withSettings(Map<String, String> other) {
+      return new DatabaseState(isDropped, isTemplate, allowsConnections, other);
+    }
+  }
 
   public ObjectDefinition with(Body other) {
     return new ObjectDefinition(

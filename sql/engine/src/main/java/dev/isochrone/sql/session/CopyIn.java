@@ -184,11 +184,18 @@ final class CopyIn {
     if (fields.size() > targets.size()) {
       throw SqlState.BAD_COPY_FILE_FORMAT.error("extra data after last expected column");
     }
-try { addTextRow(fields); } catch (SqlException e) {
-throw (fields.size() == 1 && targets.size() > 1) ? e.withHint("The line has only one field. Name the file's DELIMITER, and remove empty lines and titles.") : e; }
-return true; }
+    try {
+      addTextRow(fields);
+    } catch (SqlException e) {
+      throw (fields.size() == 1 && targets.size() > 1)
+          ? e.withHint(
+              "The line has only one field. Name the file's DELIMITER, and remove empty lines and titles.")
+          : e;
+    }
+    return true;
+  }
 
-private void addTextRow(List<@Nullable String> fields) {
+  private void addTextRow(List<@Nullable String> fields) {
     addRow(
         (index, column) -> {
           if (index == fields.size()) {
@@ -197,9 +204,10 @@ private void addTextRow(List<@Nullable String> fields) {
           }
           String text = fields.get(index);
           return text == null ? null : column.type().parse(text, context);
-        }); }
+        });
+  }
 
-private static void readBinaryHeader(CopyData data) {
+  private static void readBinaryHeader(CopyData data) {
     // The upper half of the flags changes the format.
     if (!data.readBytes(CopyFormat.SIGNATURE.length()).equals(CopyFormat.SIGNATURE)
         || data.readInt(4) >>> 16 != 0) {

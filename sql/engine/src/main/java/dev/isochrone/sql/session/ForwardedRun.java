@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs and commits the statement of a session in another region, or hands it back without effect
@@ -64,7 +65,7 @@ public final class ForwardedRun {
           }
 
           @Override
-          public void set(String name, String value, boolean isLocal) {
+          public void set(String name, @Nullable String value, boolean isLocal) {
             throw needsSession();
           }
 

@@ -127,7 +127,8 @@ record Runner(
   private String define(Definition definition) {
     beginWrite("a change of the schema");
     if (definition instanceof Definition.OfDatabase statement) {
-      return Databases.run(context.library(), context, statement, this::checkAlone);
+      return Databases.run(
+          context.library(), context, statement, this::checkAlone, LoginSettings::change);
     } else if (definition instanceof Definition.CreateIndex index && index.isConcurrent()) {
       checkAlone("CREATE INDEX CONCURRENTLY");
     } else if (definition instanceof Definition.Reindex reindex && reindex.isConcurrent()) {
@@ -151,6 +152,9 @@ record Runner(
   }
 
   private void lockSources(Definition.CreateTableAs create) {
+    if (!create.hasData()) {
+      return;
+    }
     Parsed query = new Parsed(create.query(), "", "", Optional.empty());
     statements.lockTables(statements.plan("", Optional.of(query), List.of()));
   }
@@ -242,7 +246,7 @@ record Runner(
     return Optional.empty();
   }
 
-  private static String text(Control.Set set) {
+  static String text(Control.Set set) {
     if (set.name().equals("search_path")) {
       return set.values().stream().map(Names::quote).collect(Collectors.joining(", "));
     } else if (set.values().size() > 1 && !set.name().equals("datestyle")) {

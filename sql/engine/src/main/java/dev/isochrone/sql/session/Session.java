@@ -90,7 +90,7 @@ public final class Session implements AutoCloseable {
     this.statements = new PreparedStatements(context, portals);
     this.runner = new Runner(context, client, settings, transactions, statements, portals);
     try {
-      settings.logIn(context.authority().logIn());
+      settings.logIn(context.authority().logIn(), database.database().state().settings());
     } catch (SqlException e) {
       close();
       throw e;

@@ -280,8 +280,12 @@ class SessionContext implements Context {
   }
 
   @Override
-  public void set(String name, String value, boolean isLocal) {
-    settings.set(name, value, isLocal);
+  public void set(String name, @Nullable String value, boolean isLocal) {
+    if (value == null) {
+      settings.reset(name, isLocal);
+    } else {
+      settings.set(name, value, isLocal);
+    }
   }
 
   @Override

@@ -75,6 +75,8 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
                   "warning",
                   "error",
                   "log",
+                  "info",
+                  "debug",
                   "debug1",
                   "debug2",
                   "debug3",

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * message is the hint; one that only PostgreSQL can honor throws 0A000.
  */
 final class SettingValues {
-  private static final Pattern SIZE = Pattern.compile("\\s*(\\d{1,9})\\s*(kB|MB|)\\s*");
+  private static final Pattern SIZE = Pattern.compile("\\s*(\\d{1,9})\\s*(kB|MB|GB|)\\s*");
   private static final Pattern INTERVAL = Pattern.compile("(?i)interval\\s*'([^']*)'");
   private static final Pattern DURATION =
       Pattern.compile("\\s*(\\d{1,10}(?:\\.\\d{1,9})?)\\s*([a-z]*)\\s*");
@@ -179,15 +179,17 @@ final class SettingValues {
     return kilobytes % 1_024 == 0 ? kilobytes / 1_024 + "MB" : kilobytes + "kB";
   }
 
+  /** More than a statement can get counts as the maximum. */
   static long workBytes(String value) {
     Matcher form = SIZE.matcher(value);
     long bytes =
         form.matches()
-            ? Long.parseLong(form.group(1)) << (form.group(2).equals("MB") ? 20 : 10)
+            ? Long.parseLong(form.group(1))
+                << (form.group(2).equals("MB") ? 20 : form.group(2).equals("GB") ? 30 : 10)
             : 0;
-    if (bytes < 1 || bytes > Memory.BYTES_MAX) {
+    if (bytes < 1) {
       throw new IllegalArgumentException("Write 1kB to 32MB.");
     }
-    return bytes;
+    return Math.min(bytes, Memory.BYTES_MAX);
   }
 }

@@ -92,9 +92,13 @@ final class Settings {
     roleCheck = check;
   }
 
-  /** Adds the settings of the user's role to those of the client, and checks the first role. */
-  void logIn(Map<String, String> ofRole) {
+  /**
+   * Adds the settings of the user's role and of the database to those of the client, and checks the
+   * first role.
+   */
+  void logIn(Map<String, String> ofRole, Map<String, String> ofDatabase) {
     ofRole.forEach(initial::putIfAbsent);
+    ofDatabase.forEach(initial::putIfAbsent);
     initial.put(
         SUPERUSER, roleCheck.test(Authority.ROLE, valueIn(initial, Authority.ROLE)) ? "on" : "off");
     restore(snapshotOf(initial, initial));

@@ -28,6 +28,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A session with another schema and search path, for binding texts that definitions store. It
@@ -165,7 +166,7 @@ public class StoredContext implements Context {
   }
 
   @Override
-  public void set(String name, String value, boolean isLocal) {
+  public void set(String name, @Nullable String value, boolean isLocal) {
     session.set(name, value, isLocal);
   }
 

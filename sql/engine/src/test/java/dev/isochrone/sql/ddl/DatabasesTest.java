@@ -47,6 +47,23 @@ class DatabasesTest {
   }
 
   @Test
+  void alterDatabase_set_givesLaterSessionsTheirDefaults() {
+    admin.run(
+        "CREATE DATABASE shop; ALTER DATABASE shop SET search_path = a, b; ALTER DATABASE shop SET app.n = 1; ALTER DATABASE shop IS_TEMPLATE false");
+    assertThat(admin.stateOf("ALTER DATABASE shop SET timezone = nowhere")).isEqualTo("22023");
+    assertThat(admin.stateOf("ALTER DATABASE shop SET role = other")).isEqualTo("0A000");
+
+    assertThat(connect("shop").run("RESET ALL; SHOW search_path")).containsExactly("a, b");
+    assertThat(
+            new TestSession(store, TestSession.node(0), Map.of("database", "shop", "app.n", "2"))
+                .run("SHOW app.n"))
+        .containsExactly("2");
+    admin.run("ALTER DATABASE shop RESET search_path");
+    assertThat(connect("shop").run("SELECT setconfig FROM pg_db_role_setting"))
+        .containsExactly("{app.n=1}");
+  }
+
+  @Test
   void regclass_ofAnotherDatabase_isRefused() {
     admin.run("CREATE TABLE t ()");
     assertThat(admin.run("SELECT 'isochrone.public.t'::regclass")).containsExactly("t");

@@ -117,6 +117,17 @@ final class ControlParser {
         : new Control.Rollback(isChained);
   }
 
+  /** The {@code SET} or {@code RESET} within an {@code ALTER}. */
+  static Control defaultSetting(Tokens in) {
+    in.refuse("tablespaces", "set", "tablespace");
+    Token first = in.peek(1);
+    Control change = control(in);
+    if (change instanceof Control.Reset || (change instanceof Control.Set set && !set.isLocal())) {
+      return change;
+    }
+    throw in.unexpected(first);
+  }
+
   private static Control setConstraints(Tokens in) {
     List<QualifiedName> names = in.accept("all") ? List.of() : in.list(Tokens::qualifiedName);
     boolean isDeferred = in.is("deferred");

@@ -17,8 +17,11 @@ final class DatabaseParser {
 
   static Definition alter(Tokens in) {
     String name = in.name();
-    for (String word : List.of("rename", "owner", "set", "reset", "refresh")) {
+    for (String word : List.of("rename", "owner", "refresh")) {
       in.refuse("ALTER DATABASE with " + Ascii.toUpperCase(word), word);
+    }
+    if (in.is("set") || in.is("reset")) {
+      return new Definition.SetInDatabase(name, ControlParser.defaultSetting(in));
     }
     return new Definition.AlterDatabase(name, options(in));
   }

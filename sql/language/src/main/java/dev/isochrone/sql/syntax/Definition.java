@@ -209,6 +209,9 @@ public sealed interface Definition extends Statement {
 
   record AlterDatabase(String name, List<Option> options) implements OfDatabase {}
 
+  /** {@code ALTER DATABASE} with a {@code SET} or {@code RESET}. */
+  record SetInDatabase(String name, Control change) implements OfDatabase {}
+
   record DropDatabase(String name, boolean ifExists, boolean isForced) implements OfDatabase {}
 
   /** What each commit does to a temporary table. */

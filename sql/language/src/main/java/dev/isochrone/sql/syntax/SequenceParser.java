@@ -88,7 +88,13 @@ final class SequenceParser {
           restart = Optional.of(integerUnless(in, isBare));
         }
         case "cycle" -> isCycle = Optional.of(!isNo);
-        case "cache" -> in.integer();
+        case "cache" -> {
+          if (in.integer() < 1) {
+            throw SqlState.INVALID_PARAMETER_VALUE
+                .error("CACHE must be greater than zero")
+                .at(word.at());
+          }
+        }
         case "owned" -> {
           in.expect("by");
           ownedBy = Optional.of(in.accept("none") ? List.of() : in.dotted(in.name()));

@@ -2,7 +2,6 @@ package dev.isochrone.sql.type;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
-import com.google.common.collect.Iterables;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.EnumSet;
@@ -62,8 +61,8 @@ public record Styles(Dates dates, Order order, boolean hasIsoIntervals) {
       throw new IllegalArgumentException("Write at most one form and one order.");
     }
     return new Styles(
-        Iterables.getFirst(forms, rest.dates),
-        Iterables.getFirst(orders, forms.contains(Dates.GERMAN) ? Order.DMY : rest.order),
+        forms.stream().findAny().orElse(rest.dates),
+        orders.stream().findAny().orElse(forms.contains(Dates.GERMAN) ? Order.DMY : rest.order),
         hasIsoIntervals);
   }
 

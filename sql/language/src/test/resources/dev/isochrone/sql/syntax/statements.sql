@@ -1,6 +1,7 @@
 SELECT DISTINCT ON ( a ) a , t . b AS c , d e , t . * , * FROM s . t WHERE a = $1 ORDER BY a DESC NULLS LAST , 2 LIMIT 5 OFFSET 1 FOR UPDATE OF t
 SELECT - 1 + 2 * 3 ^ 4 || 'x' , NOT a AND b OR c IS NOT NULL , a IS NOT DISTINCT FROM b , a ISNULL , b IS TRUE
 SELECT a NOT BETWEEN SYMMETRIC 1 AND 2 , a NOT IN ( 1 , 2 ) , a IN ( ( SELECT 1 ) UNION SELECT 2 ) , a = ANY ( b ) , a < ALL ( VALUES ( 1 ) )
+ALTER DATABASE d SET search_path TO a , b
 UPDATE t SET a [ 1 ] = 2 , ( b , c [ 'k' ] [ 0 ] ) = ( SELECT 1 , 2 )
 SELECT percentile_cont ( 0.5 ) WITHIN GROUP ( ORDER BY a DESC ) INTO TEMP TABLE u FROM t
 CREATE TABLE t ( a int UNIQUE NULLS NOT DISTINCT )
