@@ -65,7 +65,7 @@ final class Life {
     this.repertoire =
         Step.repertoire(
             choose,
-            isMultiMaster() ? MultiMaster.LACKING : isResident() ? Set.of(Step.RESIDE) : Set.of());
+            isMultiMaster() ? MultiMaster.LACKING : isResident() ? Spreading.LEAVING : Set.of());
   }
 
   /** In three of ten lives, all tables are multi-master. */

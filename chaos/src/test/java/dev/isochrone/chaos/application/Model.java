@@ -38,8 +38,23 @@ final class Model {
    *
    * @param ids the rows that must never return
    * @param mayCover also the children that were deleted before, whose last parents the model lacks
+   * @param others the lineages of the other tables in use, which keep their rows
    */
-  private record Erasure(int step, String lineage, List<String> ids, Predicate<String> mayCover) {}
+  private record Erasure(
+      int step, String lineage, List<String> ids, Predicate<String> mayCover, List<String> others) {
+    Erasure(
+        int step, Relation table, List<String> ids, Predicate<String> mayCover, Snapshot present) {
+      this(
+          step,
+          table.lineage(),
+          ids,
+          mayCover,
+          present.tables().stream()
+              .filter(other -> !other.equals(table))
+              .map(Relation::lineage)
+              .toList());
+    }
+  }
 
   final Sql sql;
   final List<Moment> moments = new ArrayList<>();
@@ -92,7 +107,7 @@ final class Model {
     for (ForeignKey key : declared) {
       sql.run(key.replace(key.rule()));
     }
-    erasures.add(new Erasure(step, root.lineage(), List.of("" + id), ("" + id)::equals));
+    erasures.add(new Erasure(step, root, List.of("" + id), ("" + id)::equals, before));
 
     Snapshot after = before.withRowsOf(sql);
     List<Relation> changed = Lists.newArrayList(root);
@@ -102,7 +117,7 @@ final class Model {
       Predicate<String> isGone =
           each -> !child.hasKey() || !after.get(child.name()).ids().contains(each);
       List<String> ids = child.hasKey() ? child.ids().stream().filter(isGone).toList() : List.of();
-      erasures.add(new Erasure(step, child.lineage(), ids, isGone));
+      erasures.add(new Erasure(step, child, ids, isGone, before));
       before.keysTo(child).forEach(key -> changed.add(key.child()));
     }
     if (changed.stream()
@@ -131,7 +146,10 @@ final class Model {
   }
 
   List<String> erasedSince(Moment moment, Relation table) {
-    return erasuresSince(moment, table).flatMap(erasure -> erasure.ids().stream()).toList();
+    return erasuresSince(moment, table)
+        .filter(erasure -> !erasure.others().contains(table.lineage()))
+        .flatMap(erasure -> erasure.ids().stream())
+        .toList();
   }
 
   boolean mayBeErased(Moment moment, Relation table, String id) {

@@ -94,7 +94,7 @@ class RandomApplicationTest {
    * A decided commit holds up other DDL, so only the last life of a round stays at such a point.
    */
   private static void hold(List<Life> lives) {
-    for (Life life : Iterables.filter(lives, each -> !each.isMultiMaster())) {
+    for (Life life : Iterables.filter(lives, each -> !each.isMultiMaster() && !each.isResident())) {
       int turn = roundOf((int) life.seed) / Operator.Story.values().length;
       life.hold(
           () ->

@@ -5,9 +5,13 @@ import dev.isochrone.model.Region;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The steps that place tables. The model must not notice. */
 final class Spreading {
+  /** They would take rows out of a life's domain, most by {@code CREATE TABLE AS}. */
+  static final Set<Step> LEAVING = Set.of(Step.RESIDE, Step.MIGRATE, Step.ABANDON, Step.INTERRUPT);
+
   private static final int STEPS = 4;
 
   /** They use no key of gRPC, and remember no moment that could bring the locality back. */
