@@ -105,3 +105,21 @@ REFRESH MATERIALIZED VIEW second;
 --> ERROR 55000
 CREATE SEQUENCE s CACHE 0;
 --> ERROR 22023
+-- An index that was built beside writers becomes a constraint.
+CREATE UNIQUE INDEX CONCURRENTLY built ON t (id);
+--> CREATE INDEX
+CREATE UNIQUE INDEX part ON t (id) WHERE k = 0;
+--> CREATE INDEX
+ALTER TABLE t ADD UNIQUE USING INDEX part;
+--> ERROR 42809
+ALTER TABLE t ADD CONSTRAINT one_id UNIQUE USING INDEX built;
+--> ALTER TABLE
+ALTER TABLE t ADD UNIQUE USING INDEX built;
+--> ERROR 42704
+ALTER TABLE t ADD UNIQUE USING INDEX one_id;
+--> ERROR 55000
+INSERT INTO t VALUES (1) ON CONFLICT ON CONSTRAINT one_id DO NOTHING;
+--> INSERT 0 0
+SELECT conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 't'::regclass;
+--> conname name | pg_get_constraintdef text
+--> one_id | UNIQUE (id)

@@ -190,6 +190,8 @@ final class Alterations {
       return dropColumn(view, now, drop);
     } else if (action instanceof Alteration.AddConstraint add) {
       return addConstraint(add.constraint(), add.isValid());
+    } else if (action instanceof Alteration.AdoptIndex adopt) {
+      return List.of(step((edit, current) -> Constraints.adoptIndex(edit, current, adopt)));
     } else if (action instanceof Alteration.DropConstraint drop) {
       return dropConstraint(view, now, drop);
     } else if (action instanceof Alteration.AlterConstraint alter) {

@@ -5,6 +5,8 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.RowExpression;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.IndexShape;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.SqlColumn;
@@ -93,6 +95,35 @@ final class Constraints {
     checkTypes(reference);
     checkRegions(edit, reference);
     edit.add(child, key);
+  }
+
+  /** Turns a unique index into a constraint, without work on its entries. */
+  static void adoptIndex(Edit edit, Table table, Alteration.AdoptIndex adopt) {
+    Index index =
+        table.allIndexes().stream()
+            .filter(each -> each.name().equals(adopt.index()))
+            .findAny()
+            .orElseThrow(
+                () ->
+                    SqlState.UNDEFINED_OBJECT.error("index \"%s\" does not exist", adopt.index()));
+    Part.Indexed part = index.definition();
+    IndexShape plain = IndexShape.of(part.columns());
+    if (index.isConstraint() || !index.isValid()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "index \"%s\" is not valid, or already belongs to a constraint", index.name());
+    } else if (!index.isUnique()
+        || !index.shape().withEqualNulls().equals(plain.withEqualNulls())
+        || part.orders().stream().anyMatch(order -> order != 0)) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "\"%s\" is not a unique index of only columns in their default order", index.name());
+    }
+    String name = adopt.name().orElse(index.name());
+    if (!name.equals(index.name())) {
+      edit.checkFree(table.schema(), name);
+    }
+    checkFree(table, name);
+    edit.change(
+        table, each -> each.with(part.asUniqueConstraint().with(name, /* isValid= */ true)));
   }
 
   static void alter(Edit edit, Table table, Alteration.AlterConstraint alter) {

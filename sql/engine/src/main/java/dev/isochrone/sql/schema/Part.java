@@ -155,6 +155,19 @@ public sealed interface Part {
           Optional.empty());
     }
 
+    public Indexed asUniqueConstraint() {
+      return new Indexed(
+          number,
+          name,
+          columns,
+          isValid,
+          Index.Kind.UNIQUE_CONSTRAINT,
+          orders,
+          entries,
+          deferral,
+          storedShape);
+    }
+
     public Indexed withDeferral(Deferral other) {
       return new Indexed(number, name, columns, isValid, kind, orders, entries, other, storedShape);
     }

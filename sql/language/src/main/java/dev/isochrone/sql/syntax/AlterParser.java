@@ -135,6 +135,16 @@ final class AlterParser {
   }
 
   private static Alteration add(Tokens in) {
+    int skipped = in.is("constraint") ? 2 : 0;
+    if (in.peek(skipped).is("unique") && in.peek(skipped + 1).is("using")) {
+      Optional<String> name = in.after("constraint", Tokens::name);
+      in.expect("unique", "using", "index");
+      String index = in.name();
+      if (TableParser.deferral(in).isDeferrable()) {
+        throw in.notSupported("a deferrable constraint with USING INDEX");
+      }
+      return new Alteration.AdoptIndex(name, index);
+    }
     if (!in.accept("column") && TableParser.isConstraint(in)) {
       return TableParser.constraint(in);
     }

@@ -36,6 +36,9 @@ public sealed interface Alteration {
 
   record AlterConstraint(String name, Deferral deferral) implements Alteration {}
 
+  /** {@code ADD UNIQUE USING INDEX}. */
+  record AdoptIndex(Optional<String> name, String index) implements Alteration {}
+
   record DropConstraint(String name, boolean ifExists, boolean isCascade) implements Alteration {}
 
   /** {@code SET (home = 'eu-west')}. */
