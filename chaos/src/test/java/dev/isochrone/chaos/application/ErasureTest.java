@@ -74,6 +74,7 @@ class ErasureTest {
         CREATE TABLE customers (id serial PRIMARY KEY, email text UNIQUE, friend int REFERENCES customers);
         CREATE TABLE orders (id serial PRIMARY KEY, customer int NOT NULL REFERENCES customers, note text);
         CREATE TABLE lines (id serial PRIMARY KEY, of_order int NOT NULL REFERENCES orders, item text);
+        CREATE INDEX ON lines USING gin (to_tsvector('simple', item));
         CREATE INDEX ON lines (item)""");
   }
 
@@ -115,7 +116,7 @@ class ErasureTest {
             "items refresh 0",
             "names refresh 0");
     assertThat(run("erase %s.customers 1 --dry-run").output()).contains("lines", "detach");
-    assertThat(feedsWithSecrets(start)).hasSize(5);
+    assertThat(feedsWithSecrets(start)).hasSize(6);
     run("erase %s.customers 1 --yes").requireDone();
 
     assertThat(sql.rows(VALUES)).isEqualTo(OTHERS);

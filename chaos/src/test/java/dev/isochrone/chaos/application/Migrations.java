@@ -176,6 +176,9 @@ final class Migrations {
             + life.choose.of("", " INCLUDE (" + column.get() + ")")
             + life.choose.of(
                 "", "", " WHERE (id > 1)", " WHERE (" + column.get() + " IS NOT NULL)");
+    if (!life.isMultiMaster() && life.choose.oneIn(4)) {
+      rule = Relation.GIN + "((ARRAY[%s]), (ARRAY[id]))".formatted(column.get());
+    }
     if (life.isMultiMaster() && rule.startsWith(Relation.UNIQUE_INDEX)) {
       life.ours(table.add(rule), NOT_SUPPORTED);
     } else if (!table.rules().containsKey(rule)) {

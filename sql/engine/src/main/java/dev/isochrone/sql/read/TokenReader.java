@@ -30,6 +30,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -165,7 +166,7 @@ record TokenReader(StoreTransaction transaction, Context context, Lookup lookup)
     private static void takePosition(PeekingIterator<Posting> clause, Set<Key> rows) {
       Posting first = clause.peek();
       while (clause.hasNext() && ORDER.compare(clause.peek(), first) == 0) {
-        rows.add(clause.next().row());
+        rows.add(Objects.requireNonNull(clause.next()).row());
       }
     }
   }

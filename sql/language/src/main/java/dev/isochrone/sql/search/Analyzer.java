@@ -115,7 +115,7 @@ public final class Analyzer {
             TsQuery.checkSize(words.size());
           }
         });
-    TsQuery query = TsQuery.EMPTY;
+    TsQuery query = new TsQuery.Empty();
     for (int i = 0; i < words.size(); i++) {
       int distance =
           (i > 0 && operator == Operator.PHRASE)
@@ -130,8 +130,8 @@ public final class Analyzer {
   public TsQuery webQuery(String text) {
     Matcher operand = WEB_OPERAND.matcher(text);
     Matcher or = WEB_OR.matcher(text);
-    TsQuery alternatives = TsQuery.EMPTY;
-    TsQuery current = TsQuery.EMPTY;
+    TsQuery alternatives = new TsQuery.Empty();
+    TsQuery current = new TsQuery.Empty();
     for (int at = 0; operand.region(at, text.length()).lookingAt(); ) {
       TsQuery next =
           join(Objects.requireNonNullElse(operand.group(2), operand.group(3)), Operator.PHRASE);
@@ -142,7 +142,7 @@ public final class Analyzer {
       at = operand.end();
       if (or.region(at, text.length()).lookingAt()) {
         alternatives = alternatives.join(Operator.OR, 0, current);
-        current = TsQuery.EMPTY;
+        current = new TsQuery.Empty();
         at = or.end();
       }
     }

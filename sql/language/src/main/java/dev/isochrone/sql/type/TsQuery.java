@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 
 /** A {@code tsquery}: an immutable tree. Only a whole query can be empty. */
 public sealed interface TsQuery extends TextValue {
-  TsQuery EMPTY = new Empty();
 
   /** It bounds every recursion over a query. */
   int NODES_MAX = 1_000;

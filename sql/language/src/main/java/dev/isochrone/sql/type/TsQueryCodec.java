@@ -35,7 +35,7 @@ final class TsQueryCodec implements Codec<TsQuery> {
   @Override
   public TsQuery decode(ByteBuffer in, Environment environment) {
     int size = TsQuery.checkSize(in.getInt());
-    TsQuery query = size == 0 ? TsQuery.EMPTY : node(in, size);
+    TsQuery query = size == 0 ? new TsQuery.Empty() : node(in, size);
     require(query.size() == size);
     return query;
   }

@@ -35,7 +35,7 @@ public final class TsQueryParser {
   /** Replaces each operand by the result of a function, which is empty for a stop word. */
   public static TsQuery parse(String text, Function<Lexeme, TsQuery> normalize) {
     TsQueryParser parser = new TsQueryParser(text, normalize);
-    TsQuery query = parser.in.hasMore() ? parser.chain(Operator.OR, 0).query : TsQuery.EMPTY;
+    TsQuery query = parser.in.hasMore() ? parser.chain(Operator.OR, 0).query : new TsQuery.Empty();
     parser.in.require(!parser.in.hasMore());
     return query;
   }
