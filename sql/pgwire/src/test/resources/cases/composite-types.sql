@@ -205,3 +205,19 @@ SELECT * FROM stored WHERE id = 1;
 CREATE TABLE archive (job jobs);
 --> CREATE TABLE
 --! ERROR 0A000
+-- A view keeps the fields that a row type had.
+CREATE TABLE items (a int, b int);
+--> CREATE TABLE
+CREATE VIEW spread AS SELECT *, 'last'::text AS z FROM json_populate_record(NULL::items, '{"a": 1}');
+--> CREATE VIEW
+ALTER TABLE items ADD c int;
+--> ALTER TABLE
+CREATE VIEW picked AS SELECT (i).c FROM items i;
+--> CREATE VIEW
+SELECT * FROM spread;
+--> a int4 | b int4 | z text
+--> 1 | NULL | last
+ALTER TABLE items DROP c;
+--> ERROR 2BP01
+ALTER TABLE items DROP a;
+--> ERROR 2BP01

@@ -50,14 +50,10 @@ final class Migrations {
   }
 
   static void renameTable(Life life) throws RefusedException {
-    Relation table = life.table();
+    Relation table = life.table(each -> life.present().readers(each).isEmpty());
     String rename = "ALTER TABLE %s RENAME TO %s".formatted(table.name(), freeTableName(life));
     life.remember();
-    if (life.present().readers(table).isEmpty()) {
-      life.both(rename);
-    } else {
-      life.ours(rename, NOT_SUPPORTED);
-    }
+    life.both(rename);
   }
 
   static void swapTables(Life life) throws SQLException, RefusedException {

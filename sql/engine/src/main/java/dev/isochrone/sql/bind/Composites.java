@@ -4,8 +4,12 @@ import com.google.common.collect.Iterables;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.ElementAssignment;
+import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
@@ -29,7 +33,7 @@ public record Composites(ExprBinder exprs) {
     } else if (expr instanceof Expr.AllFields) {
       throw SqlState.FEATURE_NOT_SUPPORTED.error("row expansion via \"*\" is not supported here");
     } else if (expr instanceof Expr.Field field) {
-      return field(exprs.bind(field.operand()), field.name());
+      return select(exprs.bind(field.operand()), field.name());
     } else if (expr instanceof Expr.Subscript subscript) {
       return subscript(exprs.bind(subscript.operand()), subscript.index());
     }
@@ -72,14 +76,45 @@ public record Composites(ExprBinder exprs) {
   }
 
   /** The columns of {@code (row).*}. */
-  static List<NamedValue> spread(Scalar row) {
+  List<NamedValue> spread(Scalar row) {
     if (!row.type().isRow() || row.type().equals(Types.RECORD)) {
       throw SqlState.WRONG_OBJECT_TYPE.error("type %s is not composite", row.type());
+    }
+    Context context = exprs.binding().resolver().context();
+    Optional<Relation> owner =
+        context
+            .schema()
+            .relation(row.type().oid())
+            .filter(any -> exprs.scope().view().isPresent() || context.isForDefinitions());
+    if (owner.isPresent()) {
+      return columnsOf(owner.get(), row);
     }
     List<Type.Field> fields = row.type().fields();
     return IntStream.range(0, fields.size())
         .mapToObj(i -> new NamedValue(fields.get(i).name(), field(row, i)))
         .toList();
+  }
+
+  /** A view uses the fields of a relation's row type as it would use the columns. */
+  private List<NamedValue> columnsOf(Relation owner, Scalar row) {
+    List<SqlColumn> columns = ViewText.columnsOf(owner);
+    return columns.stream()
+        .limit(new FromBinder(exprs.binding(), exprs.scope()).width(owner, columns.size()))
+        .filter(column -> !(owner instanceof Table table && table.isHidden(column)))
+        .map(
+            column ->
+                new NamedValue(
+                    column.name(), field(row, column.name()), owner.oid(), column.number()))
+        .toList();
+  }
+
+  private Scalar select(Scalar row, String name) {
+    if (row.type().isComposite() && exprs.binding().resolver().context().isForDefinitions()) {
+      spread(row).stream()
+          .filter(column -> column.name().equals(name))
+          .forEach(column -> exprs.binding().use(column, exprs.scope()));
+    }
+    return field(row, name);
   }
 
   /** The values of a row as it is written, with {@code t.*} spread. */

@@ -97,7 +97,7 @@ public record ExprBinder(
       if (expr instanceof Expr.Star star) {
         at(expr, () -> expand(star)).forEach(column -> columns.add(binding.use(column, scope)));
       } else if (expr instanceof Expr.AllFields all) {
-        at(expr, () -> Composites.spread(bind(all.operand())))
+        at(expr, () -> new Composites(this).spread(bind(all.operand())))
             .forEach(column -> columns.add(binding.use(column, scope)));
       } else {
         NamedValue column =

@@ -199,7 +199,7 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
   }
 
   /** A view does not see the columns that were added after it. */
-  private int width(Relation relation, int columnCount) {
+  int width(Relation relation, int columnCount) {
     if (outer.view().isPresent()) {
       return Math.min(
           columnCount, outer.view().get().widths().getOrDefault(relation.oid(), columnCount));

@@ -40,7 +40,7 @@ record FunctionRanges(FromBinder from, ExprBinder exprs) {
     for (ValueSlot result : results) {
       String name = result.name();
       if (result.type().isRow()) {
-        columns.addAll(Composites.spread(checked(exprs, name, result)));
+        columns.addAll(new Composites(exprs).spread(checked(exprs, name, result)));
       } else {
         columns.add(
             new NamedValue(

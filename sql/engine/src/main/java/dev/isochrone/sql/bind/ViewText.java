@@ -64,7 +64,7 @@ public final class ViewText implements NameListener {
             });
   }
 
-  private static List<SqlColumn> columnsOf(Relation relation) {
+  static List<SqlColumn> columnsOf(Relation relation) {
     return relation instanceof Table table
         ? table.columns()
         : relation instanceof View other ? other.columns() : List.of();

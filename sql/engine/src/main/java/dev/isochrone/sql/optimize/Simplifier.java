@@ -29,7 +29,7 @@ final class Simplifier {
     }
     Scalar own = scalar.withOperands(scalar.operands().stream().map(Simplifier::value).toList());
     boolean isStrict =
-        own instanceof Scalar.Conversion
+        (own instanceof Scalar.Conversion && own.type().domain().isEmpty())
             || (own instanceof Scalar.Call call && call.routine().isStrict());
     if (isStrict && own.operands().stream().anyMatch(Simplifier::isNull)) {
       return new Constant(own.type(), null);

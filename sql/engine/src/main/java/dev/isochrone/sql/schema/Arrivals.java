@@ -104,7 +104,7 @@ public final class Arrivals {
         : liveFormOf(object).isPresent();
   }
 
-  /** A type that an earlier restore has brought may lack labels. */
+  /** A live type may lack labels, or have further checks. */
   private Optional<SqlObject> liveFormOf(SqlObject object) {
     if (object.definition().body() instanceof AddOn addOn) {
       Optional<SqlObject> namesake =
@@ -127,13 +127,8 @@ public final class Arrivals {
     }
     return object.id() == 0 || object.isCopy()
         ? live.object(object.spec().name()).filter(found -> found.oid() == object.oid())
-        : live.object(object.id()).filter(found -> labelsOf(found).containsAll(labelsOf(object)));
-  }
-
-  private static List<String> labelsOf(SqlObject object) {
-    return object.definition().body() instanceof ObjectDefinition.Labels type
-        ? type.labels()
-        : List.of();
+        : live.object(object.id())
+            .filter(found -> found.definition().allowsValuesOf(object.definition()));
   }
 
   /**

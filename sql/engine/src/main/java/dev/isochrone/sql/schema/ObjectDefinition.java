@@ -309,6 +309,17 @@ public record ObjectDefinition(
     return body instanceof Labels || body instanceof TypeDefinition;
   }
 
+  /** False for a type that may refuse values of another form of itself. */
+  public boolean allowsValuesOf(ObjectDefinition other) {
+    if (body instanceof Labels own && other.body instanceof Labels theirs) {
+      return own.labels().containsAll(theirs.labels());
+    }
+    return !(body instanceof TypeDefinition own
+            && own.isDomain()
+            && other.body instanceof TypeDefinition theirs)
+        || own.allowsValuesOf(theirs);
+  }
+
   public boolean hasNewTypes() {
     return body instanceof TypeDefinition
         || columns().stream()

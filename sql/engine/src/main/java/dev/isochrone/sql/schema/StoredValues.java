@@ -187,10 +187,17 @@ public final class StoredValues {
           .mapToObj(i -> decode(type.fields().get(i).type(), values.get(i)))
           .toList();
     } else if (type.element().isPresent()) {
-      return SqlArray.of(values.stream().map(each -> decode(type.element().get(), each)).toList());
+      return SqlArray.of(values.stream().map(each -> element(type.element().get(), each)).toList());
     }
     long[] parts = values.stream().mapToLong(part -> ((Value.Int64) part).value()).toArray();
     return new Interval((int) parts[0], (int) parts[1], parts[2]);
+  }
+
+  /** An array whose type has been purged counts as {@code text[]}, whatever it holds. */
+  private static @Nullable Object element(Type type, Value value) {
+    return type.is(Types.TEXT) && !(value instanceof Value.Text) && value != Value.Null.NULL
+        ? JsonValues.toJson(value).format()
+        : decode(type, value);
   }
 
   private static LocalTime time(long micros) {

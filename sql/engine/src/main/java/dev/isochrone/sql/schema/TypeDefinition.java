@@ -55,6 +55,11 @@ public record TypeDefinition(boolean isDomain, TableDefinition shape)
     return Optional.of(Types.composite(object.oid(), object.name(), fields));
   }
 
+  boolean allowsValuesOf(TypeDefinition other) {
+    return (!value().isNotNull() || other.value().isNotNull())
+        && checks().stream().filter(Part::isValid).allMatch(other.checks()::contains);
+  }
+
   private Domain domainOf(SqlObject object) {
     SortedMap<String, String> texts = new TreeMap<>();
     checks().forEach(check -> texts.put(check.name(), check.text()));

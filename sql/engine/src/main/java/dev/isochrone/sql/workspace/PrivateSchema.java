@@ -229,6 +229,7 @@ public final class PrivateSchema {
     return schema
         .object(target.name())
         .filter(found -> found.oid() == edge.target().oid())
+        .filter(found -> found.definition().allowsValuesOf(edge.target().definition()))
         .filter(
             found ->
                 edge.kind() != Dependency.Kind.QUERY

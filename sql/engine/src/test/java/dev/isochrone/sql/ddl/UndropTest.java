@@ -123,6 +123,39 @@ class UndropTest {
   }
 
   @Test
+  void run_nestedTypesAreDropped_bringsThemWithTheirChecks() {
+    dropTableOfDomain();
+
+    undrop("t");
+
+    assertThat(session.run("TABLE t")).containsExactly("1|{2}|(3,new)");
+    assertThat(session.stateOf("UPDATE t SET p = '(0,new)'")).isEqualTo("23514");
+  }
+
+  @Test
+  void run_domainAndCompositeArePurged_keepsTheValuesReadable() {
+    dropTableOfDomain();
+    store.purge(oldest("sql_type_pair").id());
+    store.purge(oldest("sql_type_d").id());
+
+    undrop("t");
+
+    assertThat(session.run("SELECT id + 1, list, p -> 0 FROM t WHERE id = 1"))
+        .containsExactly("2|{2}|3");
+  }
+
+  private void dropTableOfDomain() {
+    session.run(
+        """
+        CREATE DOMAIN d int CHECK (VALUE > 0);
+        CREATE TYPE pair AS (n d, s state);
+        CREATE TABLE t (id d PRIMARY KEY, list d[], p pair);
+        INSERT INTO t VALUES (1, '{2}', (3, 'new'))
+        """);
+    session.run("DROP TABLE t; DROP TYPE pair, d");
+  }
+
+  @Test
   void run_typeOfAPredicateIsRenamed_keepsTheIndex() {
     session.run(
         "CREATE UNIQUE INDEX ON users (lower(mail)) WHERE s = 'new'; DROP TABLE orders, users; ALTER TYPE state RENAME TO phase");

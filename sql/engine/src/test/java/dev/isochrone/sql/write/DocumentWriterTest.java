@@ -36,7 +36,9 @@ class DocumentWriterTest {
   void createTables() {
     session.run(
         """
-        CREATE TABLE t (id smallint PRIMARY KEY, name varchar(3) UNIQUE, n numeric(4,1) DEFAULT 2 CHECK (n > 0), j jsonb, a int[]);
+        CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+        CREATE TYPE pair AS (n positive, net cidr);
+        CREATE TABLE t (id smallint PRIMARY KEY, name varchar(3) UNIQUE, n numeric(4,1) DEFAULT 2 CHECK (n > 0), j jsonb, a int[], d positive, p pair, bits bit(2));
         CREATE TABLE c (t int REFERENCES t ON DELETE CASCADE);
         INSERT INTO t VALUES (1, 'a'); INSERT INTO c VALUES (1)
         """);
@@ -51,6 +53,11 @@ class DocumentWriterTest {
         Arguments.of(2, Map.of("n", BigDecimal.ZERO), "23514"),
         Arguments.of(2, Map.of("n", "1"), "42804"),
         Arguments.of(2, Map.of("j", "{"), "22P02"),
+        Arguments.of(2, Map.of("d", 0), "23514"),
+        Arguments.of(2, Map.of("p", List.of(0, "::1")), "23514"),
+        Arguments.of(2, Map.of("p", List.of(1, "10.0.0.1/8")), "22P02"),
+        Arguments.of(2, Map.of("p", List.of(1)), "42804"),
+        Arguments.of(2, Map.of("bits", "1"), "22026"),
         Arguments.of(2, Map.of("a", List.of("x")), "42804"),
         Arguments.of(2, Map.of("a", List.of(1L << 40)), "22003"));
   }

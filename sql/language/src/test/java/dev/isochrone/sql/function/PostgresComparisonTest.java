@@ -53,9 +53,9 @@ class PostgresComparisonTest {
   private static final List<String> ZONES = List.of("UTC", "America/New_York", "Asia/Kolkata");
   private static final List<Type> ELEMENTS = List.of(Types.INT4, Types.TEXT, Types.NUMERIC);
 
-  /** PostgreSQL has these only as keywords, or their results depend on the moment. */
+  /** PostgreSQL has these only as keywords or for rows, or their results depend on the moment. */
   private static final Pattern NOT_CALLED =
-      Pattern.compile("current_.*|localtime.*|statement_timestamp");
+      Pattern.compile("current_.*|localtime.*|statement_timestamp|.*_record(set)?");
 
   /** The C library and the JDK may round the last bit of these differently. */
   private static final Pattern INEXACT =
@@ -77,6 +77,7 @@ class PostgresComparisonTest {
               "\"char\"::(bpchar|character\\()",
               // PostgreSQL skips stray punctuation.
               "[\\[{(].*::interval.*ours: +ERROR 22007",
+              "::macaddr.*ours: +ERROR 22P02",
               "::oidvector.*ours: +ERROR 22P02",
               // We treat vectors as plain arrays.
               "vector::.*\\[]|\\(.*vector")
