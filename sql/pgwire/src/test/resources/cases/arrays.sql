@@ -44,7 +44,6 @@ SELECT unnest(NULL::int[]);
 --> unnest int4
 SELECT unnest('{1}');
 --> ERROR 42725
---! ERROR 42804
 SELECT ARRAY(SELECT generate_subscripts('[2:4]={1,2,3}'::int[], 1, true)), ARRAY(SELECT generate_subscripts(ARRAY[1], 2));
 --> array _int4 | array _int4
 --> {4,3,2} | {}
