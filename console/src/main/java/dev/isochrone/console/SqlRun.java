@@ -57,7 +57,7 @@ final class SqlRun implements Client {
       Optional<Integer> position) {
     static Failure of(SqlException error) {
       return new Failure(
-          error.state().code(),
+          error.code(),
           String.valueOf(error.getMessage()),
           error.fields(),
           error.position().stream().boxed().findAny());

@@ -4,13 +4,13 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.optimize.Planner;
+import dev.isochrone.sql.plan.CallSite;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Type;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +27,7 @@ public final class Binding {
   private final Resolver resolver;
   private final Coercions coercions;
   private final Planner planner;
-  private final List<Table> reads = new ArrayList<>();
+  private final CallSite site = new CallSite();
   private final Map<Integer, Integer> widths = new TreeMap<>();
   private final Map<Integer, Set<Integer>> usedColumns = new TreeMap<>();
   private final Set<Integer> keysOfGroups = new TreeSet<>();
@@ -51,7 +51,7 @@ public final class Binding {
     Resolver resolver = new Resolver(library, context);
     Binding first = new Binding(resolver, parameterTypes, Set.of());
     T bound = binder.apply(first);
-    Set<Integer> distant = Residency.distant(first.reads);
+    Set<Integer> distant = Residency.distant(first.reads());
     return distant.isEmpty() ? bound : binder.apply(new Binding(resolver, parameterTypes, distant));
   }
 
@@ -73,7 +73,11 @@ public final class Binding {
 
   /** One element for each mention of a table so far, also in views. */
   public List<Table> reads() {
-    return reads;
+    return site.reads();
+  }
+
+  public CallSite site() {
+    return site;
   }
 
   /** The number of columns of each relation that the statement names, by its OID. */

@@ -10,7 +10,9 @@ import dev.isochrone.sql.operator.WindowFunction;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.plan.Variables;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -55,7 +58,22 @@ record CallBinder(ExprBinder exprs) {
   private static final Set<String> NEVER_STORED =
       Set.of("erase", "erase_subject", "create_subject");
 
-  Scalar bind(Expr.Call written) {
+  Scalar bind(Expr.Call call) {
+    Optional<UserCall> own = ofUser(call);
+    if (own.filter(found -> found.type().equals(Types.RECORD)).isPresent()) {
+      throw SqlException.notSupported(
+              "calling a function that returns record without a list of its columns")
+          .withHint("Give it OUT parameters, or call it in FROM.");
+    }
+    return own.map(found -> found.returnsSet() ? generated(found, call.name().name()) : found)
+        .orElseGet(() -> builtIn(call));
+  }
+
+  private Optional<UserCall> ofUser(Expr.Call call) {
+    return new UserCallBinder(exprs, call).bind(/* isProcedure= */ false);
+  }
+
+  private Scalar builtIn(Expr.Call written) {
     Expr.Call call = exprs.binding().resolver().within(exprs.scope()).throughExtensions(written);
     String name = call.name().name();
     if (!call.name().schema().stream().allMatch(SCHEMAS::contains)) {
@@ -74,28 +92,32 @@ record CallBinder(ExprBinder exprs) {
     } else if (exprs.binding().routines().isAggregate(name)) {
       return aggregate(call);
     }
-    Scalar scalar = function(name, exprs.bind(call.arguments()));
+    Scalar scalar = function(name, exprs.bind(new Arguments(call.arguments()).forBuiltIn(name)));
     requirePlain(call);
-    if (exprs.binding().routines().isGenerator(name)) {
-      require(Kind.GENERATOR);
-      return exprs
-          .calls()
-          .generators()
-          .computeIfAbsent(scalar, any -> exprs.binding().slot(scalar.type(), name));
-    }
-    return scalar;
+    return exprs.binding().routines().isGenerator(name) ? generated(scalar, name) : scalar;
+  }
+
+  private Scalar generated(Scalar call, String name) {
+    require(Kind.GENERATOR);
+    return exprs
+        .calls()
+        .generators()
+        .computeIfAbsent(call, any -> exprs.binding().slot(call.type(), name));
   }
 
   /** Binds a call in {@code FROM}, where a generator needs no slot of its own. */
   Scalar inFrom(Expr.Call call) {
-    if (!exprs.binding().routines().isGenerator(call.name().name())) {
+    Optional<UserCall> own = ofUser(call);
+    if (own.isPresent()) {
+      return own.get();
+    } else if (!exprs.binding().routines().isGenerator(call.name().name())) {
       return exprs.bind(call);
     }
     requirePlain(call);
     return function(call.name().name(), exprs.bind(call.arguments()));
   }
 
-  private static void requirePlain(Expr.Call call) {
+  static void requirePlain(Expr.Call call) {
     if (call.isStar()
         || call.isDistinct()
         || !call.orderBy().isEmpty()
@@ -135,6 +157,7 @@ record CallBinder(ExprBinder exprs) {
       return exprs.coercions().explicit(arguments.get(0), cast);
     } else if (NEVER_STORED.contains(name)
         && (exprs.scope().view().isPresent()
+            || !exprs.scope().variables().equals(Variables.NONE)
             || exprs.binding().resolver().context().isForDefinitions())) {
       throw SqlException.notSupported("calling " + name + " in a view or another definition");
     }

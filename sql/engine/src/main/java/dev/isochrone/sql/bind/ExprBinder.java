@@ -147,7 +147,12 @@ public record ExprBinder(
     } else if (expr instanceof Expr.Literal literal) {
       return literal(literal);
     } else if (expr instanceof Expr.Parameter parameter) {
-      return coercions().parameter(parameter.number());
+      return scope
+          .variables()
+          .find(List.of("$" + parameter.number()))
+          .orElseGet(() -> coercions().parameter(parameter.number()));
+    } else if (expr instanceof Expr.Argument) {
+      throw SqlException.notSupported("a named or VARIADIC argument of this function");
     } else if (expr instanceof Expr.Operator operator) {
       return new Comparisons(this).operator(operator);
     } else if (expr instanceof Expr.Call call) {

@@ -2,12 +2,15 @@ package dev.isochrone.sql.bind;
 
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.CallSite;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -62,6 +65,21 @@ public final class Expressions {
       throw SqlState.UNDEFINED_PARAMETER
           .error("there are no parameters in %s", clause)
           .at(expr.at());
+    }
+    if (Scalars.parts(scalar)
+        .anyMatch(
+            part ->
+                part instanceof UserCall call && Temporary.has(call.function().object().spec()))) {
+      throw SqlException.notSupported("a temporary function in " + clause).at(expr.at());
+    } else if (binding.site().effect() != CallSite.Effect.NONE) {
+      context.schema().tables().stream()
+          .filter(
+              table ->
+                  context
+                      .owner()
+                      .map(owner -> owner.oid() == table.oid())
+                      .orElse(table.name().equals(tableName)))
+          .forEach(binding.site().targets()::add);
     }
     return new RowExpression(scalar, slots, binding.slotCount(), context);
   }

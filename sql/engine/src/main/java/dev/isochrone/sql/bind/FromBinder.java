@@ -112,7 +112,16 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     Resolver resolver = binding.resolver().within(outer);
     From.Alias alias = named.alias().orElse(new From.Alias(name.at(), name.name(), List.of()));
     Optional<Supplier<Rows>> common =
-        name.schema().isPresent() ? Optional.empty() : outer.commonTable(name.name());
+        name.schema().isPresent()
+            ? Optional.empty()
+            : outer
+                .commonTable(name.name())
+                .or(
+                    () ->
+                        outer
+                            .variables()
+                            .table(name.name())
+                            .<Supplier<Rows>>map(call -> () -> VariableBinder.rows(binding, call)));
     if (common.isPresent()) {
       return derived(common.get().get(), alias);
     }

@@ -8,7 +8,9 @@ import dev.isochrone.sql.function.Routine;
 import dev.isochrone.sql.operator.Expand;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.schema.FunctionDefinition;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.From;
@@ -41,6 +43,15 @@ record FunctionRanges(FromBinder from, ExprBinder exprs) {
       String name = result.name();
       if (result.type().isRow()) {
         columns.addAll(new Composites(exprs).spread(checked(exprs, name, result)));
+      } else if (calls.get(results.indexOf(result)) instanceof UserCall call) {
+        columns.add(
+            new NamedValue(
+                call.function().definition().outputs().stream()
+                    .map(FunctionDefinition.Parameter::name)
+                    .filter(own -> !own.isEmpty())
+                    .findAny()
+                    .orElse(results.size() == 1 ? alias.name() : name),
+                result));
       } else {
         columns.add(
             new NamedValue(
@@ -103,6 +114,8 @@ record FunctionRanges(FromBinder from, ExprBinder exprs) {
           .resolve(
               call.routine().name().replace("_to_", "_populate_"),
               List.of(new Scalar.Constant(type, null), Iterables.getLast(call.operands())));
+    } else if (value instanceof UserCall call && call.type().equals(Types.RECORD)) {
+      return call.withType(type);
     } else if (value instanceof Scalar.Call call && call.type().isLike(type)) {
       Routine old = call.routine();
       return new Scalar.Call(

@@ -7,6 +7,7 @@ import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.operator.Scans;
 import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.plan.CallSite;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A query that is ready to run.
  *
- * @param reads one element for each mention of a table, also in views
  * @param widths the number of columns of each relation that it names, by its OID
  * @param usedColumns the numbers of the columns that it names, likewise
  */
@@ -37,7 +37,7 @@ public record PlannedQuery(
     List<Type> parameterTypes,
     int slotCount,
     boolean isWrite,
-    List<Table> reads,
+    CallSite site,
     Map<Integer, Integer> widths,
     Map<Integer, Set<Integer>> usedColumns)
     implements Command {
@@ -46,18 +46,34 @@ public record PlannedQuery(
     return Optional.of(resultColumns);
   }
 
+  /** One element for each mention of a table, also in views. */
+  public List<Table> reads() {
+    return site.reads();
+  }
+
+  @Override
+  public CallSite.Effect callEffect() {
+    return site.effect();
+  }
+
   @Override
   public boolean isOneRead() {
     Node last = node;
     while (last instanceof Project || last instanceof Filter || last instanceof Limit) {
       last = last.inputs().get(0);
     }
-    return reads.size() == 1 && last instanceof TableScan scan && scan.isOneRow() && !isWrite;
+    return callEffect() == CallSite.Effect.NONE
+        && reads().size() == 1
+        && last instanceof TableScan scan
+        && scan.isOneRow()
+        && !isWrite;
   }
 
   @Override
   public Optional<ReadLevel> tableLevel(Store store) {
-    return isWrite ? Optional.empty() : scans.tableLevel(store);
+    return (isWrite || callEffect() != CallSite.Effect.NONE)
+        ? Optional.empty()
+        : scans.tableLevel(store);
   }
 
   @Override

@@ -30,7 +30,10 @@ public final class Queries {
   /** Plans a query whose {@code WITH} clause may have writes. The caller must run those. */
   public static PlannedQuery plan(Binding binding, Query query, QueryBinder.Writes writes) {
     return finish(
-        binding, new QueryBinder(binding, Scope.EMPTY).bind(query, writes).project(binding, ""));
+        binding,
+        new QueryBinder(binding, Scope.of(binding.resolver().context().variables()))
+            .bind(query, writes)
+            .project(binding, ""));
   }
 
   /** Plans the query of a materialized view. */
@@ -57,6 +60,12 @@ public final class Queries {
   }
 
   private static Rows bind(Binding binding, View view) {
+    binding
+        .resolver()
+        .context()
+        .schema()
+        .asTable(view.object())
+        .ifPresent(binding.site().targets()::add);
     Query query = (Query) Parser.parse(view.text()).get(0);
     return new QueryBinder(binding, Scope.of(view)).bind(query).project(binding, "");
   }
@@ -70,7 +79,7 @@ public final class Queries {
         binding.coercions().parameterTypes(),
         binding.slotCount(),
         binding.isLocking(),
-        binding.reads(),
+        binding.site(),
         binding.widths(),
         binding.usedColumns());
   }

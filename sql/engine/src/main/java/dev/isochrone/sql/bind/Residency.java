@@ -1,10 +1,15 @@
 package dev.isochrone.sql.bind;
 
+import com.google.common.collect.Sets;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.Store;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -16,7 +21,7 @@ public final class Residency {
   private Residency() {}
 
   /** Refuses to write to a table that is stored where a table that was read must not be. */
-  public static void requireKept(List<Table> reads, Table target) {
+  public static void requireKept(Collection<Table> reads, Table target) {
     for (Table source : reads) {
       if (!isWithin(target, source)) {
         throw SqlState.INSUFFICIENT_PRIVILEGE
@@ -26,6 +31,28 @@ public final class Residency {
             .withHint("Give both tables the same residency.");
       }
     }
+  }
+
+  /** Refuses a read whose conditions would take the values of resident rows to another region. */
+  public static void requireNear(Collection<Table> sources, Table read, Store store) {
+    for (Table source : sources) {
+      if (!isWithin(read, source)
+          && !read.isGlobal()
+          && !(read.spec().isMultiMaster() && store.hasCopy(read.spec()))
+          && !Temporary.has(read.spec())
+          && !Sets.union(store.homes(source.spec(), Optional.empty()), Set.of(store.region()))
+              .containsAll(store.homes(read.spec(), Optional.empty()))) {
+        throw SqlState.INSUFFICIENT_PRIVILEGE
+            .error(
+                "a function could send values of \"%s\" to the home of \"%s\", outside their residency domain",
+                source.name(), read.name())
+            .withHint("Join the tables in one statement, or give them the same home.");
+      }
+    }
+  }
+
+  public static boolean isResident(Table table) {
+    return !domains(table).isEmpty();
   }
 
   /** Notes the tables whose rows a function may return. */

@@ -1,16 +1,19 @@
 package dev.isochrone.sql.bind;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.SystemTable;
 import dev.isochrone.sql.schema.AddOn;
 import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.UserFunction;
+import dev.isochrone.sql.syntax.DeclaredType;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.TypeName;
@@ -168,6 +171,30 @@ public record Resolver(Library library, Context context, List<String> searchPath
     } catch (SqlException e) {
       throw e.at(name.at());
     }
+  }
+
+  /** The type of a variable. */
+  public Type declaredType(DeclaredType declared) {
+    if (declared instanceof DeclaredType.Named named) {
+      return type(named.name());
+    }
+    List<String> parts = Lists.reverse(((DeclaredType.Copied) declared).parts());
+    if (parts.size() < 2) {
+      throw SqlState.SYNTAX_ERROR.error("invalid type name \"%s%%TYPE\"", parts.get(0));
+    }
+    Type row =
+        type(
+            new TypeName(
+                new QualifiedName(-1, parts.stream().skip(2).findFirst(), parts.get(1)),
+                List.of(),
+                /* isArray= */ false));
+    return Composites.field(new Scalar.Constant(row, null), parts.get(0)).type();
+  }
+
+  /** The type of a function's parameter or result. Only a domain keeps its modifier. */
+  public Type parameterType(DeclaredType declared) {
+    Type type = declaredType(declared);
+    return type.isUserDefined() ? type : type.withoutModifier().withoutCollation();
   }
 
   private <T> Optional<T> search(QualifiedName name, Function<String, Optional<T>> inSchema) {

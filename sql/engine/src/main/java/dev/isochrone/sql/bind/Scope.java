@@ -5,6 +5,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.plan.Variables;
 import dev.isochrone.sql.schema.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,19 +28,25 @@ public record Scope(
     @Nullable Scope outer,
     List<Range> ranges,
     Map<String, Supplier<Rows>> commonTables,
-    Optional<View> view) {
-  public static final Scope EMPTY = new Scope(null, List.of(), Map.of(), Optional.empty());
+    Optional<View> view,
+    Variables variables) {
+  public static final Scope EMPTY =
+      new Scope(null, List.of(), Map.of(), Optional.empty(), Variables.NONE);
+
+  public static Scope of(Variables variables) {
+    return new Scope(null, List.of(), Map.of(), Optional.empty(), variables);
+  }
 
   static Scope of(View view) {
-    return new Scope(null, List.of(), Map.of(), Optional.of(view));
+    return new Scope(null, List.of(), Map.of(), Optional.of(view), Variables.NONE);
   }
 
   public Scope with(List<Range> inner) {
-    return new Scope(this, inner, Map.of(), view);
+    return new Scope(this, inner, Map.of(), view, variables);
   }
 
   Scope with(String name, Supplier<Rows> commonTable) {
-    return new Scope(this, List.of(), Map.of(name, commonTable), view);
+    return new Scope(this, List.of(), Map.of(name, commonTable), view, variables);
   }
 
   Optional<Supplier<Rows>> commonTable(String name) {
@@ -55,11 +62,15 @@ public record Scope(
             .toList());
   }
 
-  /** A column, or else the whole row of a range. */
   NamedValue resolve(List<String> parts) {
+    return variables.equals(Variables.NONE) ? column(parts) : VariableBinder.resolve(this, parts);
+  }
+
+  /** A column, or else the whole row of a range. */
+  NamedValue column(List<String> parts) {
     String name = parts.get(parts.size() - 1);
     if (parts.size() > 1) {
-      Range range = range(parts.subList(0, parts.size() - 1));
+      Range range = tableRange(parts.subList(0, parts.size() - 1));
       return range.column(name).orElseThrow(() -> noColumn(name, range.name() + "." + name));
     }
     return innermost(scope -> scope.ownColumn(name))
@@ -94,8 +105,18 @@ public record Scope(
         .toList();
   }
 
-  /** A range by its name, which may follow that of its table's schema. */
+  /** The range of {@code qualifier.*}. */
   Range range(List<String> qualifier) {
+    String name = qualifier.get(qualifier.size() - 1);
+    return variables
+        .find(qualifier)
+        .filter(any -> findRange(name).isEmpty())
+        .map(row -> VariableBinder.range(name, row))
+        .orElseGet(() -> tableRange(qualifier));
+  }
+
+  /** A range by its name, which may follow that of its table's schema. */
+  private Range tableRange(List<String> qualifier) {
     String name = qualifier.get(qualifier.size() - 1);
     Predicate<TableScan> isInSchema =
         scan ->

@@ -80,6 +80,8 @@ public final class Definitions {
     } else if (statement instanceof Definition.CreateIndex create) {
       editor.run(edit -> Indexes.create(edit, create));
       return "CREATE INDEX";
+    } else if (statement instanceof Definition.OfFunction function) {
+      return UserFunctions.run(editor, function);
     } else if (statement instanceof Definition.Reindex reindex) {
       Reindexing.run(editor, reindex);
       return "REINDEX";

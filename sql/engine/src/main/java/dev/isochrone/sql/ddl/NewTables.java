@@ -191,6 +191,8 @@ final class NewTables {
           Table empty = begin(edit, schema, create.name().name(), fields, options);
           MultiMasterTables.declare(edit, empty, options);
           Residency.requireKept(query.reads(), empty);
+          session.functions().checkTarget(empty);
+          query.site().targets().add(empty);
           session.workspace().temporary().setAction(empty, create.onCommit());
         });
     setLocality(editor, create.name(), create.options());

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
@@ -21,6 +22,7 @@ import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.schema.TypeDefinition;
+import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Definition.Kind;
@@ -132,8 +134,11 @@ final class Removal {
 
   private void dropObject(int oid, String cause) {
     doomed.add(oid);
-    for (Dependency edge : graph.on(oid)) {
-      if (edge.kind() == Dependency.Kind.OWNED
+    for (Dependency edge :
+        Iterables.filter(graph.on(oid), each -> UserFunctions.isReal(edit, each))) {
+      if (edge.kind() == Dependency.Kind.SIGNATURE) {
+        dropFunction(UserFunction.of(edge.dependent()).orElseThrow(), cause);
+      } else if (edge.kind() == Dependency.Kind.OWNED
           && edit.schema().relation(edge.dependent().oid()).isEmpty()) {
         edit.draft().drop(edge.dependent().spec());
       } else if (edge.dependent().definition().isType()
@@ -338,6 +343,21 @@ final class Removal {
     }
   }
 
+  void dropFunctions(List<UserFunction> functions) {
+    for (UserFunction function :
+        functions.stream().filter(each -> doomed.add(each.oid())).toList()) {
+      subject = function.toString();
+      dropObject(function.oid(), subject);
+    }
+  }
+
+  private void dropFunction(UserFunction dependent, String cause) {
+    if (doomed.add(dependent.oid())) {
+      cascade(dependent.toString(), cause);
+      dropObject(dependent.oid(), dependent.toString());
+    }
+  }
+
   private void dropType(SqlObject type) {
     if (edit.schema().objectWithOid(type.oid()).isPresent()) {
       dropObject(type.oid(), "type " + type.name());
@@ -394,6 +414,9 @@ final class Removal {
     }
     relations.forEach(relation -> dropRelation(relation.oid()));
     types.forEach(this::dropType);
+    schema.functions().stream()
+        .filter(function -> function.object().schema().equals(name))
+        .forEach(function -> dropFunction(function, subject));
     for (SqlObject object : edit.schema().objectsIn(schema.namespace(name).orElseThrow())) {
       if (object.definition().body() instanceof AddOn addOn) {
         String described =

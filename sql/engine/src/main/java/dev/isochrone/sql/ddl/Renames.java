@@ -50,7 +50,7 @@ final class Renames {
     }
   }
 
-  private static void rename(Edit edit, SqlObject object, String newName, String wanted) {
+  static void rename(Edit edit, SqlObject object, String newName, String wanted) {
     move(edit, object, edit.storedName(object.schema(), wanted), newName);
     follow(edit, List.of(object), UnaryOperator.identity());
   }

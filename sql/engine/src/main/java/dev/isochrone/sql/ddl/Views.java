@@ -78,7 +78,7 @@ final class Views {
   private static String schemaFor(Edit edit, QualifiedName name, PlannedQuery query) {
     if (name.isTemporary()
         || query.widths().keySet().stream()
-            .flatMap(oid -> edit.schema().relation(oid).stream())
+            .flatMap(oid -> edit.schema().objectWithOid(oid).stream())
             .noneMatch(used -> Temporary.has(used.spec()))) {
       return edit.namespaceFor(name).name();
     } else if (name.schema().isPresent()) {
@@ -108,7 +108,7 @@ final class Views {
               List<Integer> columns =
                   query.usedColumns().getOrDefault(oid, Set.of()).stream().sorted().toList();
               schema
-                  .relation(oid)
+                  .objectWithOid(oid)
                   .ifPresent(
                       used ->
                           uses.put(used.spec().name(), new ObjectDefinition.Use(width, columns)));

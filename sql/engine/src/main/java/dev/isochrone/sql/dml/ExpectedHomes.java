@@ -9,6 +9,7 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Index;
@@ -39,6 +40,7 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
   /** Whether a value can be computed without a row, and without an effect. */
   static boolean isKnown(Scalar value) {
     return !value.isVolatile()
+        && Scalars.parts(value).noneMatch(UserCall.class::isInstance)
         && Scalars.parts(value)
             .noneMatch(part -> part instanceof Subquery || part instanceof ValueSlot);
   }

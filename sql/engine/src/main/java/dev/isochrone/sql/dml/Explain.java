@@ -4,6 +4,7 @@ import com.google.common.collect.Iterators;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.sql.bind.PlannedQuery;
+import dev.isochrone.sql.plan.CallSite;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
@@ -38,6 +39,11 @@ record Explain(Command command, boolean isAnalyze) implements Command {
   @Override
   public boolean isWrite() {
     return isAnalyze && command.isWrite();
+  }
+
+  @Override
+  public CallSite.Effect callEffect() {
+    return command.callEffect();
   }
 
   @Override

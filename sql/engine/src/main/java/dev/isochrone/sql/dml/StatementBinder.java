@@ -3,13 +3,16 @@ package dev.isochrone.sql.dml;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import dev.isochrone.sql.bind.Binding;
+import dev.isochrone.sql.bind.PlannedCall;
 import dev.isochrone.sql.bind.Queries;
 import dev.isochrone.sql.bind.QueryBinder;
 import dev.isochrone.sql.bind.Rows;
 import dev.isochrone.sql.bind.Scope;
 import dev.isochrone.sql.dml.WriteBinder.Role;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.CallSite;
 import dev.isochrone.sql.plan.Command;
+import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.syntax.Write;
@@ -29,22 +32,32 @@ final class StatementBinder {
   }
 
   Command bind(Statement statement) {
+    if (statement instanceof Control.Call call) {
+      return PlannedCall.bind(binding, call.procedure());
+    }
     Command main =
         statement instanceof Write write
             ? bindWrite(
                 write,
-                Scope.EMPTY,
+                Scope.of(binding.resolver().context().variables()),
                 this::bindCommon,
                 write.with().hasWrites() ? Role.MAIN : Role.ALONE)
             : Queries.plan(binding, (Query) statement, this::bindCommon);
-    return writes.isEmpty()
+    // A statement doesn't see what its functions write, and its stable functions don't see its
+    // writes.
+    CallSite.Effect effect = binding.site().effect();
+    boolean hidesWrites =
+        effect == CallSite.Effect.WRITE
+            || (effect == CallSite.Effect.READ && statement instanceof Write);
+    return (writes.isEmpty() && !hidesWrites)
         ? main
         : new WritesInWith(
             binding.resolver().library(),
             writes.stream().filter(used::contains).toList(),
             main,
             Lists.reverse(writes).stream().filter(each -> !used.contains(each)).toList(),
-            binding.slotCount());
+            binding.slotCount(),
+            effect);
   }
 
   private PlannedWrite bindWrite(Write write, Scope outer, QueryBinder.Writes inner, Role role) {

@@ -68,6 +68,7 @@ final class WriteBinder {
     this.write = write;
     this.target = Target.bind(binding, write.table());
     binding.resolver().context().needLock(target.table(), LockMode.ROW_EXCLUSIVE);
+    binding.site().targets().add(target.table());
   }
 
   PlannedWrite bind() {

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Scans;
+import dev.isochrone.sql.plan.CallSite;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
@@ -25,8 +26,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement with writes in its {@code WITH} clause. Its parts run one after the other, each to
- * its end, and none reads what another has written. Constraints between rows are checked last.
+ * A statement with writes in its {@code WITH} clause, or in its functions. Its parts run one after
+ * the other, each to its end, and none reads what another has written. Constraints between rows are
+ * checked last.
  *
  * @param before the writes whose returned rows are used, in their written order
  * @param after the others. As in PostgreSQL, they follow the main part, and the last runs first
@@ -36,7 +38,8 @@ record WritesInWith(
     List<PlannedWrite> before,
     Command main,
     List<PlannedWrite> after,
-    int slotCount)
+    int slotCount,
+    CallSite.Effect callEffect)
     implements Command {
 
   /** One mention of a write's name. */
@@ -84,7 +87,7 @@ record WritesInWith(
 
   @Override
   public boolean isWrite() {
-    return true;
+    return parts().stream().anyMatch(Command::isWrite);
   }
 
   @Override

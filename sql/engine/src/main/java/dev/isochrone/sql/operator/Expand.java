@@ -9,6 +9,7 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.plan.ValueSlot;
 import java.util.Collections;
 import java.util.Iterator;
@@ -48,7 +49,9 @@ public record Expand(
   }
 
   private static Iterator<@Nullable Object> generate(Scalar scalar, Execution run) {
-    if (scalar instanceof Scalar.Call call
+    if (scalar instanceof UserCall call && call.returnsSet()) {
+      return call.generate(run);
+    } else if (scalar instanceof Scalar.Call call
         && call.routine().body() instanceof Routine.Generator generator) {
       Object[] arguments = run.evaluate(call.operands());
       return Scalar.Call.isSkipped(call.routine(), arguments)

@@ -23,6 +23,11 @@ public interface Command {
   /** Whether it only gets rows by their keys, once. */
   boolean isOneRead();
 
+  /** What the functions that it calls may do. */
+  default CallSite.Effect callEffect() {
+    return CallSite.Effect.NONE;
+  }
+
   /** The weak level that the option {@code consistency} of its tables allows. */
   default Optional<ReadLevel> tableLevel(Store store) {
     return Optional.empty();

@@ -9,6 +9,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -31,8 +32,16 @@ public interface Context extends Environment {
 
   Workspace workspace();
 
-  default Functions functions() {
-    throw SqlException.notSupported("functions");
+  Functions functions();
+
+  /** Those that the statement which is being planned can name. */
+  default Variables variables() {
+    return Variables.NONE;
+  }
+
+  /** The table whose stored texts it binds. */
+  default Optional<SqlObject> owner() {
+    return Optional.empty();
   }
 
   /** The current transaction, which begins with its first use. */

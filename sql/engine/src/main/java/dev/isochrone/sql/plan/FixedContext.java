@@ -50,6 +50,11 @@ public record FixedContext(Runnable onCheck) implements Context {
   }
 
   @Override
+  public Functions functions() {
+    throw noSession();
+  }
+
+  @Override
   public Store store() {
     throw noSession();
   }

@@ -2,10 +2,21 @@ package dev.isochrone.sql.plan;
 
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.UserFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the functions of users for one {@link Context}. */
 public interface Functions {
+  /** Returns the result, or passes on the values of a set. */
+  @Nullable Object call(
+      UserCall call, @Nullable Object[] arguments, Consumer<@Nullable Object> set);
+
+  /** Fails if a new function's body is invalid. */
+  void validate(UserFunction function);
+
+  /** Refuses a table to which the variables of the running functions must not be written. */
+  void checkTarget(Table table);
+
   /**
    * Returns a new array with the function's row, or null. Only a BEFORE ROW trigger returns one.
    */

@@ -136,7 +136,7 @@ public final class Memory {
       bytes += more;
       total += more;
       peak = Math.max(peak, total);
-      if (total / BLOCK_BYTES > taken) {
+      if (more > 0 && total / BLOCK_BYTES > taken) {
         grow();
       }
     }

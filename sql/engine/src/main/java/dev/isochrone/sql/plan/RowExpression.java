@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** An expression over the columns of one row. Immutable. */
-public final class RowExpression implements Formula {
+public class RowExpression implements Formula {
   private static final Object[] NO_PARAMETERS = {};
 
   private final Scalar scalar;
@@ -29,6 +29,15 @@ public final class RowExpression implements Formula {
         new ScalarText(environment, /* isPretty= */ false, /* isQualified= */ false).of(scalar);
     this.prettyText =
         new ScalarText(environment, /* isPretty= */ true, /* isQualified= */ false).of(scalar);
+  }
+
+  /** A copy, for a subclass that evaluates it in another context. */
+  protected RowExpression(RowExpression original) {
+    this.scalar = original.scalar;
+    this.slots = original.slots;
+    this.slotCount = original.slotCount;
+    this.text = original.text;
+    this.prettyText = original.prettyText;
   }
 
   public @Nullable Object evaluate(@Nullable Object[] row, Context context) {

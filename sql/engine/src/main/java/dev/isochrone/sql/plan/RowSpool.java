@@ -42,6 +42,7 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
   /** The rows last until the memory is released. */
   public RowSpool(Memory memory) {
     this.memory = memory.open(this);
+    this.retryBytes = memory.canSpill() ? 0 : Long.MAX_VALUE;
   }
 
   public long size() {

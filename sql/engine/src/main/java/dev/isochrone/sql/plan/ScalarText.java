@@ -76,6 +76,8 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
       return conversion(conversion, around);
     } else if (scalar instanceof Scalar.Call call) {
       return call(call.routine().name(), call.operands(), around);
+    } else if (scalar instanceof UserCall call) {
+      return call.print(this);
     } else if (scalar instanceof Scalar.Special special) {
       return special(special, around);
     } else if (scalar instanceof Scalar.Let let) {

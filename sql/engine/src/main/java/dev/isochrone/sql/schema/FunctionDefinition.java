@@ -1,9 +1,11 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.collect.Streams;
 import dev.isochrone.sql.syntax.FunctionTrait;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.ParameterMode;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +34,16 @@ public record FunctionDefinition(
 
   /** A parameter. Its name may be empty. Its default is stored like that of a column. */
   public record Parameter(
-      ParameterMode mode, String name, Type type, Optional<String> defaultText) {}
+      ParameterMode mode, String name, Type type, Optional<String> defaultText) {
+    /** The type of its elements, also if it is polymorphic. */
+    public Optional<Type> element() {
+      return switch (type.category() == 'P' ? type.name() : "") {
+        case "anyarray" -> Types.named("anyelement");
+        case "anycompatiblearray" -> Types.named("anycompatible");
+        default -> type.element();
+      };
+    }
+  }
 
   /** The parameters whose types distinguish overloads. */
   public List<Parameter> inputs() {
@@ -51,6 +62,20 @@ public record FunctionDefinition(
   /** Whether the result is the row of its output parameters. */
   public boolean hasOutputRow() {
     return outputs().size() > (isProcedure ? 0 : 1);
+  }
+
+  /** The result of a call, given the meaning of each declared type there. */
+  public Type result(UnaryOperator<Type> types) {
+    return hasOutputRow()
+        ? Types.record(
+            Streams.mapWithIndex(
+                    outputs().stream(),
+                    (each, i) ->
+                        new Type.Field(
+                            each.name().isEmpty() ? "column" + (i + 1) : each.name(),
+                            types.apply(each.type())))
+                .toList())
+        : types.apply(result);
   }
 
   public String trait(FunctionTrait trait) {

@@ -18,6 +18,7 @@ public final class StoredNames {
 
   public static final String VIEW_PREFIX = "sql_view_";
   public static final String TYPE_PREFIX = "sql_type_";
+  public static final String FUNCTION_PREFIX = "sql_function_";
   public static final String ROLE_PREFIX = "sql_role_";
   public static final String SCHEMA_TABLE = "sql_schema";
   public static final String DATABASE_TABLE = "sql_database";

@@ -1,6 +1,8 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -34,6 +36,14 @@ public record UserFunction(SqlObject object, FunctionDefinition definition) {
 
   public List<Type> inputTypes() {
     return Lists.transform(definition.inputs(), FunctionDefinition.Parameter::type);
+  }
+
+  /** Its search path while it computes an index, which must not depend on the session. */
+  public List<String> fixedPath() {
+    String own = definition.settings().get("search_path");
+    return own == null
+        ? List.of(object.schema(), Schema.PUBLIC)
+        : Splitter.on(',').trimResults(CharMatcher.anyOf(" \"")).splitToList(own);
   }
 
   /** Its name in messages, such as {@code add(integer,integer)}. */

@@ -35,6 +35,9 @@ final class Attempts {
 
   /** Returns the result of the first attempt that succeeds. Each has a new snapshot. */
   <T> T run(Supplier<T> attempt, Runnable beforeRepeat) {
+    if (isRunning) {
+      return attempt.get(); // Its conflict repeats the outer statement.
+    }
     isRunning = true;
     long lockMark = context.locks().mark();
     try {

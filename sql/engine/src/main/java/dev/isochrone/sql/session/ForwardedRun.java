@@ -59,6 +59,12 @@ public final class ForwardedRun {
             (notice, isWarning) -> {
               throw needsSession();
             }) {
+          /** Other errors may come from running here, and must hand the statement back. */
+          @Override
+          boolean mayCatch(SqlException error) {
+            return error.isOfData() && error.refusal().isEmpty();
+          }
+
           @Override
           public SessionActivity activity() {
             throw needsSession();

@@ -25,7 +25,7 @@ final class LoginSettings {
     } else if (PRIVILEGED.contains(set.name()) || Setting.MODES.contains(set.name())) {
       throw SqlException.notSupported("a stored value of " + set.name());
     } else {
-      after.put(set.name(), Settings.check(set.name(), Runner.text(set)));
+      after.put(set.name(), Settings.check(set.name(), set.text()));
     }
     return after;
   }

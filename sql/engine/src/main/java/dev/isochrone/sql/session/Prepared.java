@@ -78,6 +78,10 @@ public final class Prepared {
     return plan.command().map(Command::isWrite).orElse(true);
   }
 
+  Optional<Command> findCommand() {
+    return plan.command();
+  }
+
   Command command() {
     return plan.command().orElseThrow();
   }

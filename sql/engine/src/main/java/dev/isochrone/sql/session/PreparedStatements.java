@@ -58,6 +58,10 @@ final class PreparedStatements {
         text, parsed, plan(parsed.map(Parsed::statement).orElse(null), parameterTypes), basis);
   }
 
+  boolean isCurrent(Prepared prepared) {
+    return prepared.isCurrent(basis());
+  }
+
   /** Plans a statement again if its basis has changed, or its samples have expired. */
   void refresh(Prepared prepared) {
     Prepared.Basis basis = basis();
@@ -122,7 +126,7 @@ final class PreparedStatements {
               : copy.query();
       return planCommand(query, types, /* returnsRows= */ false);
     } else if (statement == null
-        || statement instanceof Control
+        || (statement instanceof Control && !(statement instanceof Control.Call))
         || statement instanceof Definition) {
       return new Prepared.Plan(
           types, columns(statement), Optional.empty(), List.of(), Optional.empty());

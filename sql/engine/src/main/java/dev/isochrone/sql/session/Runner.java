@@ -10,13 +10,13 @@ import dev.isochrone.sql.ddl.TemporaryObjects;
 import dev.isochrone.sql.dml.Footprints;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.CallSite;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
-import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.syntax.Write;
@@ -29,7 +29,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +48,12 @@ record Runner(
     Statement statement = prepared.parsed().statement();
     lockTables(prepared);
     if (statement instanceof Definition definition) {
-      return Output.of(define(definition));
+      return Output.of(
+          definition instanceof Definition.Alter
+              ? context.nested().alter(() -> define(definition))
+              : define(definition));
+    } else if (statement instanceof Control.Do || statement instanceof Control.Call) {
+      return context.nested().start(prepared, parameters);
     } else if (statement instanceof Control.Declare declare) {
       return declare(declare, prepared, parameters);
     } else if (statement instanceof Control.CopyOut copy) {
@@ -73,7 +77,11 @@ record Runner(
               ? Ascii.toUpperCase(write.getClass().getSimpleName())
               : "a statement that writes or locks rows");
     }
-    transactions.onQuery(command.isWrite(), command.isOneRead());
+    boolean nestsWrites = command.callEffect() == CallSite.Effect.WRITE;
+    if (nestsWrites) {
+      transactions.onStatement(/* isLast= */ false);
+    }
+    transactions.onQuery(command.isWrite() || nestsWrites, command.isOneRead());
     command.tableLevel(context.store()).ifPresent(transactions::allowLevel);
     Output output =
         new Forwarding(context, settings, transactions)
@@ -229,7 +237,7 @@ record Runner(
       if (set.values().isEmpty()) {
         settings.reset(set.name(), set.isLocal());
       } else {
-        settings.set(set.name(), text(set), set.isLocal());
+        settings.set(set.name(), set.text(), set.isLocal());
       }
       return Optional.of("SET");
     } else if (control instanceof Control.SetConstraints set) {
@@ -244,15 +252,6 @@ record Runner(
       return Optional.of("RESET");
     }
     return Optional.empty();
-  }
-
-  static String text(Control.Set set) {
-    if (set.name().equals("search_path")) {
-      return set.values().stream().map(Names::quote).collect(Collectors.joining(", "));
-    } else if (set.values().size() > 1 && !set.name().equals("datestyle")) {
-      throw SqlState.INVALID_PARAMETER_VALUE.error("SET %s takes only one argument", set.name());
-    }
-    return String.join(", ", set.values());
   }
 
   private List<@Nullable Object[]> show(Optional<String> name) {

@@ -95,6 +95,7 @@ public final class Session implements AutoCloseable {
       close();
       throw e;
     }
+    context.setRunner(runner);
     context.activity().setDatabase(database.database().oid());
     context.activity().allowSignals(/* isAllowed= */ true);
     store.locks().onLoss(context.activity()::terminate);
@@ -280,7 +281,7 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  private static long rowsOf(String tag) {
+  static long rowsOf(String tag) {
     return requireNonNullElse(Longs.tryParse(tag.substring(tag.lastIndexOf(' ') + 1)), 0L);
   }
 

@@ -13,9 +13,11 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Functions;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Sample;
+import dev.isochrone.sql.plan.Variables;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.Table;
@@ -71,6 +73,9 @@ class SessionContext implements Context {
   private boolean hasRunElsewhere;
   private boolean isAlone;
   private Memory memory;
+  private Variables variables = Variables.NONE;
+  private Optional<Runner> runner = Optional.empty();
+  private @Nullable NestedStatements nested;
   private long sampleUses;
   private Instant statementStart;
   private Instant transactionStart;
@@ -126,6 +131,58 @@ class SessionContext implements Context {
 
   Library library() {
     return engine.library();
+  }
+
+  void setRunner(Runner ofSession) {
+    runner = Optional.of(ofSession);
+  }
+
+  /** Empty without a client's session. */
+  Optional<Runner> runner() {
+    return runner;
+  }
+
+  NestedStatements nested() {
+    if (nested == null) {
+      nested = new NestedStatements(this, settings);
+    }
+    return nested;
+  }
+
+  @Override
+  public Functions functions() {
+    return nested().functions();
+  }
+
+  @Override
+  public Variables variables() {
+    return variables;
+  }
+
+  /** Plans or runs a statement of a function. */
+  <T> T nest(Variables ownVariables, Memory ownMemory, Supplier<T> work) {
+    Variables outerVariables = variables;
+    Memory outerMemory = memory;
+    variables = ownVariables;
+    memory = ownMemory;
+    try {
+      return work.get();
+    } finally {
+      variables = outerVariables;
+      memory = outerMemory;
+    }
+  }
+
+  /** Whether a handler of PL/pgSQL may see an error. */
+  boolean mayCatch(SqlException error) {
+    return true;
+  }
+
+  /** Runs a commit in the middle of a statement. */
+  void keepTimeout(Runnable commit) {
+    OptionalLong deadline = deadlineNanos;
+    commit.run();
+    deadlineNanos = deadline;
   }
 
   void onStatementReceived() {
@@ -365,6 +422,9 @@ class SessionContext implements Context {
   /** Gives a statement that starts its own memory, and its own count of sequence values. */
   Memory renewMemory() {
     sequenceUses.clear();
+    if (nested != null) {
+      nested.functions().onStatement();
+    }
     memory = engine.newMemory(settings.workBytes());
     return memory;
   }

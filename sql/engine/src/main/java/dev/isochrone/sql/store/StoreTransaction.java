@@ -126,6 +126,12 @@ public interface StoreTransaction {
    */
   <T> T hideWrites(Supplier<T> work);
 
+  /**
+   * Runs a statement within another. It sees all writes, and with READ COMMITTED has a new
+   * snapshot. Afterwards the outer statement reads as before.
+   */
+  <T> T nest(Supplier<T> statement);
+
   /** Runs gets that only need the keys of their rows, so that updates of these are no conflict. */
   default <T> T locate(Supplier<T> gets) {
     return gets.get();

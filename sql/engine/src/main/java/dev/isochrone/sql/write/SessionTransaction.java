@@ -103,6 +103,7 @@ public final class SessionTransaction implements StoreTransaction {
   /** Whether the statement's snapshot may be older than the closing of a table. */
   private boolean hasJustClosed;
 
+  private int closings;
   private boolean isWriting;
 
   /** The workspace's mark when the statement began. */
@@ -190,6 +191,7 @@ public final class SessionTransaction implements StoreTransaction {
   /** Keeps others from writing a table. The snapshots of later statements have all its rows. */
   public void close(Table table) {
     if (workspace.close(table)) {
+      closings++;
       hasJustClosed = !isValidated();
       if (isValidated()) {
         inner.validate();
@@ -667,6 +669,26 @@ public final class SessionTransaction implements StoreTransaction {
       return inner.hideWrites(work);
     } finally {
       hidden = outer;
+    }
+  }
+
+  @Override
+  public <T> T nest(Supplier<T> statement) {
+    OptionalLong outerHidden = hidden;
+    long outerMark = statementMark;
+    boolean wasWriting = isWriting;
+    boolean hadJustClosed = hasJustClosed;
+    int closingsBefore = closings;
+    hidden = OptionalLong.empty();
+    statementMark = workspace.markRows();
+    hasJustClosed = false;
+    try {
+      return inner.nest(statement);
+    } finally {
+      hidden = outerHidden;
+      statementMark = outerMark;
+      isWriting = wasWriting;
+      hasJustClosed = hadJustClosed || (closings != closingsBefore && !isValidated());
     }
   }
 

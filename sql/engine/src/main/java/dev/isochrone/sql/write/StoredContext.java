@@ -8,8 +8,10 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Functions;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Sample;
+import dev.isochrone.sql.plan.Variables;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
@@ -123,6 +125,21 @@ public class StoredContext implements Context {
   @Override
   public Workspace workspace() {
     return session.workspace();
+  }
+
+  @Override
+  public Functions functions() {
+    return session.functions();
+  }
+
+  @Override
+  public Variables variables() {
+    return session.variables();
+  }
+
+  @Override
+  public Optional<SqlObject> owner() {
+    return owner;
   }
 
   @Override

@@ -65,8 +65,9 @@ final class MemoryTransaction implements StoreTransaction {
   /** The writes that unguarded reads see while later ones are hidden. */
   private Map<Integer, NavigableMap<Bytes, Optional<Row>>> visible = writes;
 
-  private final Set<RowId> hidden = new HashSet<>();
-  private boolean isHiding;
+  private final Map<RowId, Long> writeNumbers = new HashMap<>();
+  private long writeCount;
+  private long lastVisible = Long.MAX_VALUE;
   private long snapshot = -1;
   private boolean isOpen = true;
 
@@ -90,22 +91,39 @@ final class MemoryTransaction implements StoreTransaction {
 
   @Override
   public <T> T hideWrites(Supplier<T> work) {
-    Preconditions.checkState(!isHiding, "the engine does not nest statements");
-    isHiding = true;
-    visible = new HashMap<>();
-    writes.forEach((table, rows) -> visible.put(table, new TreeMap<>(rows)));
+    Map<Integer, NavigableMap<Bytes, Optional<Row>>> copy = new HashMap<>();
+    writes.forEach((table, rows) -> copy.put(table, new TreeMap<>(rows)));
+    return seeing(copy, writeCount, work);
+  }
+
+  @Override
+  public <T> T nest(Supplier<T> statement) {
+    long outer = snapshot;
+    nextStatement();
+    try {
+      return seeing(writes, Long.MAX_VALUE, statement);
+    } finally {
+      snapshot = options.isReadCommitted() ? outer : snapshot;
+    }
+  }
+
+  private <T> T seeing(
+      Map<Integer, NavigableMap<Bytes, Optional<Row>>> seen, long lastSeen, Supplier<T> work) {
+    var outer = visible;
+    long outerLast = lastVisible;
+    visible = seen;
+    lastVisible = lastSeen;
     try {
       return work.get();
     } finally {
-      isHiding = false;
-      visible = writes;
-      hidden.clear();
+      visible = outer;
+      lastVisible = outerLast;
     }
   }
 
   @Override
   public boolean isHidden(TableSpec table, Key key) {
-    return hidden.contains(new RowId(table.id(), KeyTuple.encode(key)));
+    return writeNumbers.getOrDefault(new RowId(table.id(), KeyTuple.encode(key)), 0L) > lastVisible;
   }
 
   @Override
@@ -293,9 +311,7 @@ final class MemoryTransaction implements StoreTransaction {
     used.add(table);
     Bytes bytes = KeyTuple.encode(key);
     Optional<Optional<Row>> before = Optional.ofNullable(writes(table).put(bytes, row));
-    if (isHiding) {
-      hidden.add(new RowId(table.id(), bytes));
-    }
+    writeNumbers.put(new RowId(table.id(), bytes), ++writeCount);
     undo.push(() -> writes(table).compute(bytes, (same, now) -> before.orElse(null)));
     if (writtenRows() > ROWS_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(

@@ -28,11 +28,13 @@ public final class SqlException extends RuntimeException {
   private final SqlState state;
   private final EnumMap<Field, String> fields = new EnumMap<>(Field.class);
   private int position = -1;
+  private String code;
   private transient Optional<Refusal> refusal = Optional.empty();
 
   SqlException(SqlState state, String message) {
     super(message, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
     this.state = state;
+    this.code = state.code();
   }
 
   /** The error for something that PostgreSQL can do and we can't. */
@@ -42,6 +44,27 @@ public final class SqlException extends RuntimeException {
 
   public SqlState state() {
     return state;
+  }
+
+  /**
+   * The SQLSTATE for the client. A function may raise any, but only the state tells what has
+   * happened.
+   */
+  public String code() {
+    return code;
+  }
+
+  @CanIgnoreReturnValue
+  public SqlException withCode(String raised) {
+    code = raised;
+    return this;
+  }
+
+  /** For an error in another text than the client's. */
+  @CanIgnoreReturnValue
+  public SqlException withoutPosition() {
+    position = -1;
+    return this;
   }
 
   /** Whether the values of rows have caused it, and not the transaction or the cluster. */

@@ -90,7 +90,7 @@ record Match(Overload overload, Type element, Type compatible) {
         overload.body().apply(types));
   }
 
-  private Type resolve(Parameter parameter, Type argument) {
+  Type resolve(Parameter parameter, Type argument) {
     if (parameter instanceof Parameter.Concrete concrete) {
       return parameter.is(argument) || (parameter.is(Types.RECORD) && argument.isRow())
           ? argument

@@ -82,6 +82,10 @@ public final class Routines {
     return has(name, Overload.Kind.GENERATOR);
   }
 
+  List<Overload> overloads(String name) {
+    return overloads.get(name);
+  }
+
   Collection<Overload> overloads() {
     return overloads.values();
   }

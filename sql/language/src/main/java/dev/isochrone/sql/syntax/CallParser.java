@@ -64,11 +64,18 @@ final class CallParser {
   }
 
   private static Expr argument(Tokens in) {
-    in.refuse("VARIADIC", "variadic");
+    int at = in.at();
+    boolean isVariadic = in.accept("variadic");
+    Optional<String> name = Optional.empty();
     if (in.peek(1).is("=>") || in.peek(1).is(":=")) {
-      throw in.notSupported("named arguments").withHint("Pass the arguments by position.");
+      name = Optional.of(in.label());
+      in.next();
     }
-    return ExprParser.expression(in);
+    Expr value = ExprParser.expression(in);
+    in.require(!isVariadic || !in.is(","));
+    return (isVariadic || name.isPresent())
+        ? new Expr.Argument(at, name, isVariadic, value)
+        : value;
   }
 
   /** The call that comes next, if its name is a keyword. */

@@ -1,8 +1,10 @@
 package dev.isochrone.sql.syntax;
 
+import dev.isochrone.sql.error.SqlState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** A statement that the session runs itself: transactions, settings, cursors and {@code COPY}. */
 public sealed interface Control extends Statement {
@@ -33,6 +35,11 @@ public sealed interface Control extends Statement {
   /** Also {@code ABORT}. */
   record Rollback(boolean isChained) implements Control {}
 
+  /** A block of PL/pgSQL. */
+  record Do(String source) implements Control {}
+
+  record Call(Expr.Call procedure) implements Control {}
+
   record Savepoint(String name) implements Control {}
 
   record Release(String name) implements Control {}
@@ -49,7 +56,17 @@ public sealed interface Control extends Statement {
    * @param name in lower case
    * @param values strings, words and numbers without their quotes; none for {@code DEFAULT}
    */
-  record Set(String name, List<String> values, boolean isLocal) implements Control {}
+  record Set(String name, List<String> values, boolean isLocal) implements Control {
+    /** The values as one text. */
+    public String text() {
+      if (name.equals("search_path")) {
+        return values.stream().map(Names::quote).collect(Collectors.joining(", "));
+      } else if (values.size() > 1 && !name.equals("datestyle")) {
+        throw SqlState.INVALID_PARAMETER_VALUE.error("SET %s takes only one argument", name);
+      }
+      return String.join(", ", values);
+    }
+  }
 
   /** Without names it is {@code SET CONSTRAINTS ALL}. */
   record SetConstraints(List<QualifiedName> names, boolean isDeferred) implements Control {}

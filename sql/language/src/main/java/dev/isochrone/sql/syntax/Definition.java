@@ -1,6 +1,7 @@
 package dev.isochrone.sql.syntax;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -199,6 +200,37 @@ public sealed interface Definition extends Statement {
       Optional<String> neighbor,
       boolean isBefore)
       implements OfType {}
+
+  /** A statement about functions or procedures. */
+  sealed interface OfFunction extends Definition {}
+
+  /**
+   * The clauses that {@code CREATE} and {@code ALTER FUNCTION} share.
+   *
+   * @param settings each is a SET or RESET, or a SHOW for {@code SET name FROM CURRENT}
+   */
+  record FunctionOptions(Map<FunctionTrait, String> traits, List<Control> settings) {}
+
+  /** The columns of {@code RETURNS TABLE} are the last parameters. */
+  record CreateFunction(
+      FunctionSignature function,
+      boolean orReplace,
+      Optional<DeclaredType> result,
+      boolean returnsSet,
+      boolean isSql,
+      String source,
+      FunctionOptions options)
+      implements OfFunction {}
+
+  record AlterFunction(FunctionSignature function, FunctionOptions options) implements OfFunction {}
+
+  record RenameFunction(FunctionSignature function, String newName) implements OfFunction {}
+
+  record DropFunctions(List<FunctionSignature> functions, boolean ifExists, boolean isCascade)
+      implements OfFunction {}
+
+  record CommentOnFunction(FunctionSignature function, Optional<String> text)
+      implements OfFunction {}
 
   /** A statement about a database. */
   sealed interface OfDatabase extends Definition {

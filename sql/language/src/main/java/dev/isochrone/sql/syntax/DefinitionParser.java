@@ -47,6 +47,9 @@ final class DefinitionParser {
   private DefinitionParser() {}
 
   static Definition definition(Tokens in) {
+    if (FunctionParser.isNext(in)) {
+      return FunctionParser.definition(in);
+    }
     return switch (in.next().text()) {
       case "create" -> in.accept("database") ? DatabaseParser.create(in) : create(in);
       case "alter" ->

@@ -107,6 +107,9 @@ public sealed interface Expr {
         ImmutableSet.of("mode", "percentile_cont", "percentile_disc");
   }
 
+  /** An argument of a call, after {@code name =>} or {@code VARIADIC}. */
+  record Argument(int at, Optional<String> name, boolean isVariadic, Expr value) implements Expr {}
+
   /** {@code ARRAY[1, 2]}. */
   record ArrayOf(int at, List<Expr> elements) implements Expr {}
 

@@ -58,7 +58,10 @@ final class Lexer {
     } else if (OPERATOR_CHARACTERS.indexOf(first) >= 0) {
       operator();
     } else {
-      next += text.startsWith("::", next) || text.startsWith(":=", next) ? 2 : 1;
+      next +=
+          text.startsWith("::", next) || text.startsWith(":=", next) || text.startsWith("..", next)
+              ? 2
+              : 1;
       add(Kind.PUNCTUATION, text.substring(start, next));
     }
   }

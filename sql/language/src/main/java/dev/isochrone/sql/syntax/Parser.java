@@ -38,7 +38,7 @@ public final class Parser {
     return split(new Tokens(text, database::equals));
   }
 
-  private static List<Parsed> split(Tokens in) {
+  static List<Parsed> split(Tokens in) {
     List<Parsed> statements = new ArrayList<>(1);
     while (!in.is(Kind.END)) {
       if (!in.accept(";")) {
@@ -101,7 +101,9 @@ public final class Parser {
       case "lock" -> ControlParser.lock(in);
       case "listen", "unlisten", "notify" -> ControlParser.ofChannel(in);
       case "reindex" -> DefinitionParser.reindex(in);
-      case "call", "checkpoint", "cluster", "do", "import", "load", "reassign", "security" ->
+      case "call" -> FunctionParser.call(in);
+      case "do" -> FunctionParser.block(in);
+      case "checkpoint", "cluster", "import", "load", "reassign", "security" ->
           throw in.notSupported(Ascii.toUpperCase(in.peek().text()));
       default -> ControlParser.control(in);
     };

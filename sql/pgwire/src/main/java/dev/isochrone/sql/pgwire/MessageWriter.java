@@ -86,7 +86,7 @@ final class MessageWriter {
    */
   void report(char type, String severity, SqlException error, String text) {
     begin(type).int8('S').string(severity).int8('V').string(severity);
-    int8('C').string(error.state().code()).int8('M').string(String.valueOf(error.getMessage()));
+    int8('C').string(error.code()).int8('M').string(String.valueOf(error.getMessage()));
     error.fields().forEach((field, value) -> int8(code(field)).string(value));
     int index = error.position().orElse(Integer.MAX_VALUE);
     if (index <= text.length()) {

@@ -90,6 +90,21 @@ final class NodeLocks {
     skippedAt = HlcTimestamp.MAX;
   }
 
+  /** See {@link StoreTransaction#nest}. */
+  <T> T nest(Supplier<T> statement) {
+    int outerMark = statementMark;
+    Optional<Transaction.View> outerChildren = children;
+    HlcTimestamp outerSkippedAt = skippedAt;
+    nextStatement();
+    try {
+      return statement.get();
+    } finally {
+      statementMark = outerMark;
+      children = outerChildren;
+      skippedAt = outerSkippedAt;
+    }
+  }
+
   /** Does nothing if they have begun. */
   void beginAttempts() {
     if (undo == null) {

@@ -274,6 +274,24 @@ final class NodeTransaction implements StoreTransaction {
   }
 
   @Override
+  public <T> T nest(Supplier<T> statement) {
+    Transaction transaction = held();
+    Begun outer = begun();
+    Optional<WriteMark> outerHidden = hidden;
+    boolean wasLocating = isLocating;
+    begun = new Begun(transaction, outer.atBegin(), transaction.newView(), outer.locks());
+    hidden = Optional.empty();
+    isLocating = false;
+    try {
+      return outer.locks().nest(statement);
+    } finally {
+      begun = outer;
+      hidden = outerHidden;
+      isLocating = wasLocating;
+    }
+  }
+
+  @Override
   public <T> T locate(Supplier<T> gets) {
     boolean outer = isLocating;
     isLocating = isValidated();

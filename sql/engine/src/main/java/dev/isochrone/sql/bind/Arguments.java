@@ -1,0 +1,121 @@
+package dev.isochrone.sql.bind;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.FunctionDefinition;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.ParameterMode;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** Matches the arguments of a call with parameters, by position and by name. */
+record Arguments(List<Expr> written) {
+  /** The built-in functions whose parameters have names. */
+  private static final Map<String, List<String>> BUILT_IN_NAMES =
+      Map.of(
+          "make_interval", List.of("years", "months", "weeks", "days", "hours", "mins", "secs"),
+          "make_date", List.of("year", "month", "day"),
+          "make_time", List.of("hour", "min", "sec"),
+          "make_timestamp", List.of("year", "month", "mday", "hour", "min", "sec"),
+          "make_timestamptz", List.of("year", "month", "mday", "hour", "min", "sec", "timezone"),
+          "jsonb_set", List.of("jsonb_in", "path", "replacement", "create_if_missing"),
+          "jsonb_insert", List.of("jsonb_in", "path", "replacement", "insert_after"));
+
+  Arguments {
+    Set<String> names = new HashSet<>();
+    for (Expr argument : written) {
+      Optional<String> name = nameOf(argument);
+      if (name.isEmpty() && !names.isEmpty()) {
+        throw SqlState.SYNTAX_ERROR.error("positional argument cannot follow named argument");
+      } else if (name.isPresent() && !names.add(name.get())) {
+        throw SqlState.SYNTAX_ERROR.error("argument name \"%s\" used more than once", name.get());
+      }
+    }
+  }
+
+  private static Optional<String> nameOf(Expr argument) {
+    return argument instanceof Expr.Argument marked ? marked.name() : Optional.empty();
+  }
+
+  List<Expr> values() {
+    return Lists.transform(
+        written, each -> each instanceof Expr.Argument marked ? marked.value() : each);
+  }
+
+  boolean isPlain() {
+    return !Iterables.any(written, Expr.Argument.class::isInstance);
+  }
+
+  private boolean hasArray() {
+    return Iterables.any(
+        written, each -> each instanceof Expr.Argument marked && marked.isVariadic());
+  }
+
+  /** Whether the last arguments are the elements of this parameter. */
+  boolean spreads(FunctionDefinition.Parameter parameter) {
+    return parameter.mode() == ParameterMode.VARIADIC && !hasArray();
+  }
+
+  /** For each argument, the position of its parameter. Empty if the function can't take them. */
+  Optional<List<Integer>> positionsIn(FunctionDefinition function) {
+    List<FunctionDefinition.Parameter> parameters = function.arguments();
+    return positions(
+            parameters.stream().map(each -> spreads(each) ? "" : each.name()).toList(),
+            Iterables.any(parameters, this::spreads))
+        .filter(
+            given ->
+                IntStream.range(0, parameters.size())
+                    .allMatch(
+                        i -> given.contains(i) || parameters.get(i).defaultText().isPresent()));
+  }
+
+  private Optional<List<Integer>> positions(List<String> names, boolean spreadsLast) {
+    List<Integer> positions = new ArrayList<>();
+    for (Expr argument : written) {
+      Optional<String> name = nameOf(argument);
+      int position =
+          name.map(names::indexOf)
+              .orElse(
+                  spreadsLast ? Math.min(positions.size(), names.size() - 1) : positions.size());
+      if (position < 0
+          || position >= names.size()
+          || (name.isPresent() && positions.contains(position))) {
+        return Optional.empty();
+      }
+      positions.add(position);
+    }
+    return Optional.of(positions);
+  }
+
+  /** The arguments of a built-in function, by position. */
+  List<Expr> forBuiltIn(String function) {
+    if (isPlain() || hasArray()) {
+      return written;
+    }
+    Supplier<SqlException> missing =
+        () ->
+            SqlState.UNDEFINED_FUNCTION.error(
+                "function %s with these named arguments does not exist", function);
+    List<Integer> positions =
+        positions(BUILT_IN_NAMES.getOrDefault(function, List.of()), /* spreadsLast= */ false)
+            .orElseThrow(missing);
+    int count = Collections.max(positions) + 1;
+    if (count > positions.size() && !function.equals("make_interval")) {
+      throw missing.get();
+    }
+    return IntStream.range(0, count)
+        .map(positions::indexOf)
+        .mapToObj(
+            i -> i < 0 ? new Expr.Literal(0, Expr.Literal.Kind.INTEGER, "0") : values().get(i))
+        .toList();
+  }
+}

@@ -1,0 +1,98 @@
+package dev.isochrone.sql.bind;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.operator.Expand;
+import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Form;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.plan.Variables;
+import dev.isochrone.sql.syntax.Program;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.Optional;
+
+/** Binds the names of a function's {@link Variables}. */
+final class VariableBinder {
+  private VariableBinder() {}
+
+  /** A variable, a field of one, or a column. */
+  static NamedValue resolve(Scope scope, List<String> parts) {
+    Variables variables = scope.variables();
+    String name = parts.get(parts.size() - 1);
+    Optional<Scalar> row =
+        variables.find(parts.subList(0, parts.size() - 1)).filter(found -> found.type().isRow());
+    Optional<NamedValue> variable =
+        row.filter(
+                found -> Iterables.any(found.type().fields(), field -> field.name().equals(name)))
+            .map(found -> Composites.field(found, name))
+            .or(() -> variables.find(parts))
+            .map(value -> new NamedValue(name, value));
+    if (variable.isPresent() && variables.onConflict() == Program.NameConflict.USE_VARIABLE) {
+      return variable.get();
+    }
+    NamedValue column;
+    try {
+      column = scope.column(parts);
+    } catch (SqlException e) {
+      if (e.state() == SqlState.AMBIGUOUS_COLUMN) {
+        throw e;
+      }
+      return variable.orElseThrow(
+          () -> row.map(found -> noField(parts.get(0), found, name)).orElse(e));
+    }
+    if (variable.isPresent() && variables.onConflict() == Program.NameConflict.ERROR) {
+      throw SqlState.AMBIGUOUS_COLUMN
+          .error("column reference \"%s\" is ambiguous", String.join(".", parts))
+          .withDetail("It could refer to either a PL/pgSQL variable or a table column.");
+    }
+    return column;
+  }
+
+  private static SqlException noField(String variable, Scalar row, String field) {
+    return row.type().equals(Types.RECORD)
+        ? SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+            "record \"%s\" is not assigned yet", variable)
+        : SqlState.UNDEFINED_COLUMN.error("record \"%s\" has no field \"%s\"", variable, field);
+  }
+
+  static Range range(String name, Scalar row) {
+    if (row.type().fields().isEmpty()) {
+      throw noField(name, row, "*");
+    }
+    return new Range(
+        name,
+        fields(row),
+        Form.CASE.of(
+            Types.BOOL,
+            List.of(
+                Form.IS_DISTINCT.test(row, new Scalar.Constant(row.type(), null)),
+                Scalar.Constant.TRUE,
+                new Scalar.Constant(Types.BOOL, null))),
+        Optional.empty(),
+        /* isOpen= */ false);
+  }
+
+  private static List<NamedValue> fields(Scalar row) {
+    return Streams.mapWithIndex(
+            row.type().fields().stream(),
+            (field, position) ->
+                new NamedValue(
+                    field.name(),
+                    Form.FIELD.of(
+                        field.type(), List.of(row, new Scalar.Constant(Types.INT4, position)))))
+        .toList();
+  }
+
+  /** The rows that a call generates. */
+  static Rows rows(Binding binding, Scalar call) {
+    ValueSlot row = binding.slot(call.type(), "row");
+    return new Rows(
+        new Expand(
+            Values.oneRow(), List.of(call), List.of(row), binding.slot(Types.INT8, "ordinality")),
+        fields(row));
+  }
+}

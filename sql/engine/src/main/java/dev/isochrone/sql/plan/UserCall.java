@@ -1,0 +1,106 @@
+package dev.isochrone.sql.plan;
+
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
+
+import com.google.common.collect.Iterators;
+import dev.isochrone.sql.schema.FunctionDefinition;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.UserFunction;
+import dev.isochrone.sql.syntax.Mention;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.syntax.ParameterMode;
+import dev.isochrone.sql.type.Type;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call of a user's function. Unlike a {@link Scalar.Call}, it is never recognized by its name,
+ * and never runs at a partition.
+ *
+ * @param parameterTypes those of all parameters, without polymorphic ones
+ * @param operands one for each parameter that takes an argument
+ * @param defaulted the positions of the operands that the call has omitted
+ */
+public record UserCall(
+    UserFunction function,
+    List<Type> parameterTypes,
+    Type type,
+    List<Scalar> operands,
+    Set<Integer> defaulted,
+    CallSite site)
+    implements Scalar {
+  public boolean returnsSet() {
+    return function.definition().returnsSet();
+  }
+
+  @Override
+  public @Nullable Object evaluate(Execution run) {
+    return run.context().functions().call(this, run.evaluate(operands), value -> {});
+  }
+
+  /** Runs a function that returns a set to its end. The values last until the next call. */
+  public Iterator<@Nullable Object> generate(Execution run) {
+    Memory memory = run.memory().sibling();
+    run.memory().open(this).onClear(memory::release);
+    RowSpool values = new RowSpool(memory);
+    Object unused =
+        run.context()
+            .functions()
+            .call(this, run.evaluate(operands), value -> values.add(new Object[] {value}));
+    return Iterators.<@Nullable Object[], @Nullable Object>transform(
+        values.iterator(), row -> row[0]);
+  }
+
+  @Override
+  public Scalar withOperands(List<Scalar> others) {
+    return new UserCall(function, parameterTypes, type, others, defaulted, site);
+  }
+
+  public Scalar withType(Type row) {
+    return new UserCall(function, parameterTypes, row, operands, defaulted, site);
+  }
+
+  @Override
+  public boolean isVolatile() {
+    return function.definition().isVolatile() || Scalar.super.isVolatile();
+  }
+
+  /** It shows all casts, so that no later overload fits the text better. */
+  String print(ScalarText text) {
+    List<String> arguments = new ArrayList<>();
+    for (int i = 0; i < operands.size(); i++) {
+      FunctionDefinition.Parameter parameter = function.definition().arguments().get(i);
+      Scalar operand =
+          operands.get(i) instanceof Scalar.Conversion cast
+              ? new Scalar.Conversion(
+                  cast.type(), cast.cast(), cast.operand(), /* isExplicit= */ true)
+              : operands.get(i);
+      if (!defaulted.contains(i)) {
+        arguments.add(
+            (parameter.mode() == ParameterMode.VARIADIC ? "VARIADIC " : "")
+                + (arguments.size() < i ? Names.quote(parameter.name()) + " => " : "")
+                + text.of(operand));
+      }
+    }
+    return SqlObject.textOf(Mention.Kind.FUNCTION, function.object().schema(), function.name())
+        + "("
+        + String.join(", ", arguments)
+        + ")";
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof UserCall call
+        && function.oid() == call.function.oid()
+        && operands.equals(call.operands);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(function.oid(), operands);
+  }
+}

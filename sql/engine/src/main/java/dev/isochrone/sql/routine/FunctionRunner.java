@@ -1,0 +1,293 @@
+package dev.isochrone.sql.routine;
+
+import dev.isochrone.sql.bind.Resolver;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.CallSite;
+import dev.isochrone.sql.plan.Command;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Functions;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.TriggerCall;
+import dev.isochrone.sql.plan.UserCall;
+import dev.isochrone.sql.schema.FunctionDefinition;
+import dev.isochrone.sql.schema.Programs;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.UserFunction;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.EmbeddedSql;
+import dev.isochrone.sql.syntax.Program;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Calls functions, procedures and blocks for one context. Not thread-safe. */
+public final class FunctionRunner implements Functions {
+  private final Library library;
+  private final Context context;
+  private final Host host;
+  private final Callers callers;
+  private final Conversions conversions;
+  private final Map<Integer, Long> uses = new HashMap<>();
+  private long writeCount;
+
+  /** That of all variables, until the outermost function returns. */
+  private Memory.@Nullable Account variables;
+
+  /** False while a stable or immutable function runs, also in the functions that it calls. */
+  private boolean isVolatile = true;
+
+  public FunctionRunner(Library library, Context context, Host host) {
+    this.library = library;
+    this.context = context;
+    this.host = host;
+    this.callers = new Callers(context);
+    this.conversions = new Conversions(library, context);
+  }
+
+  Context context() {
+    return context;
+  }
+
+  Resolver resolver() {
+    return new Resolver(library, context);
+  }
+
+  Conversions conversions() {
+    return conversions;
+  }
+
+  /** Call it when a client's statement starts. */
+  public void onStatement() {
+    callers.onStatement();
+    uses.clear();
+  }
+
+  @Override
+  public @Nullable Object call(
+      UserCall call, @Nullable Object[] arguments, Consumer<@Nullable Object> set) {
+    UserFunction function = call.function();
+    if (function.definition().isStrict() && Arrays.asList(arguments).contains(null)) {
+      return null;
+    }
+    return invoke(
+        function,
+        call.site(),
+        () -> !Scalars.slots(call).isEmpty() || Scalars.hasSubquery(call),
+        !call.type().is(Types.VOID),
+        frame -> {
+          var results =
+              new Results(
+                  call.type(),
+                  declare(frame, function, call.parameterTypes(), arguments),
+                  call.returnsSet() ? Optional.of(set) : Optional.empty());
+          return function.definition().isSql()
+              ? new SqlBody(this, function, frame).run(results)
+              : new Interpreter(this, function::signature, frame, results)
+                  .run(Programs.of(function));
+        });
+  }
+
+  /** Declares the parameters, and returns those for output. SQL sees only the others. */
+  private static List<Frame.Variable> declare(
+      Frame frame, UserFunction function, List<Type> types, @Nullable Object[] arguments) {
+    FunctionDefinition definition = function.definition();
+    List<Frame.Variable> outputs = new ArrayList<>();
+    for (int i = 0, given = 0, number = 0; i < types.size(); i++) {
+      FunctionDefinition.Parameter parameter = definition.parameters().get(i);
+      boolean isInput = parameter.mode().isInput();
+      if (isInput || !definition.isSql()) {
+        Frame.Variable variable =
+            frame.declare(function.name(), "$" + ++number, new Datum(types.get(i), null));
+        frame.set(variable, new Datum(types.get(i), isInput ? arguments[given] : null));
+        frame.alias(function.name(), parameter.name(), variable);
+        if (parameter.mode().isOutput()) {
+          outputs.add(variable);
+        }
+      }
+      given += (isInput || definition.isProcedure()) ? 1 : 0;
+    }
+    return outputs;
+  }
+
+  @Override
+  public @Nullable Object @Nullable [] fire(UserFunction function, TriggerCall call) {
+    CallSite site = new CallSite();
+    site.targets().add(call.table());
+    TriggerVariables trigger = new TriggerVariables(call, context.schema());
+    Object row =
+        invoke(
+            function,
+            site,
+            () -> true,
+            trigger.returnsRow(),
+            frame -> {
+              trigger.declareIn(frame, function.name());
+              return new Interpreter(
+                      this,
+                      function::signature,
+                      frame,
+                      new Results(trigger.result(), List.of(), Optional.empty()))
+                  .run(Programs.of(function));
+            });
+    return row instanceof List<?> fields ? trigger.toRow(fields) : null;
+  }
+
+  /** Runs a {@code DO}. */
+  public void runBlock(String source) {
+    Program program = Program.parse(source, /* isSql= */ false);
+    withFrame(
+        program.onConflict(),
+        frame ->
+            callers.call(
+                new CallSite(),
+                () -> false,
+                /* usesResult= */ false,
+                () ->
+                    new Interpreter(
+                            this,
+                            () -> "inline_code_block",
+                            frame,
+                            new Results(Types.VOID, List.of(), Optional.empty()))
+                        .run(program)));
+  }
+
+  private @Nullable Object invoke(
+      UserFunction function,
+      CallSite site,
+      BooleanSupplier passesRows,
+      boolean usesResult,
+      Function<Frame, @Nullable Object> body) {
+    @Nullable Object[] result = new Object[1];
+    boolean wasVolatile = isVolatile;
+    isVolatile &= function.definition().isVolatile();
+    try {
+      withFrame(
+          Programs.of(function).onConflict(),
+          frame ->
+              callers.call(
+                  site,
+                  passesRows,
+                  usesResult,
+                  () -> host.runAs(function, () -> result[0] = body.apply(frame))));
+      return result[0];
+    } finally {
+      isVolatile = wasVolatile;
+    }
+  }
+
+  private void withFrame(Program.NameConflict onConflict, Consumer<Frame> work) {
+    if (variables == null) {
+      Memory memory = context.memory().sibling();
+      variables = memory.open(this);
+      try {
+        withFrame(onConflict, work);
+      } finally {
+        variables = null;
+        memory.release();
+      }
+      return;
+    }
+    Frame frame = new Frame(onConflict, variables);
+    try {
+      work.accept(frame);
+    } finally {
+      frame.truncate(0);
+    }
+  }
+
+  Host.Plan plan(EmbeddedSql sql, Frame frame) {
+    Host.Plan plan = host.plan(sql, frame);
+    int parameters = plan.command().map(command -> command.parameterTypes().size()).orElse(0);
+    if (parameters > 0) {
+      throw SqlState.UNDEFINED_PARAMETER.error("there is no parameter $%s", parameters);
+    }
+    return plan;
+  }
+
+  /**
+   * Runs one statement of a function.
+   *
+   * @param usesRows whether the function gets the values of the rows
+   */
+  Returned run(EmbeddedSql sql, Frame frame, long rowsMax, boolean usesRows) {
+    context.checkCancelled();
+    Host.Plan plan = plan(sql, frame);
+    if (plan.command().map(Command::isWrite).orElse(true)) {
+      if (!isVolatile) {
+        throw SqlState.FEATURE_NOT_SUPPORTED.error(
+            "only queries without locks are allowed in a non-volatile function");
+      }
+      writeCount++;
+    }
+    Map<Table, Boolean> tables = plan.tables();
+    if (isVolatile) {
+      tables.keySet().forEach(table -> uses.merge(table.oid(), 1L, Long::sum));
+    }
+    Supplier<Returned> work =
+        () -> callers.run(tables, usesRows, () -> plan.run(frame, rowsMax, isVolatile));
+    return sql.parsed().statement() instanceof Definition definition
+        ? callers.define(definition, resolver(), work)
+        : work.get();
+  }
+
+  Optional<SqlException> tryWork(Runnable work) {
+    return host.tryWork(isVolatile, work);
+  }
+
+  @Override
+  public void validate(UserFunction function) {
+    FunctionDefinition definition = function.definition();
+    withFrame(
+        Programs.of(function).onConflict(),
+        frame -> {
+          int count = definition.parameters().size();
+          var unused =
+              declare(frame, function, definition.types().subList(0, count), new Object[count]);
+          boolean canPlan =
+              definition.isSql() && Collections.disjoint(definition.types(), Types.POLYMORPHIC);
+          host.runAs(function, canPlan ? new SqlBody(this, function, frame)::validate : () -> {});
+        });
+  }
+
+  @Override
+  public void checkTarget(Table table) {
+    callers.checkTarget(table);
+  }
+
+  @Override
+  public boolean usesTables(UserFunction function) {
+    return Programs.usesTables(context.schema(), function);
+  }
+
+  @Override
+  public long useCount(Table table) {
+    return uses.getOrDefault(table.oid(), 0L);
+  }
+
+  @Override
+  public long writeCount() {
+    return writeCount;
+  }
+
+  /** Adds a place in a function to the context of an error. */
+  static SqlException within(SqlException error, String place) {
+    String inner = error.fields().get(SqlException.Field.WHERE);
+    return error
+        .withoutPosition()
+        .with(SqlException.Field.WHERE, inner == null ? place : inner + "\n" + place);
+  }
+}

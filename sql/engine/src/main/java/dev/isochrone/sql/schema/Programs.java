@@ -1,0 +1,80 @@
+package dev.isochrone.sql.schema;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.syntax.Program;
+import dev.isochrone.sql.syntax.QualifiedName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Parses the bodies of functions once, and follows their calls. Thread-safe. */
+public final class Programs {
+  /** Weak keys are compared by identity, and schemas share their unchanged definitions. */
+  private static final Map<FunctionDefinition, Program> PARSED =
+      CacheBuilder.newBuilder()
+          .weakKeys()
+          .softValues()
+          .<FunctionDefinition, Program>build()
+          .asMap();
+
+  private Programs() {}
+
+  public static Program of(UserFunction function) {
+    Program program = PARSED.get(function.definition());
+    if (program == null) {
+      program = Program.parse(function.definition().source(), function.definition().isSql());
+      PARSED.put(function.definition(), program);
+    }
+    return program;
+  }
+
+  /** False if a call certainly uses no table, under any search path. */
+  public static boolean usesTables(Schema schema, UserFunction function) {
+    List<String> all = Lists.transform(schema.namespaces(), Schema.Namespace::name);
+    return reachableFrom(schema, function, any -> all)
+        .anyMatch(each -> ifValid(each).map(Program::usesTables).orElse(true));
+  }
+
+  /** A function, and all that it may call with these search paths, except by {@code EXECUTE}. */
+  public static Stream<UserFunction> reachableFrom(
+      Schema schema, UserFunction function, Function<UserFunction, List<String>> paths) {
+    return Streams.stream(
+        Traverser.<UserFunction>forGraph(caller -> callees(schema, caller, paths.apply(caller)))
+            .breadthFirst(function));
+  }
+
+  private static List<UserFunction> callees(Schema schema, UserFunction caller, List<String> path) {
+    List<UserFunction> callees = new ArrayList<>();
+    for (QualifiedName name : ifValid(caller).map(Program::calls).orElse(Set.of())) {
+      name.schema()
+          .map(List::of)
+          .orElse(path)
+          .forEach(each -> callees.addAll(schema.functions(each, name.name())));
+    }
+    // Those of its defaults.
+    caller
+        .object()
+        .definition()
+        .namedIds()
+        .values()
+        .forEach(id -> schema.object(id).flatMap(UserFunction::of).ifPresent(callees::add));
+    return callees;
+  }
+
+  /** Without {@code check_function_bodies}, only a call finds a syntax error. */
+  private static Optional<Program> ifValid(UserFunction function) {
+    try {
+      return Optional.of(of(function));
+    } catch (SqlException invalid) {
+      return Optional.empty();
+    }
+  }
+}
