@@ -1,5 +1,7 @@
 package dev.isochrone.model.table;
 
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
+
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -16,6 +18,8 @@ import java.util.Optional;
  * @param knownFields how many of the table's declared columns the definition accounts for
  */
 record SqlColumns(List<Entry> columns, int knownFields) {
+  /** In place of the OID of a type: a collation and the type follow. */
+  private static final int COLLATED = -2;
 
   /**
    * One column.
@@ -47,8 +51,12 @@ record SqlColumns(List<Entry> columns, int knownFields) {
 
   private static Entry entry(ByteReader in) throws FormatException {
     String name = in.string();
-    boolean isEnum = in.u32() == 0;
-    in.skip(isEnum ? Long.BYTES + 1 : Integer.BYTES); // The rest of the type.
+    int type = in.u32();
+    if (type == COLLATED) {
+      skipText(in);
+      type = in.u32();
+    }
+    in.skip(type == 0 ? Long.BYTES + 1 : Integer.BYTES); // The rest of the type.
     in.skip(Short.BYTES); // The number.
     boolean isNotNull = in.u8() != 0;
     boolean hasDefault = !in.string().isEmpty();

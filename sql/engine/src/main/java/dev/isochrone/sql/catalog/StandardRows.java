@@ -1,12 +1,12 @@
 package dev.isochrone.sql.catalog;
 
-import dev.isochrone.sql.type.Collation;
 import com.google.common.base.Ascii;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Domain;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -89,7 +89,9 @@ final class StandardRows {
         .set("table_name", entry.name())
         .set("column_name", column.name())
         .set("ordinal_position", column.number())
-        .set("dtd_identifier", column.number()).set("collation_schema", column.type().collation().map(Collation::schema)).set("collation_name", column.type().collation().map(Collation::name))
+        .set("dtd_identifier", column.number())
+        .set("collation_schema", column.type().collation().map(Collation::schema))
+        .set("collation_name", column.type().collation().map(Collation::name))
         .set("is_generated", column.isGenerated() ? "ALWAYS" : "NEVER")
         .set(
             column.isGenerated() ? "generation_expression" : "column_default",
@@ -131,7 +133,9 @@ final class StandardRows {
                 .set("udt_name", entry.name())
                 .set("attribute_name", column.name())
                 .set("ordinal_position", column.number())
-                .set("dtd_identifier", column.number()).set("collation_schema", column.type().collation().map(Collation::schema)).set("collation_name", column.type().collation().map(Collation::name))
+                .set("dtd_identifier", column.number())
+                .set("collation_schema", column.type().collation().map(Collation::schema))
+                .set("collation_name", column.type().collation().map(Collation::name))
                 .set("is_nullable", true)
                 .set("is_derived_reference_attribute", false);
         setType(visible, row, "attribute_udt", column.type());

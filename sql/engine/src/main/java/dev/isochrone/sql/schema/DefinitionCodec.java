@@ -39,9 +39,6 @@ final class DefinitionCodec {
   private static final int FORMAT_WITH_DROPPED_COLUMNS = 3;
   private static final int FORMAT_WITH_LOCALITY = 4;
 
-  /** A flag of the kind: the body begins with a default collation. */
-  private static final int WITH_COLLATION = 0x80;
-
   /** In place of the OID of a type: a collation and the type follow. */
   private static final int COLLATED = -2;
 
@@ -129,9 +126,7 @@ final class DefinitionCodec {
   static Bytes encode(
       ObjectDefinition definition, ToLongFunction<Type> enumIds, LongUnaryOperator ids) {
     Writer body = new Writer(new ByteWriter(), enumIds, ids);
-    definition.collation().ifPresent(collation -> collation.write(body.out()));
-    int kind =
-        body.body(definition.body()) | (definition.collation().isPresent() ? WITH_COLLATION : 0);
+    int kind = body.body(definition.body());
     int format = formatOf(definition);
     if (format >= FORMAT_WITH_IDS) {
       body.references(definition);
@@ -145,6 +140,7 @@ final class DefinitionCodec {
       body.counters(sequence);
     }
     definition.filledAt().ifPresent(body.out()::hlc);
+    definition.collation().ifPresent(collation -> collation.write(body.out()));
     ByteWriter out = new ByteWriter().u8(format).u8(kind).u64(ids.applyAsLong(definition.id()));
     out.string(definition.storedName().toString()).string(definition.name());
     out.varint(definition.comments().size());
@@ -181,11 +177,10 @@ final class DefinitionCodec {
     for (int left = in.count(1); left > 0; left--) {
       comments.put(in.u32(), in.string());
     }
-    Collation collation = (kind & WITH_COLLATION) == 0 ? Collation.C : Collation.read(in);
+
     Reader reader = new Reader(in, enums);
     ObjectDefinition definition =
-        new ObjectDefinition(id, storedName, name, comments, reader.body(kind & ~WITH_COLLATION))
-            .withCollation(collation);
+        new ObjectDefinition(id, storedName, name, comments, reader.body(kind));
     if (format >= FORMAT_WITH_IDS) {
       definition =
           definition
@@ -206,6 +201,9 @@ final class DefinitionCodec {
           definition.with(
               new ObjectDefinition.Entries(
                   entries.owner(), entries.isFilled(), Optional.of(in.hlc())));
+    }
+    if (in.remaining() > 0) {
+      definition = definition.withCollation(Collation.read(in));
     }
     in.checkEnd("SQL definition");
     return definition;

@@ -206,6 +206,20 @@ class UndropTest {
   }
 
   @Test
+  void run_tableWithACollationAndExtensions_bringsOrFindsThem() {
+    session.run(
+        "CREATE EXTENSION citext; CREATE EXTENSION pgcrypto; CREATE COLLATION de FROM \"de-x-icu\"");
+    session.run(
+        "CREATE TABLE t (a citext UNIQUE DEFAULT 'Ä' CHECK (a < 'b' COLLATE de), b bytea DEFAULT gen_random_bytes(2))");
+    session.run("DROP TABLE t; DROP COLLATION de; DROP EXTENSION citext, pgcrypto");
+    session.run("CREATE EXTENSION citext");
+
+    assertThat(undrop("t")).containsExactly("also undropped: pgcrypto", "also undropped: de");
+    assertThat(session.run("INSERT INTO t DEFAULT VALUES RETURNING length(b)"))
+        .containsExactly("2");
+  }
+
+  @Test
   void run_definitionWithoutIds_takesTheSequenceOfItsOwnDrop() {
     store.setFormatLevel(3);
     session.run("CREATE TABLE t (id serial); DROP TABLE t; CREATE TABLE t (id serial)");

@@ -91,6 +91,19 @@ class ColumnViewTest {
   }
 
   @Test
+  void describe_columnsOfEachKindOfType_haveTheirPresentNames() {
+    session.run(
+        "CREATE EXTENSION citext; CREATE TYPE pair AS (a int, b int); CREATE DOMAIN word AS text COLLATE \"C\"");
+    session.run(
+        "CREATE TABLE t (a text COLLATE \"de-x-icu\", b citext[], c pair, d word, e inet, f tsvector, g int GENERATED ALWAYS AS (1) STORED, old int)");
+    session.run("ALTER TABLE t RENAME old TO h");
+
+    assertThat(ColumnView.describe(table().spec()).columns())
+        .map(column -> column.name())
+        .containsExactly("a", "b", "c", "d", "e", "f", "g", "h");
+  }
+
+  @Test
   void describe_namesThatCollideAsFields_stayDistinct() {
     session.run("CREATE TABLE t (\"a b\" int, a_b int, sql_row_id int)");
 

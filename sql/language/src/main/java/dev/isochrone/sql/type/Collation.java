@@ -205,16 +205,21 @@ public record Collation(
     return out.toString();
   }
 
+  /** Begins with its length, so that readers outside SQL can skip it. */
   public void write(ByteWriter out) {
-    out.string(schema)
-        .string(name)
-        .string(locale)
-        .u8(isIcu ? 1 : 0)
-        .u8(isDeterministic ? 1 : 0)
-        .string(derivation.name());
+    out.bytes(
+        new ByteWriter()
+            .string(schema)
+            .string(name)
+            .string(locale)
+            .u8(isIcu ? 1 : 0)
+            .u8(isDeterministic ? 1 : 0)
+            .string(derivation.name())
+            .toBytes());
   }
 
-  public static Collation read(ByteReader in) throws FormatException {
+  public static Collation read(ByteReader outer) throws FormatException {
+    ByteReader in = new ByteReader(outer.bytes());
     return new Collation(
         in.string(),
         in.string(),
