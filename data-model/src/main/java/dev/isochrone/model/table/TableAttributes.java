@@ -29,8 +29,8 @@ public record TableAttributes(
 
   public static final int DEFINITION_BYTES_MAX = 128 * 1024;
 
-  /** The first byte of a definition with row security, for servers that can't read the rest. */
-  public static final int FORMAT_WITH_ROW_SECURITY = 17;
+  /** Marks row security in the first byte of a definition, for servers that can't read the rest. */
+  public static final int ROW_SECURITY_BIT = 0x20;
 
   /** The attributes of all tables that were created before format level 3. */
   public static final TableAttributes NONE =
@@ -96,7 +96,7 @@ public record TableAttributes(
 
   /** Whether policies of SQL hide some of the rows. */
   public boolean hasRowSecurity() {
-    return hasDefinition() && definition.at(0) == FORMAT_WITH_ROW_SECURITY;
+    return hasDefinition() && (definition.at(0) & ROW_SECURITY_BIT) != 0;
   }
 
   /** A copy with this definition. */

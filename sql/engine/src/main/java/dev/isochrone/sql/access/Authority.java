@@ -6,13 +6,17 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Acl;
 import dev.isochrone.sql.schema.RoleDefinition;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.syntax.RoleAttribute;
+import dev.isochrone.sql.syntax.RoleSpec;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -52,6 +56,7 @@ public final class Authority {
   private final String claimed;
   private final UnaryOperator<String> settings;
   private final List<UserChange> userChanges = new ArrayList<>();
+  private final Set<Integer> restrictedTables = new HashSet<>();
   private Optional<String> definer = Optional.empty();
   private boolean readsPast;
   private boolean isChecking = true;
@@ -99,6 +104,24 @@ public final class Authority {
   public String user() {
     String role = settings.apply(ROLE);
     return definer.orElseGet(() -> role.equals(NO_ROLE) ? sessionUser() : role);
+  }
+
+  public String nameIn(RoleSpec role) {
+    return !role.isKeyword()
+        ? role.name()
+        : role.name().equals("session_user") ? sessionUser() : user();
+  }
+
+  /** The name of a role that exists. */
+  public String resolve(RoleSpec role) {
+    return roles().require(nameIn(role));
+  }
+
+  /** The same for a list that may have {@code PUBLIC}. */
+  public List<String> resolveGrantees(List<RoleSpec> grantees) {
+    return grantees.stream()
+        .map(role -> role.name().equals(Acl.PUBLIC) ? Acl.PUBLIC : resolve(role))
+        .toList();
   }
 
   public State state() {
@@ -204,10 +227,29 @@ public final class Authority {
 
   /** Binds a query that will never run, without privileges and policies. */
   public <T> T unchecked(Supplier<T> binding) {
+    return withChecks(/* areOn= */ false, binding);
+  }
+
+  /** Runs the body of a function. Planning can call one, so it turns the checks on again. */
+  public void call(UserFunction function, Runnable body) {
+    Supplier<UserFunction> work =
+        () -> {
+          body.run();
+          return function;
+        };
+    var unused =
+        withChecks(
+            /* areOn= */ true,
+            function.definition().isSecurityDefiner()
+                ? () -> runAs(function.object(), work)
+                : work);
+  }
+
+  private <T> T withChecks(boolean areOn, Supplier<T> work) {
     boolean before = isChecking;
-    isChecking = false;
+    isChecking = areOn;
     try {
-      return binding.get();
+      return work.get();
     } finally {
       isChecking = before;
     }
@@ -223,14 +265,41 @@ public final class Authority {
       return true;
     }
     Actor actor = current();
-    return Stream.of(table.name(), table.visibleName())
-        .flatMap(name -> schema.get().object(name).stream())
-        .map(Guarded::of)
-        .anyMatch(
-            object ->
-                actor.owns(object)
-                    || object.kind().privileges().stream()
-                        .anyMatch(each -> actor.permits(object, each)));
+    return store.access().caller().isPresent()
+        && Stream.of(table.name(), table.visibleName())
+            .flatMap(name -> schema.get().object(name).stream())
+            .map(Guarded::of)
+            .anyMatch(
+                object ->
+                    actor.owns(object)
+                        || object.kind().privileges().stream()
+                            .anyMatch(each -> actor.permits(object, each)));
+  }
+
+  /** Notes that a plan of the session has the policies of a table. */
+  public void onPolicy(Table table) {
+    restrictedTables.add(table.oid());
+  }
+
+  public boolean hasMetPolicies() {
+    return !restrictedTables.isEmpty();
+  }
+
+  /** The texts of those policies and of their functions, which may name settings. */
+  public String policyTexts() {
+    Schema now = schema.get();
+    List<String> texts = new ArrayList<>();
+    for (SqlObject table :
+        restrictedTables.stream().flatMap(oid -> now.objectWithOid(oid).stream()).toList()) {
+      table.definition().policies().forEach(policy -> texts.addAll(policy.texts()));
+      now.dependencies()
+          .of(table)
+          .forEach(
+              edge ->
+                  UserFunction.of(edge.target())
+                      .ifPresent(function -> texts.add(function.definition().source())));
+    }
+    return String.join(" ", texts);
   }
 
   /** Notes that the transaction reads as of an earlier time. */

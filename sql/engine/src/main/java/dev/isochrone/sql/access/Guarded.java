@@ -88,9 +88,28 @@ public record Guarded(
                     Optional.empty()));
   }
 
+  public static Guarded ofDatabase(Schema schema, String name) {
+    return of(
+        schema,
+        Database.BUILT_IN.contains(name)
+            ? Database.DEFAULT
+            : schema
+                .database(name)
+                .filter(Database::exists)
+                .orElseThrow(() -> Database.undefined(name)));
+  }
+
   /** The schema that has an object. */
   public static Guarded around(Schema schema, SqlObject object) {
     return of(schema, schema.around(object.spec().name()).namespace(object.schema()).orElseThrow());
+  }
+
+  /** The schema that would have a stored table. */
+  public static Optional<Guarded> schemaOf(Schema schema, TableName table) {
+    return schema.around(table).namespaces().stream()
+        .filter(each -> each.stored().equals(table.namespace()))
+        .findAny()
+        .map(found -> of(schema, found));
   }
 
   private static Optional<SqlObject> find(Schema schema, TableName stored, Securable kind) {

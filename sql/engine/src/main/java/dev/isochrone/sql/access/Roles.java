@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * @param login the name under which the session has connected
  */
 public record Roles(Schema schema, StoreAccess access, String login) {
-  static final String DATABASE_OWNER = "pg_database_owner";
+  public static final String DATABASE_OWNER = "pg_database_owner";
   static final String READ_ALL = "pg_read_all_data";
   static final String WRITE_ALL = "pg_write_all_data";
 
@@ -112,7 +112,8 @@ public record Roles(Schema schema, StoreAccess access, String login) {
     RoleDefinition definition = definition(role);
     return definition.has(RoleAttribute.SUPERUSER)
         || (access.caller().isEmpty()
-            ? (!definition.isDeclared() && (role.equals(login) || !role.startsWith("pg_")))
+            ? (!definition.isDeclared()
+                && (role.equals(login) || !(role.startsWith("pg_") || role.equals(Acl.PUBLIC))))
             : rightsOf(role)
                 .filter(rights -> rights.permits(Action.ADMIN, Target.CLUSTER))
                 .isPresent());

@@ -27,6 +27,7 @@ public final class Binding {
   private final Resolver resolver;
   private final Coercions coercions;
   private final Planner planner;
+  private final RowSecurity security;
   private final CallSite site = new CallSite();
   private final Map<Integer, Integer> widths = new TreeMap<>();
   private final Map<Integer, Set<Integer>> usedColumns = new TreeMap<>();
@@ -38,6 +39,7 @@ public final class Binding {
 
   Binding(Resolver resolver, List<Type> parameterTypes, Set<Integer> distantTables) {
     this.resolver = resolver;
+    this.security = new RowSecurity(this, resolver.context());
     this.coercions = new Coercions(resolver, parameterTypes);
     this.planner = new Planner(distantTables, resolver.context());
   }
@@ -65,6 +67,10 @@ public final class Binding {
 
   Routines routines() {
     return resolver.library().routines();
+  }
+
+  public RowSecurity security() {
+    return security;
   }
 
   public Planner planner() {

@@ -21,6 +21,7 @@ import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.From;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
@@ -132,15 +133,23 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     Relation relation =
         outer.view().map(view -> usedBy(view, name)).orElseGet(() -> resolver.relation(name));
     binding.textOf(outer).ifPresent(text -> text.onRelation(named, relation));
+    binding.security().onName(name, relation, outer);
     if (relation instanceof Table table) {
       binding.reads().add(table);
       Source source = table(table, width(table, table.columns().size()), alias);
+      binding.security().restrict((TableScan) source.node(), Privilege.SELECT);
       return table.materialization().filter(view -> !view.definition().isPopulated()).isPresent()
           ? unpopulated(table, source)
           : source;
     } else if (relation instanceof View view) {
       Rows rows =
-          new QueryBinder(binding, Scope.of(view)).bind((Query) Parser.parse(view.text()).get(0));
+          binding
+              .security()
+              .inView(
+                  view,
+                  () ->
+                      new QueryBinder(binding, Scope.of(view))
+                          .bind((Query) Parser.parse(view.text()).get(0)));
       if (rows.values().size() < view.columns().size()) {
         // Other sessions don't know a temporary view when they drop a column.
         throw SqlState.INVALID_OBJECT_DEFINITION.error(
@@ -217,14 +226,10 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     return columnCount;
   }
 
-  /** A table with its first columns. */
+  /** A table with its first columns. The caller checks the privileges. */
   public Source table(Table table, int width, From.Alias alias) {
-    if (!binding.resolver().context().store().canSee(table.spec())) {
-      binding.resolver().context().store().recordDenial(table.spec());
-      throw SqlState.INSUFFICIENT_PRIVILEGE
-          .error("permission denied for table %s", table.name())
-          .withHint("Ask an administrator for a grant on it.");
-    }
+
+    binding.security().requireVisible(table);
     binding.resolver().context().needLock(table, LockMode.ACCESS_SHARE);
     List<ValueSlot> slots = new ArrayList<>();
     List<Scalar> fields = new ArrayList<>();

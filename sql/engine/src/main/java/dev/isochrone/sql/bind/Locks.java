@@ -35,7 +35,10 @@ public final class Locks {
 
   private final Map<TableScan, Query.Locking> chosen = new LinkedHashMap<>();
 
-  public Locks(Node from) {
+  private final Binding binding;
+
+  public Locks(Binding binding, Node from) {
+    this.binding = binding;
     visit(from);
   }
 
@@ -59,6 +62,7 @@ public final class Locks {
    * @param readsMore whether the statement reads other rows afterwards
    */
   public Node ofTarget(Node input, TableScan scan, RowLockMode mode, boolean readsMore) {
+    conditions.addAll(0, binding.planner().restrictions().of(scan));
     boolean needsSnapshot = needsSnapshot() || readsMore;
     return new Lock(
         input,
@@ -77,10 +81,14 @@ public final class Locks {
       List<Node> named =
           clause.tables().stream()
               .map(name -> items.subquery(name.name()).orElseGet(() -> find(name, ranges)))
-              .flatMap(node -> new Locks(node).inputs.stream())
+              .flatMap(node -> new Locks(binding, node).inputs.stream())
               .toList();
       for (Node each : inputs) {
         if (each instanceof TableScan scan && (named.isEmpty() || named.contains(scan))) {
+          if (!chosen.containsKey(scan)) {
+            binding.security().restrictToLockable(scan);
+            conditions.addAll(0, binding.planner().restrictions().of(scan));
+          }
           chosen.merge(scan, clause, Query.Locking::and);
           context.needLock(scan.table(), LockMode.ROW_SHARE);
         } else if ((named.isEmpty() || named.contains(each))

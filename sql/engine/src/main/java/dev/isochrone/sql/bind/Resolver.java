@@ -162,7 +162,7 @@ public record Resolver(Library library, Context context, List<String> searchPath
           && context
               .schema()
               .relation(type.oid())
-              .filter(owner -> !context.store().canSee(owner.spec()))
+              .filter(owner -> !context.authority().canSee(owner.spec()))
               .isPresent()) {
         throw SqlState.INSUFFICIENT_PRIVILEGE.error("permission denied for type %s", name);
       }

@@ -97,7 +97,8 @@ final class SelectBinder {
             rows,
             query.isForUpdate()
                 ? Optional.of(
-                    new Locks(from).by(locked, scope.ranges(), binding.resolver().context()))
+                    new Locks(binding, from)
+                        .by(locked, scope.ranges(), binding.resolver().context()))
                 : Optional.empty());
   }
 

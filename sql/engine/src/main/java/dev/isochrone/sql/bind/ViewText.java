@@ -73,7 +73,10 @@ public final class ViewText implements NameListener {
   public String print(Library library, Context context) {
     Binding binding = new Binding(new Resolver(library, context), List.of(), Set.of());
     binding.report(this);
-    List<String> found = Lists.transform(Queries.nodes(binding, view).outputs(), ValueSlot::name);
+    List<String> found =
+        Lists.transform(
+            context.authority().unchecked(() -> Queries.nodes(binding, view)).outputs(),
+            ValueSlot::name);
     List<String> wanted =
         Lists.transform(columnsOf(schema.relation(view.oid()).orElseThrow()), SqlColumn::name);
     StringBuilder text = new StringBuilder(view.text());

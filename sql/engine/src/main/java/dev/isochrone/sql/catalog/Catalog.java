@@ -44,8 +44,14 @@ public final class Catalog {
           .put("pg_database", DatabaseRows::databases)
           .put("pg_db_role_setting", DatabaseRows::loginSettings)
           .put("pg_namespace", DatabaseRows::namespaces)
-          .put("pg_roles", DatabaseRows::roles)
-          .put("pg_user", DatabaseRows::users)
+          .put("pg_roles", RoleRows::roles)
+          .put("pg_user", RoleRows::users)
+          .put("pg_auth_members", RoleRows::members)
+          .put("pg_default_acl", RoleRows::defaults)
+          .put("pg_policy", RoleRows::policies)
+          .put("pg_policies", RoleRows::policyDefinitions)
+          .put("table_privileges", RoleRows::tablePrivileges)
+          .put("role_table_grants", RoleRows::tablePrivileges)
           .put("pg_settings", DatabaseRows::settings)
           .put("pg_locks", LockRows::rows)
           .put("pg_stat_activity", ActivityRows::sessions)
@@ -74,6 +80,7 @@ public final class Catalog {
     Routines routines =
         others
             .with(SessionFunctions::define)
+            .with(AccessFunctions::define)
             .with(ObjectFunctions::define)
             .with(ActivityRows::define)
             .with(SignalFunctions::define);
@@ -106,6 +113,7 @@ public final class Catalog {
         (context, keys) -> {
           Rows rows = new Rows(declared, context.schema().database().name());
           source.accept(new Visible(context, keys), rows);
+          OwnerColumns.fill(context.schema(), declared.name(), rows);
           return rows.all();
         });
   }

@@ -66,7 +66,9 @@ final class Comments {
       table.columns().forEach(each -> add("pg_class", oid, each.number(), table.comment(each)));
       PartRows.keys(table).forEach(key -> add("pg_constraint", key.oid(), 0, key.comment()));
       for (Part part : table.parts(Part.class)) {
-        if (!(part instanceof Part.Indexed)) {
+        if (part instanceof Part.Policy) {
+          add("pg_policy", table.oid(part), 0, table.comment(part));
+        } else if (!(part instanceof Part.Indexed)) {
           add("pg_constraint", table.oid(part), 0, table.comment(part));
         }
       }

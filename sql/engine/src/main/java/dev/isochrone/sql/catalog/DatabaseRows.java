@@ -1,24 +1,13 @@
 package dev.isochrone.sql.catalog;
 
-import com.google.common.collect.ImmutableMap;
-import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Database;
-import dev.isochrone.sql.schema.SqlObject;
-import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.SqlArray;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
-/**
- * The rows about databases, schemas, roles and settings. Objects have no owners, so the catalog
- * names one role as the owner of all. The only other role that it lists is the session's user.
- */
+/** The rows about databases, schemas and settings. */
 final class DatabaseRows {
-  private static final String OWNER = QualifiedName.DATABASE;
-  private static final long OWNER_OID = 10;
-  private static final long USER_OID = SqlObject.FIRST_OID - 1;
 
   private DatabaseRows() {}
 
@@ -47,6 +36,7 @@ final class DatabaseRows {
 
   /** Custom settings can be secrets, so a session sees only those of its own database. */
   static void loginSettings(Visible visible, Rows rows) {
+    RoleRows.settings(visible, rows);
     Database database = visible.schema().database();
     List<String> settings =
         database.state().settings().entrySet().stream()
@@ -62,29 +52,6 @@ final class DatabaseRows {
 
   static void namespaces(Visible visible, Rows rows) {
     visible.namespaces().forEach((name, oid) -> rows.add().set("oid", oid).set("nspname", name));
-  }
-
-  /** The names of the roles, by OID. */
-  static Map<Long, String> roles(Context context) {
-    return context.user().equals(OWNER)
-        ? ImmutableMap.of(OWNER_OID, OWNER)
-        : ImmutableMap.of(OWNER_OID, OWNER, USER_OID, context.user());
-  }
-
-  static void roles(Visible visible, Rows rows) {
-    String user = visible.context().user();
-    roles(visible.context())
-        .forEach(
-            (oid, name) ->
-                rows.add()
-                    .set("oid", oid)
-                    .set("rolname", name)
-                    .set("rolcanlogin", name.equals(user)));
-  }
-
-  static void users(Visible visible, Rows rows) {
-    String user = visible.context().user();
-    rows.add().set("usename", user).set("usesysid", user.equals(OWNER) ? OWNER_OID : USER_OID);
   }
 
   static void settings(Visible visible, Rows rows) {

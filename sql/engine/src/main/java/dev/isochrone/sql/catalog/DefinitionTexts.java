@@ -76,7 +76,10 @@ final class DefinitionTexts {
     Visible visible = Visible.of(call);
     String text = call.text(0);
     Optional<Table> table = visible.relation(call.integer(1), Table.class);
-    if (table.isEmpty() || !call.<Boolean>get(2)) {
+    if (table.isEmpty()
+        || !call.<Boolean>get(2)
+        || table.get().parts(Part.Policy.class).stream()
+            .anyMatch(policy -> policy.texts().contains(text))) {
       return text;
     }
     for (Index index : table.get().allIndexes()) {
@@ -260,7 +263,7 @@ final class DefinitionTexts {
     DumpForm dump = new DumpForm(visible);
     if (!dump.isOn()
         && !schema.dependencies().sourcesOf(view).stream()
-            .allMatch(table -> context.store().canSee(table.spec()))) {
+            .allMatch(table -> context.authority().canSee(table.spec()))) {
       return view(view);
     }
     ObjectNames names = new ObjectNames(visible);

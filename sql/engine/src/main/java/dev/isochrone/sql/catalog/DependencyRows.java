@@ -106,7 +106,13 @@ record DependencyRows(Visible visible, Rows rows) {
       case QUERY -> ruleOf(oid);
       case COLUMN -> new Address(CLASS, oid, edge.number());
       case DEFAULT -> new Address("pg_attrdef", RelationRows.memberOid(oid, edge.number()));
-      case CHECK -> new Address(CONSTRAINT, oid + edge.number());
+      case CHECK ->
+          new Address(
+              edge.dependent().definition().policies().stream()
+                      .anyMatch(policy -> policy.number() == edge.number())
+                  ? "pg_policy"
+                  : CONSTRAINT,
+              oid + edge.number());
       case INDEX -> new Address(CLASS, oid + edge.number());
       default -> own;
     };

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.catalog;
 
+import dev.isochrone.sql.access.Roles;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Dependencies;
@@ -36,6 +37,8 @@ record ObjectNames(Visible visible) {
           .catalogOid();
     } else if (regTypeOid == Types.REGNAMESPACE.oid()) {
       return namespace(text).orElseThrow(() -> noSchema(name(text).name()));
+    } else if (regTypeOid == Types.REGROLE.oid()) {
+      return Roles.oidOf(visible.context().authority().roles().require(name(text).name()));
     }
     return Optional.ofNullable(TypeRows.INPUT_FUNCTIONS.get(name(text).name()))
         .orElseThrow(() -> SqlException.notSupported("regproc, except for the input of types"));
@@ -49,6 +52,8 @@ record ObjectNames(Visible visible) {
       name = visible.type(oid).map(type -> typeName(type, type.toString()));
     } else if (regTypeOid == Types.REGNAMESPACE.oid()) {
       name = keyOf(visible.namespaces(), oid).map(Names::quote);
+    } else if (regTypeOid == Types.REGROLE.oid()) {
+      name = visible.context().authority().nameOf(oid).map(Names::quote);
     } else {
       name = keyOf(TypeRows.INPUT_FUNCTIONS, oid);
     }

@@ -8,14 +8,24 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the rows of a system table, whose values are given by the names of their columns. */
 final class Rows {
   /** A row that is being filled. */
   final class Row {
-    private final @Nullable Object[] values = defaults.clone();
+    private final @Nullable Object[] values;
+
+    private Row(@Nullable Object[] values) {
+      this.values = values;
+    }
+
+    Object get(String column) {
+      return Objects.requireNonNull(values[table.position(column)]);
+    }
 
     /** Takes a value of the column's class, or an int, char, list or optional that means one. */
     @CanIgnoreReturnValue
@@ -37,8 +47,12 @@ final class Rows {
     table.constants().forEach(constant -> constant.forEach(add()::set));
   }
 
+  void forEach(Consumer<Row> action) {
+    all.forEach(values -> action.accept(new Row(values)));
+  }
+
   Row add() {
-    Row row = new Row();
+    Row row = new Row(defaults.clone());
     all.add(row.values);
     return row;
   }

@@ -59,11 +59,7 @@ final class SessionFunctions {
     functions.add(
         "pg_char_to_encoding(name) int4",
         (String name) -> Ascii.equalsIgnoreCase(name, "UTF8") ? UTF8 : -1);
-    functions.scalar(
-        "pg_get_userbyid(oid) name",
-        call ->
-            DatabaseRows.roles(context(call))
-                .getOrDefault(call.integer(0), "unknown (OID=" + call.integer(0) + ")"));
+
     functions.generator(
         "pg_get_keywords() (word text, catcode char, barelabel bool)",
         call -> Keywords.CATEGORIES.entrySet().stream().map(SessionFunctions::keyword).iterator());

@@ -34,7 +34,7 @@ final class TypeRows {
                       charin=1245 date_in=1084 enum_in=3506 float4in=200 float8in=214 int2in=38
                       int2vectorin=40 int4in=42 int8in=460 interval_in=1160 json_in=321
                       jsonb_in=3806 namein=34 numeric_in=1701 oidin=1798 oidvectorin=54
-                      pg_node_tree_in=195 record_in=2290 regclassin=2218 regnamespacein=4084
+                      pg_node_tree_in=195 record_in=2290 regclassin=2218 regnamespacein=4084 regrolein=4098
                       regprocin=44 regtypein=2220 textin=46 time_in=1143 timestamp_in=1312
                       timestamptz_in=1150 unknownin=109 uuid_in=2952 varcharin=1046 void_in=2298
                       """),

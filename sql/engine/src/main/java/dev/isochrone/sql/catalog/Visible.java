@@ -163,6 +163,6 @@ record Visible(Context context, Optional<Set<Object>> keys) {
   }
 
   private boolean canSee(Relation relation) {
-    return context.store().canSee(relation.spec());
+    return context.authority().canSee(relation.spec());
   }
 }

@@ -3,8 +3,10 @@ package dev.isochrone.sql.ddl;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
@@ -14,6 +16,7 @@ import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Definition.Kind;
 import dev.isochrone.sql.syntax.Option;
+import dev.isochrone.sql.syntax.RoleSpec;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -72,16 +75,18 @@ final class Alterations {
     } else if (alter.actions().get(0) instanceof Alteration.RenameColumn rename) {
       editor.run(edit -> Renames.column(edit, edit.resolver().relation(alter.name()), rename));
     } else if (alter.actions().stream().allMatch(Alteration.SetOwner.class::isInstance)) {
-      checkExists(view, alter);
-      editor
-          .context()
-          .notice(
-              SqlState.SUCCESSFUL_COMPLETION.error(
-                  "objects have no owners, so OWNER TO has no effect"));
+      RoleSpec owner =
+          ((Alteration.SetOwner) alter.actions().get(alter.actions().size() - 1)).role();
+      editor.run(edit -> find(edit, alter).ifPresent(object -> Owners.set(edit, object, owner)));
+    } else if (alter.kind() == Kind.VIEW
+        && alter.actions().get(0) instanceof Alteration.SetOptions set) {
+      editor.run(
+          edit -> Views.setOptions(edit, edit.relation(Kind.VIEW, alter.name()), set.options()));
     } else if (alter.kind() == Kind.SEQUENCE
         && alter.actions().get(0) instanceof Alteration.SetOptions set) {
       SequenceHomes.set(editor, alter.name(), set.options());
     } else {
+      EditRights.requireAlterable(view, view.table(alter.name()).object());
       new Alterations(editor, view.table(alter.name()), alter.actions()).runAll(alter.actions());
       alter
           .actions()
@@ -105,16 +110,18 @@ final class Alterations {
                     && TableOptions.ofTable(set.options(), editor.context()).hasPlacement());
   }
 
-  private static void checkExists(Edit view, Definition.Alter alter) {
-    Object unused =
-        switch (alter.kind()) {
-          case COLLATION, EXTENSION ->
-              AddOns.find(view, alter.kind(), alter.name(), /* maySkip= */ false);
-          case TYPE, DOMAIN -> UserTypes.get(view, alter.name());
-          case SCHEMA -> view.namespace(alter.name().name());
-          case TABLE, VIEW, MATERIALIZED_VIEW, INDEX, SEQUENCE ->
-              view.resolver().relation(alter.name());
-        };
+  /** Empty for an index, which always has the owner of its table. */
+  private static Optional<Guarded> find(Edit edit, Definition.Alter alter) {
+    return switch (alter.kind()) {
+      case COLLATION, EXTENSION ->
+          AddOns.find(edit, alter.kind(), alter.name(), /* maySkip= */ false).map(Guarded::of);
+      case TYPE, DOMAIN -> Optional.of(Guarded.of(UserTypes.get(edit, alter.name()).object()));
+      case SCHEMA -> Optional.of(Guarded.of(edit.schema(), edit.namespace(alter.name().name())));
+      case TABLE, VIEW, MATERIALIZED_VIEW, INDEX, SEQUENCE ->
+          Optional.of(edit.resolver().relation(alter.name()))
+              .filter(relation -> !(relation instanceof Index))
+              .map(relation -> Guarded.of(edit.schema(), relation));
+    };
   }
 
   private void runAll(List<Alteration> written) {
@@ -215,6 +222,11 @@ final class Alterations {
       // The first change of a type stands for all.
       return List.of(
           step((edit, current) -> newTypes.forEach(set -> Columns.setType(edit, current, set))));
+    } else if (action instanceof Alteration.SetOwner set) {
+      return List.of(
+          step((edit, current) -> Owners.set(edit, Guarded.of(current.object()), set.role())));
+    } else if (action instanceof Alteration.SetRowSecurity set) {
+      return List.of(step((edit, current) -> Policies.enable(edit, current, set)));
     } else if (action instanceof Alteration.RenameConstraint rename) {
       return List.of(step((edit, current) -> Renames.constraint(edit, current, rename)));
     } else if (action instanceof Alteration.SetOptions set) {

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.activity.Backend;
 import dev.isochrone.sql.activity.Backends;
 import dev.isochrone.sql.activity.Signal;
@@ -18,6 +19,7 @@ import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.RoleSpec;
 import dev.isochrone.sql.type.Collation;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,6 +75,16 @@ public final class Databases {
     } else if (statement instanceof Definition.CreateDatabase create) {
       checkAlone.accept("CREATE DATABASE");
       databases.create(DatabaseOptions.ofNew(create.options(), context));
+      create.options().stream()
+          .filter(option -> option.name().equals("owner"))
+          .forEach(
+              owner ->
+                  databases.editor.run(
+                      edit ->
+                          Owners.set(
+                              edit,
+                              Guarded.ofDatabase(edit.schema(), create.name()),
+                              new RoleSpec(owner.value(), /* isKeyword= */ false))));
       return "CREATE DATABASE";
     } else if (statement instanceof Definition.DropDatabase drop) {
       checkAlone.accept("DROP DATABASE");
@@ -171,6 +183,7 @@ public final class Databases {
         .forEach(edit.draft()::drop);
     store(edit, database.prefix(), DROPPED);
     // A caller who may not drop the database must not end its sessions.
+    EditRights.check(edit);
     context.store().checkChange(edit.draft().toChange(context.store()));
     awaitUnused(database, drop.isForced());
   }

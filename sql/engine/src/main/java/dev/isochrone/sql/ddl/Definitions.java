@@ -2,6 +2,7 @@ package dev.isochrone.sql.ddl;
 
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.bind.Resolver;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -130,7 +131,8 @@ public final class Definitions {
   }
 
   private static void createSchema(Edit edit, Definition.CreateSchema create) {
-    String name = create.name();
+    String name =
+        create.name().orElseGet(() -> edit.authority().resolve(create.owner().orElseThrow()));
     checkSchemaName(name);
     if (!create.ifNotExists()
         && name.equals(Schema.PUBLIC)
@@ -143,8 +145,12 @@ public final class Definitions {
       return;
     }
     String stored = StoredNames.namespace(name, edit.schema());
-    edit.createWithoutRows(
-        new TableName(stored, StoredNames.SCHEMA_TABLE), name, new ObjectDefinition.Namespace());
+    SqlObject object =
+        edit.createWithoutRows(
+            new TableName(stored, StoredNames.SCHEMA_TABLE),
+            name,
+            new ObjectDefinition.Namespace());
+    create.owner().ifPresent(owner -> Owners.set(edit, Guarded.of(object), owner));
   }
 
   private static void comment(Edit edit, Definition.Comment comment) {

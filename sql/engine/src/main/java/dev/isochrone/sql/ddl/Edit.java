@@ -6,6 +6,7 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.bind.Resolver;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -41,6 +42,7 @@ import java.util.function.UnaryOperator;
 final class Edit {
   private final Editor editor;
   private final Draft draft;
+  private boolean isAuthorized;
   private final List<SqlException> notices = new ArrayList<>();
   private Optional<Validation> validation = Optional.empty();
   private Optional<Rewrite> rewrite = Optional.empty();
@@ -64,6 +66,19 @@ final class Edit {
 
   Library library() {
     return editor.library();
+  }
+
+  Authority authority() {
+    return editor.context().authority();
+  }
+
+  /** Says that the statement checks its own permissions, in place of {@link EditRights}. */
+  void authorize() {
+    isAuthorized = true;
+  }
+
+  boolean isAuthorized() {
+    return isAuthorized;
   }
 
   Store store() {
@@ -170,12 +185,16 @@ final class Edit {
             wanted,
             name ->
                 name.equals(StoredNames.SCHEMA_TABLE)
+                    || name.equals(StoredNames.DATABASE_TABLE)
                     || draft.isUsed(new TableName(namespace, name))));
   }
 
   @CanIgnoreReturnValue
   SqlObject create(TableSpec spec, String name, ObjectDefinition.Body body) {
-    put(spec, new ObjectDefinition(0, spec.name(), name, new TreeMap<>(), body));
+    put(
+        spec,
+        new ObjectDefinition(0, spec.name(), name, new TreeMap<>(), body)
+            .with(Owners.ofNew(this, spec, body)));
     return schema().object(spec.name()).orElseThrow();
   }
 

@@ -170,6 +170,8 @@ record Editor(Library library, Context context, Mode mode) {
   private Edit edit(Draft draft, Consumer<Edit> step) {
     Edit edit = new Edit(this, draft);
     step.accept(edit);
+    EditRights.check(edit);
+    Policies.follow(edit);
     return edit;
   }
 

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 record Likeness(Edit edit, Definition.Like like, SqlObject source, List<SqlColumn> columns) {
   static Likeness of(Edit edit, Definition.Like like) {
     Relation source = edit.resolver().relation(like.source());
-    if (!edit.store().canSee(source.spec())) {
+    if (!edit.authority().canSee(source.spec())) {
       edit.store().recordDenial(source.spec());
       throw SqlState.INSUFFICIENT_PRIVILEGE.error("permission denied for table %s", source.name());
     } else if (source instanceof Table table) {

@@ -66,7 +66,9 @@ final class MaterializedViews {
     Context context = edit.context();
     edit.checkFree(schema, create.name().name());
     TableOptions options = TableOptions.ofView(create.options(), context);
-    PlannedQuery query = Queries.plan(edit.library(), context, create.query(), List.of());
+    PlannedQuery query =
+        edit.authority()
+            .unchecked(() -> Queries.plan(edit.library(), context, create.query(), List.of()));
     if (query.isWrite()) {
       throw SqlException.notSupported("FOR UPDATE in a materialized view");
     }
@@ -153,6 +155,7 @@ final class MaterializedViews {
   }
 
   static void refresh(Editor editor, QualifiedName name, Runnable onFilled) {
+    Refresh.authorize(editor.context(), find(editor.view(), name));
     lockSources(editor, name);
     editor.run(edit -> relink(edit, find(edit, name))); // 0.3.0 may have missed a source.
     boolean wasPopulated = viewOf(editor.view(), name).definition().isPopulated();
@@ -177,7 +180,7 @@ final class MaterializedViews {
       lockCount = locks.savepoint();
       Edit now = editor.view();
       for (Table source : now.schema().dependencies().sourcesOf(viewOf(now, name).query())) {
-        if (now.store().canSee(source.spec())) {
+        if (now.authority().canSee(source.spec())) {
           locks.lockTable(source.spec(), LockMode.ACCESS_SHARE);
         }
       }

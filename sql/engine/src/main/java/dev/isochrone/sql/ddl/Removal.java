@@ -1,8 +1,10 @@
 package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.AddOn;
@@ -91,6 +93,19 @@ final class Removal {
       return Optional.empty();
     }
     return Optional.of(edit.relation(drop.kind(), name));
+  }
+
+  /** Drops objects of any kind but databases. */
+  void dropAll(List<SqlObject> objects) {
+    objects.forEach(object -> doomed.add(object.oid()));
+    for (SqlObject object : Lists.reverse(objects)) { // Schemas come last.
+      subject = Guarded.of(object).describe();
+      if (object.definition().body() instanceof ObjectDefinition.Namespace) {
+        dropSchema(object.name(), /* ifExists= */ true);
+      } else {
+        dropObject(object.oid(), subject);
+      }
+    }
   }
 
   private static String describe(Relation relation) {
@@ -305,6 +320,9 @@ final class Removal {
     List<String> lostParts = new ArrayList<>();
     for (Part part : edit.current(before).definition().parts()) {
       if (part.columns().contains(column.number())) {
+        if (part instanceof Part.Policy) {
+          cascade("policy " + part.name() + " on " + describe(before), "column " + name);
+        }
         lostParts.add(part.name());
         remove(edit, edit.current(before), part);
       }

@@ -5,6 +5,8 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.access.Actor;
+import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
@@ -17,6 +19,8 @@ import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.WriteBatcher;
+import dev.isochrone.sql.syntax.Privilege;
+import dev.isochrone.sql.syntax.RoleAttribute;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,16 +50,30 @@ final class TemplateCopy {
     for (TableSpec original : Lists.transform(originals(edit), SqlObject::spec)) {
       if (original.attributes().links().kind() != Links.Kind.NO_ROWS) {
         checkCopyable(original, context.store());
+        authorize(edit, original);
         WriteBatcher copy =
             new WriteBatcher(
                 transaction,
                 context.schema().object(nameOfCopy(original.name())).orElseThrow().spec());
         transaction.scan(original, ScanRange.ALL, Guard.NONE).forEachRemaining(copy::put);
         copy.flush();
-      } else if (!context.store().canSee(original)) {
+      } else if (!context.authority().canSee(original)) {
         throw SqlState.INSUFFICIENT_PRIVILEGE.error(
             "permission denied to copy database \"%s\"", template.name());
       }
+    }
+  }
+
+  /**
+   * The copy keeps owners and policies, so the template's owner needs no privileges on its tables.
+   */
+  private void authorize(Edit edit, TableSpec original) {
+    Actor actor = edit.authority().current();
+    if (actor.owns(Guarded.of(edit.schema(), template))
+        || (template.state().isTemplate() && actor.is(RoleAttribute.CREATEDB))) {
+      edit.store().access().vouchFor(original);
+    } else {
+      actor.require(edit.schema().object(original.visibleName()).orElseThrow(), Privilege.SELECT);
     }
   }
 

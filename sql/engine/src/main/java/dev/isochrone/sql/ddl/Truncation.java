@@ -1,6 +1,8 @@
 package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.ImmutableSet;
+import dev.isochrone.sql.access.Actor;
+import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Reference;
@@ -9,6 +11,7 @@ import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +46,7 @@ final class Truncation {
       int lockCount = context.locks().savepoint();
       List<Table> tables = find(editor.view(), truncate);
       for (Table table : tables) {
+        authorize(context.authority().current(), table);
         if (context.workspace().isPrivate(table.spec())) {
           continue;
         }
@@ -54,6 +58,15 @@ final class Truncation {
       if (context.locks().savepoint() == lockCount) {
         return tables;
       }
+    }
+  }
+
+  /** No policy applies, so the grant to delete does not suffice where one would. */
+  private static void authorize(Actor actor, Table table) {
+    if (actor.holds(Guarded.of(table.object()), Privilege.TRUNCATE)) {
+      actor.vouchFor(table.object(), /* isWritten= */ true);
+    } else {
+      actor.requireAllRows(table, Privilege.TRUNCATE);
     }
   }
 

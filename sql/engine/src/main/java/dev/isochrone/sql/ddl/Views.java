@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.bind.Queries;
 import dev.isochrone.sql.error.SqlException;
@@ -12,6 +13,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.Protection.Flag;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
@@ -20,10 +22,12 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Option;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import dev.isochrone.sql.write.StoredContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +45,10 @@ final class Views {
   static void create(Edit edit, Definition.CreateView create) {
 
     String name = create.name().name();
-    PlannedQuery query = Queries.plan(edit.library(), edit.context(), create.query(), List.of());
+    PlannedQuery query =
+        edit.authority()
+            .unchecked(
+                () -> Queries.plan(edit.library(), edit.context(), create.query(), List.of()));
     String schema = schemaFor(edit, create.name(), query);
     List<SqlColumn> columns = new ArrayList<>();
     for (Type.Field field :
@@ -72,6 +79,20 @@ final class Views {
       edit.checkFree(schema, name);
       edit.createWithoutRows(edit.storedName(schema, name), name, body);
     }
+    setOptions(edit, edit.schema().relation(schema, name).orElseThrow(), create.options());
+  }
+
+  static void setOptions(Edit edit, Relation view, List<Option> options) {
+    boolean isInvoker = false;
+    for (Option option : options) {
+      if (!option.name().equals("security_invoker")) {
+        throw SqlException.notSupported("the option " + option.name() + " of a view")
+            .at(option.at());
+      }
+      isInvoker = (Boolean) Types.BOOL.parse(option.value(), edit.context());
+    }
+    Guarded object = Guarded.of(edit.schema(), view);
+    Owners.put(edit, object, object.protection().with(Flag.INVOKER, isInvoker));
   }
 
   /** A view that reads a temporary relation is temporary. */
@@ -194,7 +215,10 @@ final class Views {
     List<SqlColumn> columns =
         schema.asTable(view.object()).map(Table::columns).orElse(view.columns());
     try {
-      List<ResultColumn> result = Queries.plan(edit.library(), context, view).resultColumns();
+      List<ResultColumn> result =
+          edit.authority()
+              .unchecked(() -> Queries.plan(edit.library(), context, view))
+              .resultColumns();
       return Lists.transform(result, column -> column.type().oid())
           .equals(Lists.transform(columns, column -> column.type().oid()));
     } catch (SqlException e) {
@@ -214,8 +238,14 @@ final class Views {
       now =
           uses(
               schema,
-              Queries.plan(
-                  edit.library(), context, (Query) Parser.parse(view.text()).get(0), List.of()));
+              edit.authority()
+                  .unchecked(
+                      () ->
+                          Queries.plan(
+                              edit.library(),
+                              context,
+                              (Query) Parser.parse(view.text()).get(0),
+                              List.of())));
     } catch (SqlException e) {
       return true;
     }

@@ -2,6 +2,7 @@ package dev.isochrone.sql.dml;
 
 import dev.isochrone.sql.bind.NamedValue;
 import dev.isochrone.sql.bind.Range;
+import dev.isochrone.sql.bind.RowSecurity.Condition;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.RowSpool;
@@ -18,11 +19,18 @@ final class ChangedRows {
   private final List<ValueSlot> slots;
   private final List<Scalar> returning;
   private final RowChecks checks;
+  private final PolicyChecks policies;
   private final Execution run;
   private final RowSpool returned;
   private long count;
 
-  ChangedRows(List<ValueSlot> slots, List<Scalar> returning, RowChecks checks, Execution run) {
+  ChangedRows(
+      List<ValueSlot> slots,
+      List<Scalar> returning,
+      RowChecks checks,
+      PolicyChecks policies,
+      Execution run) {
+    this.policies = policies;
     this.checks = checks;
     this.slots = slots;
     this.returning = returning;
@@ -37,12 +45,26 @@ final class ChangedRows {
 
   void add(@Nullable Object[] row, boolean isConflict) {
     count++;
+    verify(isConflict ? policies.replacing() : policies.written(), row);
     if (!returning.isEmpty()) {
       checks.generate(row, run.context());
       run.load(slots, row);
       run.set(slots.get(slots.size() - 1), !isConflict);
 
       returned.add(run.evaluate(returning));
+    }
+  }
+
+  /** Checks the policies for an insert that has met another row. */
+  void onConflict(@Nullable Object[] row, @Nullable Object[] existing) {
+    verify(policies.written(), row);
+    policies.verify(policies.existing(), existing, run);
+  }
+
+  private void verify(List<Condition> conditions, @Nullable Object[] row) {
+    if (!conditions.isEmpty()) {
+      checks.generate(row, run.context());
+      policies.verify(conditions, row, run);
     }
   }
 

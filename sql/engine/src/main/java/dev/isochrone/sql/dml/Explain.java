@@ -95,6 +95,9 @@ record Explain(Command command, boolean isAnalyze) implements Command {
                 rows,
                 Duration.between(start, context.now()).toMillis(),
                 transaction.roundTrips() - roundTripsBefore));
+    if (context.authority().hasMetPolicies() && !context.authority().current().isSuperuser()) {
+      return lines; // The other figures would count hidden rows.
+    }
     lines.addAll(describe(traffic, context.store().region()));
     lines.add(
         "Memory: %s at most, and %s on disk"

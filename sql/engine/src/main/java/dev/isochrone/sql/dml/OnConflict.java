@@ -65,6 +65,7 @@ record OnConflict(
     Optional<@Nullable Object[]> existing =
         writer.findConflict(
             table, row, arbiters, values.isPresent() ? RowLockMode.WRITE : RowLockMode.NONE);
+    existing.ifPresent(found -> changed.onConflict(row, found));
     if (existing.isEmpty()) {
       changed.add(row);
       Key key = RowCodec.keyOf(writer.insert(table, Collections.singletonList(row)).get(0));

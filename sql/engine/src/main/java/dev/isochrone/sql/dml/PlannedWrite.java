@@ -29,6 +29,7 @@ record PlannedWrite(
     Modification change,
     Scans scans,
     List<NamedValue> returning,
+    PolicyChecks policies,
     List<Type> parameterTypes,
     int slotCount)
     implements Command {
@@ -66,6 +67,7 @@ record PlannedWrite(
             target.outputs(),
             NamedValue.values(returning),
             RowChecks.of(library, run.context(), target.table()),
+            policies,
             run);
     run.context().transaction().expectWrites(target.table().spec());
     change.apply(run, writer, changed);

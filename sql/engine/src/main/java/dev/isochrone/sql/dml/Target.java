@@ -34,6 +34,7 @@ record Target(Binding binding, FromBinder.Source source) {
           .at(name.at());
     }
     RowWriter.checkNoView(table);
+    binding.security().onName(name, table, Scope.EMPTY);
     return of(
         binding, table, named.alias().orElse(new From.Alias(name.at(), name.name(), List.of())));
   }

@@ -32,6 +32,7 @@ import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.From;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.syntax.Write;
 import dev.isochrone.sql.type.Types;
@@ -42,6 +43,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Binds {@code INSERT}, {@code UPDATE} and {@code DELETE}. */
 final class WriteBinder {
@@ -61,11 +63,16 @@ final class WriteBinder {
 
   private final Role role;
 
+  /** Whether it uses values of its table, and so needs the privilege and the policies of SELECT. */
+  private boolean readsTarget;
+
   WriteBinder(Binding binding, Scope outer, Write write, Role role) {
     this.role = role;
     this.binding = binding;
     this.outer = outer;
     this.write = write;
+    this.readsTarget =
+        write.returning().stream().anyMatch(item -> !(item.expr() instanceof Expr.Literal));
     this.target = Target.bind(binding, write.table());
     binding.resolver().context().needLock(target.table(), LockMode.ROW_EXCLUSIVE);
     binding.site().targets().add(target.table());
@@ -103,6 +110,7 @@ final class WriteBinder {
     }
     List<NamedValue> returning =
         new ExprBinder(binding, scope, "RETURNING").typedItems(write.returning());
+    PolicyChecks policies = PolicyChecks.of(target, write, readsTarget);
     if (change instanceof Insert insert && binding.reads().contains(target.table())) {
       change = insert.readingTarget(NamedValue.values(returning));
     }
@@ -113,6 +121,7 @@ final class WriteBinder {
         change,
         Scans.of(change.source()),
         returning,
+        policies,
         role == Role.IN_WITH ? List.of() : binding.coercions().parameterTypes(),
         binding.slotCount());
   }
@@ -125,7 +134,22 @@ final class WriteBinder {
     RowLockMode mode = values.isPresent() ? RowLockMode.WRITE : RowLockMode.KEY_WRITE;
     boolean readsMore =
         role != Role.ALONE || values.orElse(List.of()).stream().anyMatch(Scalars::hasSubquery);
-    Node locked = new Locks(found).ofTarget(found, target.scan(), mode, readsMore);
+    List<ValueSlot> slots = target.scan().outputs();
+    readsTarget |=
+        Stream.<Scalar>concat(
+                found.allNodes().flatMap(node -> node.scalars().stream()),
+                Streams.mapWithIndex(
+                    values.orElse(List.of()).stream(),
+                    (value, at) ->
+                        value.equals(slots.get((int) at)) ? Scalar.Constant.TRUE : value))
+            .anyMatch(scalar -> Scalars.readsAny(scalar, slots));
+    binding
+        .security()
+        .restrict(target.scan(), values.isPresent() ? Privilege.UPDATE : Privilege.DELETE);
+    if (readsTarget) {
+      binding.security().restrict(target.scan(), Privilege.SELECT);
+    }
+    Node locked = new Locks(binding, found).ofTarget(found, target.scan(), mode, readsMore);
     return new Update(
         binding.planner().plan(locked), target.scan(), values, !(from.node() instanceof TableScan));
   }
@@ -142,6 +166,18 @@ final class WriteBinder {
   }
 
   private Modification insert(Write.Insert insert) {
+    readsTarget |=
+        insert
+            .onConflict()
+            .filter(clause -> !clause.keys().isEmpty() || clause.constraint().isPresent())
+            .isPresent();
+    binding.security().require(target.table(), Privilege.INSERT);
+    if (readsTarget) {
+      binding.security().require(target.table(), Privilege.SELECT);
+    }
+    if (PolicyChecks.updates(insert)) {
+      binding.security().require(target.table(), Privilege.UPDATE);
+    }
     Node source = binding.planner().plan(source(insert));
 
     return new Insert(

@@ -17,7 +17,13 @@ import java.util.Set;
 public final class Portable {
   /** Their input and output need the catalog. */
   private static final List<Type> REFERENCES =
-      List.of(Types.REGCLASS, Types.REGTYPE, Types.REGPROC, Types.REGPROCEDURE, Types.REGNAMESPACE);
+      List.of(
+          Types.REGCLASS,
+          Types.REGTYPE,
+          Types.REGPROC,
+          Types.REGPROCEDURE,
+          Types.REGNAMESPACE,
+          Types.REGROLE);
 
   private Portable() {}
 

@@ -54,6 +54,7 @@ public final class Planner {
   private final IndexChoice indexes;
   private final Estimates estimates;
   private final HomeInference homes;
+  private final Restrictions restrictions;
 
   /** If present, joins begin with the table of this column, so that they keep its order. */
   private final Optional<ValueSlot> leading;
@@ -65,6 +66,7 @@ public final class Planner {
         new IndexChoice(distantTables),
         new Estimates(context),
         new HomeInference(context),
+        new Restrictions(),
         Optional.empty());
   }
 
@@ -73,12 +75,18 @@ public final class Planner {
       IndexChoice indexes,
       Estimates estimates,
       HomeInference homes,
+      Restrictions restrictions,
       Optional<ValueSlot> leading) {
+    this.restrictions = restrictions;
     this.context = context;
     this.indexes = indexes;
     this.estimates = estimates;
     this.homes = homes;
     this.leading = leading;
+  }
+
+  public Restrictions restrictions() {
+    return restrictions;
   }
 
   /** Plans a query or subquery. */
@@ -92,7 +100,7 @@ public final class Planner {
   }
 
   private Node plan(Node node, UnaryOperator<Node> adapt) {
-    if (context.setting(REWRITE).equals(Optional.of("off"))) {
+    if (restrictions.isEmpty() && context.setting(REWRITE).equals(Optional.of("off"))) {
       return node;
     }
     homes.add(node);
@@ -124,16 +132,19 @@ public final class Planner {
       return plan(
           new Project(inner, use.outputs(), List.copyOf(inner.outputs())), conditions, isRepeated);
     } else if (node instanceof TableScan scan) {
-      return scan(scan, conditions, isRepeated);
+      return restrictions.of(scan).isEmpty()
+          ? scan(scan, conditions, isRepeated)
+          : restricted(scan, conditions, isRepeated);
     } else if (node instanceof CatalogScan scan) {
       return leaf(CatalogLookups.apply(scan, conditions), conditions, isRepeated);
     }
     List<Scalar> rest = new ArrayList<>(conditions);
     Node planned = Unnesting.aggregate(planInputs(narrow(node, rest)), context);
     if (planned instanceof Limit limit) {
-      planned = new Shortcuts(indexes, estimates).of(limit, column -> replan(node, column));
+      planned =
+          new Shortcuts(indexes, estimates, restrictions).of(limit, column -> replan(node, column));
     } else if (planned instanceof Aggregate aggregate) {
-      planned = new Shortcuts(indexes, estimates).of(aggregate);
+      planned = new Shortcuts(indexes, estimates, restrictions).of(aggregate);
     }
     return leaf(planned, rest, isRepeated);
   }
@@ -143,7 +154,30 @@ public final class Planner {
     return leading.isPresent()
         ? Optional.empty()
         : Optional.of(
-            new Planner(context, indexes, estimates, homes, Optional.of(column)).planInputs(node));
+            new Planner(context, indexes, estimates, homes, restrictions, Optional.of(column))
+                .planInputs(node));
+  }
+
+  /** Like {@link #scan}, for a table with policies. */
+  private Node restricted(TableScan scan, List<Scalar> conditions, boolean isRepeated) {
+    List<Scalar> all = Cursors.concat(conditions, restrictions.of(scan));
+    TableScan chosen = isRepeated ? forEachRow(scan, all) : indexes.apply(scan, all);
+    boolean isLookup = isRepeated && KeyLookup.canRun(chosen);
+    if (!isRepeated || (!isLookup && !chosen.outerSlots().isEmpty())) {
+      return restrictions.filter(chosen, all);
+    }
+    List<Scalar> joining = new ArrayList<>(all);
+    List<Scalar> local = take(joining, each -> scan.outputs().containsAll(Scalars.slots(each)));
+    Node byHash =
+        leaf(
+            restrictions.filter(indexes.apply(scan, local), local),
+            joining,
+            /* isRepeated= */ true);
+    return isLookup
+        ? Filter.of(
+            new KeyLookup(chosen, restrictions.early(scan, all), byHash),
+            conditions.stream().filter(each -> !Restrictions.isHarmless(each)).toList())
+        : byHash;
   }
 
   private Node scan(TableScan scan, List<Scalar> conditions, boolean isRepeated) {

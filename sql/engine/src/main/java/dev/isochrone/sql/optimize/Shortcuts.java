@@ -35,7 +35,7 @@ import java.util.function.Function;
  * Gives {@code ORDER BY ... LIMIT}, {@code min} and {@code max} a {@link Shortcut}. The ordered
  * plan is a copy of the ordinary one, whose first scan follows an index.
  */
-record Shortcuts(IndexChoice indexes, Estimates estimates) {
+record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrictions) {
   /** Each shortcut doubles its part of a plan, and shortcuts can nest. */
   private static final int NODES_MAX = 200;
 
@@ -217,6 +217,6 @@ record Shortcuts(IndexChoice indexes, Estimates estimates) {
         .filter(found -> scan.outputs().containsAll(Scalars.slots(all)) || !found.path().isFixed())
         .filter(
             found -> found.scalars().containsAll(JoinConditions.of(all, scan.outputs()).values()))
-        .map(found -> Filter.of(found, all));
+        .map(found -> restrictions.filter(found, all));
   }
 }

@@ -94,7 +94,14 @@ public final class Arrivals {
   /** Whether the live schema has this very object, under any name. */
   public boolean isLive(SqlObject object) {
     Database database = saved.databaseOf(object.spec().name());
-    if (object.definition().body() instanceof ObjectDefinition.DatabaseState state) {
+    ObjectDefinition.Body body = object.definition().body();
+    if (body instanceof RoleDefinition) {
+      return live.role(object.name()).isPresent();
+    } else if ((body instanceof ObjectDefinition.DatabaseState && database.object().isEmpty())
+        || (body instanceof ObjectDefinition.Namespace && object.schema().equals(Schema.PUBLIC))) {
+      // It holds the privileges of something that always exists.
+      return live.object(object.spec().name()).isPresent();
+    } else if (object.definition().body() instanceof ObjectDefinition.DatabaseState state) {
       return live.database(database.name())
           .filter(found -> found.exists() || state.isDropped())
           .isPresent();

@@ -115,7 +115,7 @@ final class DefinitionCodec {
   }
 
   static boolean hasNamedIds(Bytes bytes) {
-    return !bytes.isEmpty() && bytes.at(0) != FORMAT;
+    return !bytes.isEmpty() && (bytes.at(0) & ~ProtectionCodec.bitsIn(bytes)) != FORMAT;
   }
 
   static Bytes encode(ObjectDefinition definition, ToLongFunction<Type> enumIds) {
@@ -140,12 +140,17 @@ final class DefinitionCodec {
       body.counters(sequence);
     }
     definition.filledAt().ifPresent(body.out()::hlc);
+    ProtectionCodec.append(body.out(), definition.protection());
     definition.collation().ifPresent(collation -> collation.write(body.out()));
-    ByteWriter out = new ByteWriter().u8(format).u8(kind).u64(ids.applyAsLong(definition.id()));
+    ByteWriter out =
+        new ByteWriter()
+            .u8(format | ProtectionCodec.bitsOf(definition.protection()))
+            .u8(kind)
+            .u64(ids.applyAsLong(definition.id()));
     out.string(definition.storedName().toString()).string(definition.name());
     out.varint(definition.comments().size());
     definition.comments().forEach((subject, text) -> out.u32(subject).string(text));
-    return ProtectionCodec.wrap(definition.protection(), out.raw(body.out().toBytes()).toBytes());
+    return out.raw(body.out().toBytes()).toBytes();
   }
 
   /** The oldest format that loses nothing. */
@@ -161,14 +166,13 @@ final class DefinitionCodec {
   }
 
   static ObjectDefinition decode(Bytes bytes, LongFunction<Type> enums) throws FormatException {
-    if (ProtectionCodec.isWrapped(bytes)) {
-      ProtectionCodec.Unwrapped both = ProtectionCodec.unwrap(bytes);
-      return decode(both.definition(), enums).with(both.protection());
-    }
+    int bits = ProtectionCodec.bitsIn(bytes);
     ByteReader in = new ByteReader(bytes);
     int format =
-        bytes.isEmpty() ? FORMAT : Ints.constrainToRange(bytes.at(0), FORMAT, FORMAT_WITH_LOCALITY);
-    in.checkFormat(format, "SQL definition");
+        bytes.isEmpty()
+            ? FORMAT
+            : Ints.constrainToRange(bytes.at(0) & ~bits, FORMAT, FORMAT_WITH_LOCALITY);
+    in.checkFormat(format | bits, "SQL definition");
     int kind = in.u8();
     long id = in.u64();
     TableName storedName = TableName.parse(in.string());
@@ -202,6 +206,7 @@ final class DefinitionCodec {
               new ObjectDefinition.Entries(
                   entries.owner(), entries.isFilled(), Optional.of(in.hlc())));
     }
+    definition = bits == 0 ? definition : definition.with(ProtectionCodec.protection(in));
     if (in.remaining() > 0) {
       definition = definition.withCollation(Collation.read(in));
     }

@@ -132,6 +132,15 @@ public final class Draft {
     return touched.stream().map(original::get).filter(Objects::nonNull).toList();
   }
 
+  /** The objects that this draft creates or changes, as they are now. */
+  public List<SqlObject> results() {
+    return touched.stream()
+        .map(specs::get)
+        .filter(Objects::nonNull)
+        .flatMap(spec -> schema().object(spec.name()).stream())
+        .toList();
+  }
+
   /** Creates a table, or changes the one that has its id. */
   public void put(TableSpec spec, ObjectDefinition definition) {
     add(define(spec, definition));

@@ -19,60 +19,48 @@ import java.util.function.Consumer;
 
 /** Encodes the parts of definitions that concern access: docs/formats.md, "SQL definitions". */
 final class ProtectionCodec {
-  /** The format that precedes a definition with a {@link Protection}. */
-  private static final int FORMAT = 16;
+  /** This bit of a format says that a {@link Protection} follows the definition. */
+  private static final int PROTECTED = 0x40;
 
   private ProtectionCodec() {}
 
-  static Bytes wrap(Protection protection, Bytes definition) {
-    if (protection.equals(Protection.NONE)) {
-      return definition;
+  /** What a protection adds to the format of its definition. */
+  static int bitsOf(Protection protection) {
+    return protection.equals(Protection.NONE)
+        ? 0
+        : (PROTECTED
+            | (protection.has(Protection.Flag.ROW_SECURITY)
+                ? TableAttributes.ROW_SECURITY_BIT
+                : 0));
+  }
+
+  static int bitsIn(Bytes definition) {
+    return definition.isEmpty()
+        ? 0
+        : (definition.at(0) & (PROTECTED | TableAttributes.ROW_SECURITY_BIT));
+  }
+
+  static void append(ByteWriter out, Protection protection) {
+    if (bitsOf(protection) == 0) {
+      return;
     }
-    ByteWriter out =
-        new ByteWriter()
-            .u8(
-                protection.has(Protection.Flag.ROW_SECURITY)
-                    ? TableAttributes.FORMAT_WITH_ROW_SECURITY
-                    : FORMAT)
-            .u8(definition.at(1));
-    out.bytes(definition).string(protection.owner());
+    out.string(protection.owner());
     list(out, protection.flags(), flag -> out.string(flag.name()));
     list(out, protection.acl().stream().toList(), acl -> write(out, acl));
     list(
         out,
         protection.defaults(),
         each -> write(out.string(each.role()).string(each.kind().name()), each.acl()));
-    return out.toBytes();
   }
 
-  static boolean isWrapped(Bytes bytes) {
-    return !bytes.isEmpty()
-        && (bytes.at(0) == FORMAT || bytes.at(0) == TableAttributes.FORMAT_WITH_ROW_SECURITY);
-  }
-
-  /** A definition's bytes without their protection. */
-  record Unwrapped(Bytes definition, Protection protection) {}
-
-  static Unwrapped unwrap(Bytes bytes) throws FormatException {
-    ByteReader in = new ByteReader(bytes);
-    int unused = in.u16();
-    Unwrapped both =
-        new Unwrapped(
-            in.bytes(),
-            new Protection(
-                in.string(),
-                Set.copyOf(in.list(1, same -> Protection.Flag.valueOf(in.string()))),
-                in.list(1, ProtectionCodec::acl).stream().findFirst(),
-                in.list(
-                    1,
-                    same ->
-                        new Protection.Default(
-                            in.string(), Securable.valueOf(in.string()), acl(in)))));
-    in.checkEnd("SQL definition");
-    if (isWrapped(both.definition())) {
-      throw FormatException.malformed("a definition has two owners");
-    }
-    return both;
+  static Protection protection(ByteReader in) throws FormatException {
+    return new Protection(
+        in.string(),
+        Set.copyOf(in.list(1, same -> Protection.Flag.valueOf(in.string()))),
+        in.list(1, ProtectionCodec::acl).stream().findFirst(),
+        in.list(
+            1,
+            same -> new Protection.Default(in.string(), Securable.valueOf(in.string()), acl(in))));
   }
 
   private static Acl acl(ByteReader in) throws FormatException {

@@ -7,6 +7,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.access.Actor;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.FunctionCall;
@@ -108,6 +109,10 @@ final class ErasureFunctions {
     } else if (context.setting(Setting.READ_ONLY).orElseThrow().equals("on")) {
       throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
           "cannot execute functions for erasure in a read-only transaction");
+    }
+    Actor actor = context.authority().current();
+    if (!actor.isSuperuser() && !actor.isCaller()) {
+      throw context.authority().refuse("functions for erasure need grants of the cluster");
     }
     return context.store().erasures(context::checkCancelled);
   }

@@ -120,7 +120,7 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
                 rowsMax,
                 context.schema().database().name(),
                 settings.user(),
-                settings.toForward(text),
+                settings.toForward(text + context.authority().policyTexts()),
                 context.transactionStart(),
                 context.statementStart(),
                 Multimaps.asMap(context.drawnIds()))

@@ -1,6 +1,8 @@
 package dev.isochrone.sql.session;
 
 import dev.isochrone.model.FormatFeature;
+import dev.isochrone.sql.access.Actor;
+import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.bind.Resolver;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -8,16 +10,19 @@ import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.syntax.QualifiedName;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** {@code LOCK}, and the functions for advisory locks. */
 final class LockStatements {
@@ -50,7 +55,14 @@ final class LockStatements {
         name,
         context,
         relation -> {
-          if (context.store().canSee(relation.spec())) {
+          if (relation instanceof Table table) {
+            Actor actor = context.authority().current();
+            actor.requireUsage(context.schema(), table.object());
+            actor.require(table.object(), Privilege.INSERT);
+            if (actor.isRestricted(table)) {
+              throw SqlException.notSupported("COPY FROM with row-level security")
+                  .withHint("Use INSERT statements instead.");
+            }
             context.store().checkWriter(relation.spec().id());
             context.locks().lockTable(relation.spec(), LockMode.ROW_EXCLUSIVE);
           }
@@ -68,6 +80,20 @@ final class LockStatements {
     } while (resolver.relation(name).spec().id() != relation.spec().id());
   }
 
+  private static void authorize(Context context, SqlObject table, LockMode mode) {
+    Actor actor = context.authority().current();
+    Privilege wanted =
+        mode == LockMode.ACCESS_SHARE
+            ? Privilege.SELECT
+            : mode == LockMode.ROW_EXCLUSIVE ? Privilege.INSERT : Privilege.UPDATE;
+    // The store checks the grants of a caller who has no privilege.
+    if (!actor.isCaller()
+        || context.store().access().isVouchedFor(table.spec())
+        || Stream.of(Privilege.values()).anyMatch(each -> actor.holds(Guarded.of(table), each))) {
+      actor.require(table, wanted, Privilege.UPDATE, Privilege.DELETE, Privilege.TRUNCATE);
+    }
+  }
+
   private static boolean isPlainTable(Relation relation) {
     return relation instanceof Table table && table.materialization().isEmpty();
   }
@@ -80,6 +106,7 @@ final class LockStatements {
           .forEach(used -> lockRelation(used, lock, context));
     } else if (isPlainTable(relation) && !context.workspace().isPrivate(relation.spec())) {
       NamedLock wanted = new NamedLock(LockName.ofTable(relation.spec().id()), lock.mode());
+      authorize(context, ((Table) relation).object(), lock.mode());
       context.store().admit(wanted);
       if (lock.mode().excludesWriters() && !relation.spec().attributes().hasDefinition()) {
         throw SqlException.notSupported("this mode of LOCK for a table that SQL has not defined")

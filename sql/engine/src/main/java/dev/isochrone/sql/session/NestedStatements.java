@@ -329,19 +329,7 @@ final class NestedStatements implements Host {
                 context.set(name, value, /* isLocal= */ true);
                 before.put(name, old);
               });
-      if (definition.isSecurityDefiner()) {
-        var unused =
-            context
-                .authority()
-                .runAs(
-                    function.object(),
-                    () -> {
-                      body.run();
-                      return function;
-                    });
-      } else {
-        body.run();
-      }
+      context.authority().call(function, body);
     } finally {
       canCommit = couldCommit;
       before.forEach((name, value) -> context.set(name, value, /* isLocal= */ true));

@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.bind.Expressions;
 import dev.isochrone.sql.bind.Resolver;
+import dev.isochrone.sql.ddl.AccessStatements;
 import dev.isochrone.sql.ddl.Databases;
 import dev.isochrone.sql.ddl.Definitions;
 import dev.isochrone.sql.ddl.TemporaryObjects;
@@ -15,6 +16,7 @@ import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Result;
+import dev.isochrone.sql.syntax.AccessStatement;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Parsed;
@@ -134,7 +136,10 @@ record Runner(
 
   private String define(Definition definition) {
     beginWrite("a change of the schema");
-    if (definition instanceof Definition.OfDatabase statement) {
+    if (definition instanceof AccessStatement access) {
+      return AccessStatements.run(
+          context.library(), context, access, this::checkAlone, LoginSettings::change);
+    } else if (definition instanceof Definition.OfDatabase statement) {
       return Databases.run(
           context.library(), context, statement, this::checkAlone, LoginSettings::change);
     } else if (definition instanceof Definition.CreateIndex index && index.isConcurrent()) {

@@ -6,6 +6,7 @@ import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.Privilege;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -23,8 +24,18 @@ public final class VerifyFunctions {
     functions.generator(
         "repair_indexes(regclass)" + RESULT, call -> checkIndexes(call, /* repairs= */ true));
     functions.generator(
-        "verify_foreign_keys(regclass)" + RESULT,
-        call -> toRows(Verification.ofForeignKeys((Context) call.environment(), tableOf(call))));
+        "verify_foreign_keys(regclass)" + RESULT, VerifyFunctions::checkForeignKeys);
+  }
+
+  private static Iterator<?> checkForeignKeys(FunctionCall call) {
+    Context context = (Context) call.environment();
+    Table table = tableOf(call);
+    context
+        .schema()
+        .referencesFrom(table)
+        .forEach(
+            key -> context.authority().current().require(key.parent().object(), Privilege.SELECT));
+    return toRows(Verification.ofForeignKeys(context, table));
   }
 
   private static Iterator<?> checkIndexes(FunctionCall call, boolean repairs) {
@@ -40,6 +51,7 @@ public final class VerifyFunctions {
     Context context = (Context) call.environment();
     if (context.schema().relation((int) call.integer(0)).orElse(null) instanceof Table table
         && context.store().tables().all().stream().anyMatch(table::hasDefinitionOf)) {
+      context.authority().current().requireAllRows(table, Privilege.SELECT);
       return table;
     }
     throw SqlState.WRONG_OBJECT_TYPE

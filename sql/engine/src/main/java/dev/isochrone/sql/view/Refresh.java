@@ -4,8 +4,11 @@ import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.access.Action;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.sql.access.Actor;
+import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.bind.Queries;
 import dev.isochrone.sql.bind.Residency;
 import dev.isochrone.sql.error.SqlException;
@@ -13,6 +16,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.schema.Materialization;
+import dev.isochrone.sql.schema.Protection.Flag;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
@@ -48,7 +52,20 @@ public final class Refresh {
   /** Returns the number of rows. */
   @CanIgnoreReturnValue
   public static long run(Library library, Context context, Table table) {
-    return new Refresh(library, context, table).run();
+    authorize(context, table);
+    Refresh refresh = new Refresh(library, context, table);
+    return table.object().protection().has(Flag.OWNED)
+        ? context.authority().runAs(table.object(), () -> refresh.run())
+        : refresh.run();
+  }
+
+  /** A refresh needs ownership, or the grant to write the view. */
+  public static void authorize(Context context, Table view) {
+    Actor actor = context.authority().current();
+    if (actor.owns(Guarded.of(view.object())) || !actor.isGranted(view.object(), Action.WRITE)) {
+      actor.requireOwner(Guarded.of(view.object()));
+      actor.vouchFor(view.object(), /* isWritten= */ true);
+    }
   }
 
   private long run() {

@@ -31,6 +31,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.ConflictLog;
 import dev.isochrone.sql.store.MultiMasterStore;
+import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.type.Json;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -67,6 +68,7 @@ public record ConflictFunctions(Context context, Table table) {
     if (call.environment() instanceof Context context
         && context.schema().relation((int) call.integer(0)).orElse(null) instanceof Table table
         && !context.workspace().isPrivate(table.spec())) {
+      context.authority().current().requireAllRows(table, Privilege.SELECT);
       return new ConflictFunctions(context, table);
     }
     throw SqlState.WRONG_OBJECT_TYPE.error("the first argument must name a committed table");
@@ -104,6 +106,7 @@ public record ConflictFunctions(Context context, Table table) {
 
   private @Nullable String settle(Bytes id, String how) {
     Sequences.checkWritable(context, "isochrone_settle()");
+    context.authority().current().require(table.object(), Privilege.UPDATE, Privilege.DELETE);
     Settlement settlement =
         Enums.getIfPresent(Settlement.class, Ascii.toUpperCase(how))
             .toJavaUtil()
@@ -144,6 +147,7 @@ public record ConflictFunctions(Context context, Table table) {
 
   private boolean keepSibling(Bytes id) {
     Sequences.checkWritable(context, "isochrone_keep_sibling()");
+    context.authority().current().require(table.object(), Privilege.UPDATE, Privilege.DELETE);
     try {
       ByteReader in = new ByteReader(id);
       return context.transaction() instanceof SessionTransaction session

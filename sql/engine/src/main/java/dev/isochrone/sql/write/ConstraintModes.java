@@ -63,7 +63,8 @@ public final class ConstraintModes {
       for (Table table : context.schema().tables()) {
         table
             .constraint(name.name())
-            .filter(any -> table.schema().equals(schema) && context.store().canSee(table.spec()))
+            .filter(
+                any -> table.schema().equals(schema) && context.authority().canSee(table.spec()))
             .ifPresent(part -> found.put(ConstraintId.of(table, part), part));
       }
       if (!found.isEmpty()) {

@@ -5,6 +5,8 @@ import com.google.common.cache.CacheBuilder;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.access.Actor;
+import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.FunctionCall;
@@ -15,17 +17,21 @@ import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Stripes;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Setbacks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.workspace.PrivateSequences;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Hands out the values of sequences on one node. Thread-safe.
@@ -73,7 +79,7 @@ public final class Sequences {
   private long next(Context context, long oid) {
     checkWritable(context, "nextval()");
     for (int attempt = 1; ; attempt++) {
-      Sequence sequence = find(context, schema(context), oid);
+      Sequence sequence = find(context, schema(context), oid, Privilege.USAGE, Privilege.UPDATE);
       try {
         long value =
             context
@@ -170,7 +176,7 @@ public final class Sequences {
 
   /** Reads outside the session's snapshot, as {@code nextval} does. */
   private static SequenceDefinition.Restart position(Context context, long oid) {
-    Sequence sequence = find(context, schema(context), oid);
+    Sequence sequence = find(context, schema(context), oid, Privilege.SELECT);
     Optional<PrivateSequences> own = context.workspace().positionsFor(sequence);
     if (own.isPresent()) {
       return own.get().position(sequence);
@@ -207,7 +213,7 @@ public final class Sequences {
         context.schema(),
         context::checkCancelled,
         draft -> {
-          Sequence sequence = find(context, draft.schema(), oid);
+          Sequence sequence = find(context, draft.schema(), oid, Privilege.USAGE, Privilege.UPDATE);
           // The new definition ends the nodes' blocks. It keeps the generation, so the row still
           // counts.
           draft.put(
@@ -241,7 +247,7 @@ public final class Sequences {
   }
 
   private static long current(Context context, long oid) {
-    Sequence sequence = find(context, schema(context), oid);
+    Sequence sequence = find(context, schema(context), oid, Privilege.USAGE, Privilege.SELECT);
     Long value = context.currentValues().get(sequence.oid());
     if (value == null) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
@@ -263,7 +269,7 @@ public final class Sequences {
     checkWritable(context, "setval()");
     Function<Draft, Sequence> edit =
         draft -> {
-          Sequence sequence = find(context, draft.schema(), oid);
+          Sequence sequence = find(context, draft.schema(), oid, Privilege.UPDATE);
           SequenceDefinition definition = sequence.definition();
           if (value < definition.min() || value > definition.max()) {
             throw SqlState.NUMERIC_VALUE_OUT_OF_RANGE.error(
@@ -275,7 +281,7 @@ public final class Sequences {
               definition.restartedAt(value, isCalled, Setbacks.markOf(context.store())));
           return sequence;
         };
-    SqlObject object = find(context, schema(context), oid).object();
+    SqlObject object = find(context, schema(context), oid, Privilege.UPDATE).object();
     if (Temporary.has(object.spec()) || context.workspace().definitions().involves(object)) {
       StoreTransaction unused = context.transaction(); // Only its end commits or undoes the edit.
 
@@ -294,7 +300,7 @@ public final class Sequences {
     return context.workspace().schema();
   }
 
-  private static Sequence find(Context context, Schema schema, long oid) {
+  private static Sequence find(Context context, Schema schema, long oid, Privilege... anyOf) {
     Relation relation =
         schema
             .relation((int) oid)
@@ -302,12 +308,33 @@ public final class Sequences {
                 () -> SqlState.UNDEFINED_TABLE.error("could not open relation with OID %s", oid));
     if (!(relation instanceof Sequence sequence)) {
       throw SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is not a sequence", relation.name());
-    } else if (!context.store().canSee(sequence.spec())) {
-      throw SqlState.INSUFFICIENT_PRIVILEGE.error(
-          "permission denied for sequence %s", sequence.name());
-    } else {
-      return sequence;
     }
+    Actor actor = context.authority().current();
+    // The writers of a table need no privilege on the sequence of its identity column.
+    Optional<Table> identified =
+        sequence
+            .definition()
+            .owner()
+            .filter(any -> !actor.isSuperuser() && anyOf[0] == Privilege.USAGE)
+            .flatMap(
+                owner ->
+                    schema
+                        .table(owner.table())
+                        .filter(
+                            table ->
+                                table
+                                    .definition()
+                                    .column(owner.column())
+                                    .filter(column -> column.identity() != SqlColumn.Identity.NONE)
+                                    .isPresent()))
+            .filter(
+                table ->
+                    Stream.of(Privilege.INSERT, Privilege.UPDATE)
+                        .anyMatch(each -> actor.holds(Guarded.of(table.object()), each)));
+    identified.ifPresentOrElse(
+        table -> actor.vouchFor(table.object(), /* isWritten= */ false),
+        () -> actor.require(sequence.object(), anyOf));
+    return sequence;
   }
 
   static void checkWritable(Context context, String function) {

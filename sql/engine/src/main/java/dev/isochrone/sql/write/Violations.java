@@ -4,6 +4,8 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlException.Field;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.FixedContext;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
@@ -137,6 +139,9 @@ public final class Violations {
   }
 
   private static String key(Index index, @Nullable Object[] row, Environment environment) {
+    if (!isReadable(index.table(), environment)) {
+      return "Key";
+    }
     List<String> values = new ArrayList<>();
     for (Object value : index.values(row, environment::checkCancelled)) {
       values.add(
@@ -149,6 +154,9 @@ public final class Violations {
 
   private static String key(
       Table table, List<Integer> positions, @Nullable Object[] row, Environment environment) {
+    if (!isReadable(table, environment)) {
+      return "Key";
+    }
     List<String> names =
         positions.stream().map(at -> Names.quote(table.columns().get(at).name())).toList();
     List<String> values = positions.stream().map(at -> text(table, at, row, environment)).toList();
@@ -159,7 +167,17 @@ public final class Violations {
     return "Key (" + String.join(", ", names) + ")=(" + String.join(", ", values) + ")";
   }
 
+  /** Whether an error may show values of a table's rows. */
+  private static boolean isReadable(Table table, Environment environment) {
+    return !(environment instanceof Context context)
+        || context instanceof FixedContext
+        || context.authority().current().seesAllRows(table);
+  }
+
   private static String failingRow(Table table, @Nullable Object[] row, Environment environment) {
+    if (!isReadable(table, environment)) {
+      return "The failing row is not shown.";
+    }
     StringJoiner values = new StringJoiner(", ", "Failing row contains (", ").");
     for (SqlColumn column : table.visibleColumns()) {
       String text = text(table, table.position(column.number()), row, environment);

@@ -102,6 +102,16 @@ CREATE TABLE pg_catalog.pg_roles (
   rolconfig text[], oid oid
 ) WITH (oid = 12000, view);
 
+CREATE TABLE information_schema.table_privileges (
+  grantor name, grantee name, table_catalog name DEFAULT '$database', table_schema name,
+  table_name name, privilege_type varchar, is_grantable varchar(3), with_hierarchy varchar(3)
+) WITH (oid = 13771, view);
+
+CREATE TABLE information_schema.role_table_grants (
+  grantor name, grantee name, table_catalog name DEFAULT '$database', table_schema name,
+  table_name name, privilege_type varchar, is_grantable varchar(3), with_hierarchy varchar(3)
+) WITH (oid = 13776, view);
+
 CREATE TABLE pg_catalog.pg_user (
   usename name, usesysid oid, usecreatedb bool DEFAULT false, usesuper bool DEFAULT false,
   userepl bool DEFAULT false, usebypassrls bool DEFAULT false, passwd text DEFAULT '********',

@@ -51,7 +51,9 @@ final class AlterParser {
           kind, name, ifExists, in.accept("rename") ? List.of(rename(in)) : actions(in));
     }
     if (in.is("owner")
-        || (kind == Definition.Kind.SEQUENCE && in.is("set") && in.peek(1).is("("))) {
+        || ((kind == Definition.Kind.SEQUENCE || kind == Definition.Kind.VIEW)
+            && in.is("set")
+            && in.peek(1).is("("))) {
       return new Definition.Alter(kind, name, ifExists, List.of(action(in)));
     }
     if (kind == Definition.Kind.DOMAIN) {
@@ -123,7 +125,16 @@ final class AlterParser {
       return new Alteration.ValidateConstraint(in.name());
     }
     if (in.accept("owner", "to")) {
-      return new Alteration.SetOwner(in.label());
+      return new Alteration.SetOwner(AccessParser.role(in));
+    }
+    if (in.is("enable", "row")
+        || in.is("disable", "row")
+        || in.is("force")
+        || in.is("no", "force")) {
+      boolean isOn = !in.accept("no") && !in.is("disable");
+      boolean isForOwner = in.next().is("force");
+      in.expect("row", "level", "security");
+      return new Alteration.SetRowSecurity(isForOwner, isOn);
     }
     if ((in.peek(1).is("logged") || in.peek(1).is("unlogged")) && in.accept("set")) {
       return new Alteration.SetOptions(TableParser.unlogged(in, in.next().is("unlogged")));

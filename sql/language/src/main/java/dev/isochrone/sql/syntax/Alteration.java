@@ -44,7 +44,10 @@ public sealed interface Alteration {
   /** {@code SET (home = 'eu-west')}. */
   record SetOptions(List<Option> options) implements Alteration {}
 
-  record SetOwner(String role) implements Alteration {}
+  record SetOwner(RoleSpec role) implements Alteration {}
+
+  /** Turns row security on or off, or with {@code isForOwner} its {@code FORCE}. */
+  record SetRowSecurity(boolean isForOwner, boolean isOn) implements Alteration {}
 
   record Rename(String newName) implements Alteration {}
 

@@ -161,7 +161,12 @@ public sealed interface Definition extends Statement {
 
   /** {@code text} is the query as it was written. */
   record CreateView(
-      QualifiedName name, boolean orReplace, List<String> columns, Query query, String text)
+      QualifiedName name,
+      boolean orReplace,
+      List<String> columns,
+      List<Option> options,
+      Query query,
+      String text)
       implements Definition {}
 
   /** {@code text} is the query as it was written. */
@@ -261,7 +266,11 @@ public sealed interface Definition extends Statement {
   record CreateExtension(QualifiedName name, boolean ifNotExists, Optional<String> version)
       implements Definition {}
 
-  record CreateSchema(String name, boolean ifNotExists) implements Definition {}
+  sealed interface OfAccess extends Definition permits AccessStatement {}
+
+  /** Without a name, the schema gets that of its owner. */
+  record CreateSchema(Optional<String> name, boolean ifNotExists, Optional<RoleSpec> owner)
+      implements Definition {}
 
   record Drop(
       Kind kind,

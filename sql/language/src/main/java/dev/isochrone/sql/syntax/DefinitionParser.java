@@ -1,7 +1,6 @@
 package dev.isochrone.sql.syntax;
 
 import com.google.common.base.Ascii;
-import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +9,6 @@ import java.util.Set;
 
 /** Parses the statements of {@link Definition}. */
 final class DefinitionParser {
-  static final String ROLES_HINT = "Use the commands `isochrone user` and `isochrone role`.";
 
   private static final Set<String> KINDS =
       Set.of(
@@ -68,12 +66,7 @@ final class DefinitionParser {
     if (in.accept("materialized", "view")) {
       return Definition.Kind.MATERIALIZED_VIEW;
     } else if (OTHER_KINDS.contains(word)) {
-      SqlException refusal =
-          in.notSupported(verb + " " + Ascii.toUpperCase(LONGER_NAMES.getOrDefault(word, word)));
-      throw switch (word) {
-        case "user", "role", "group" -> refusal.withHint(ROLES_HINT);
-        default -> refusal;
-      };
+      throw in.notSupported(verb + " " + Ascii.toUpperCase(LONGER_NAMES.getOrDefault(word, word)));
     }
     in.require(KINDS.contains(word));
     return Definition.Kind.valueOf(Ascii.toUpperCase(in.label()));
@@ -189,12 +182,12 @@ final class DefinitionParser {
 
   private static Definition view(Tokens in, QualifiedName name, boolean orReplace) {
     List<String> columns = in.optionalList(Tokens::name);
-    in.refuse("options of views", "with");
+    List<Option> options = TableParser.options(in);
     in.expect("as");
     int at = in.at();
     Query query = QueryParser.query(in);
     in.refuse("WITH CHECK OPTION", "with");
-    return new Definition.CreateView(name, orReplace, columns, query, in.textFrom(at));
+    return new Definition.CreateView(name, orReplace, columns, options, query, in.textFrom(at));
   }
 
   /** Readers never wait for a refresh, so {@code CONCURRENTLY} changes nothing. */
@@ -209,11 +202,10 @@ final class DefinitionParser {
 
   private static Definition schema(Tokens in) {
     boolean ifNotExists = in.accept("if", "not", "exists");
-    in.refuse("owners of schemas", "authorization");
-    String name = in.name();
-    in.refuse("owners of schemas", "authorization");
+    Optional<String> name = in.is("authorization") ? Optional.empty() : Optional.of(in.name());
+    Optional<RoleSpec> owner = in.after("authorization", AccessParser::role);
     in.refuse("statements inside CREATE SCHEMA", "create");
-    return new Definition.CreateSchema(name, ifNotExists);
+    return new Definition.CreateSchema(name, ifNotExists, owner);
   }
 
   private static Definition drop(Tokens in) {

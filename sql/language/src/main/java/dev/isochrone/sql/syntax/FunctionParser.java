@@ -230,8 +230,9 @@ final class FunctionParser {
     if (in.accept("rename", "to")) {
       return new Definition.RenameFunction(function, in.name());
     } else if (in.accept("owner", "to")) {
-      in.next();
-      return new Definition.AlterFunction(function, options);
+      return new AccessStatement(
+          "ALTER " + function.kind(),
+          new AccessStatement.SetFunctionOwner(function, AccessParser.role(in)));
     }
     do {
       option(in, options);

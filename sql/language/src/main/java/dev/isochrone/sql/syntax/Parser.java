@@ -90,20 +90,23 @@ public final class Parser {
   }
 
   private static Statement statement(Tokens in) {
+    Optional<AccessStatement> ofAccess = AccessParser.statement(in);
+    if (ofAccess.isPresent()) {
+      return ofAccess.get();
+    }
     return switch (in.peek().key()) {
       case "select", "insert", "update", "delete", "with", "values", "table", "merge", "(" ->
           queryOrWrite(in);
       case "explain" -> explain(in);
       case "create", "alter", "drop", "truncate", "comment", "refresh" ->
           DefinitionParser.definition(in);
-      case "grant", "revoke" ->
-          throw in.notSupported("GRANT and REVOKE").withHint(DefinitionParser.ROLES_HINT);
+
       case "lock" -> ControlParser.lock(in);
       case "listen", "unlisten", "notify" -> ControlParser.ofChannel(in);
       case "reindex" -> DefinitionParser.reindex(in);
       case "call" -> FunctionParser.call(in);
       case "do" -> FunctionParser.block(in);
-      case "checkpoint", "cluster", "import", "load", "reassign", "security" ->
+      case "checkpoint", "cluster", "import", "load", "security" ->
           throw in.notSupported(Ascii.toUpperCase(in.peek().text()));
       default -> ControlParser.control(in);
     };

@@ -103,6 +103,7 @@ final class CastTable {
             Types.REGPROC,
             Types.REGPROCEDURE,
             Types.REGNAMESPACE,
+            Types.REGROLE,
             Types.REGCONFIG)) {
       add(oid, Types.OID, IMPLICIT, Cast.RELABEL);
       add(Types.OID, oid, IMPLICIT, Cast.RELABEL);

@@ -96,6 +96,7 @@ public final class Types {
   public static final Type REGPROC = reference(24, 1008, "regproc");
   public static final Type REGPROCEDURE = reference(2202, 2207, "regprocedure");
   public static final Type REGNAMESPACE = reference(4089, 4090, "regnamespace");
+  public static final Type REGROLE = reference(4096, 4097, "regrole");
   public static final Type REGCONFIG =
       register(3734, 3735, "regconfig", "regconfig", 4, 'N', new OidCodec(3734));
   public static final Type TSVECTOR =
@@ -184,6 +185,7 @@ public final class Types {
                   REGPROC,
                   REGPROCEDURE,
                   REGNAMESPACE,
+                  REGROLE,
                   INT2VECTOR,
                   OIDVECTOR,
                   PG_NODE_TREE,
@@ -208,7 +210,7 @@ public final class Types {
       box cid circle datemultirange daterange int4multirange int4range
       int8multirange int8range jsonpath line lseg macaddr8 money nummultirange
       numrange path pg_lsn pg_snapshot point polygon refcursor regcollation regconfig
-      regdictionary regoper regoperator regrole tid timetz tsmultirange
+      regdictionary regoper regoperator tid timetz tsmultirange
       tsquery tsrange tstzmultirange tstzrange tsvector txid_snapshot xid xid8 xml
       """));
 

@@ -1,0 +1,185 @@
+package dev.isochrone.sql.catalog;
+
+import static org.assertj.core.api.Assertions.entry;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import dev.isochrone.sql.access.Actor;
+import dev.isochrone.sql.access.Guarded;
+import dev.isochrone.sql.access.Roles;
+import dev.isochrone.sql.schema.Acl;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Protection;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.RoleDefinition;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.Privilege;
+import dev.isochrone.sql.syntax.RoleAttribute;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The rows about roles, privileges and policies. */
+final class RoleRows {
+  private RoleRows() {}
+
+  static void roles(Visible visible, Rows rows) {
+    Roles roles = visible.context().authority().roles();
+    for (String name : roles.names()) {
+      RoleDefinition role = roles.definition(name);
+      boolean isImpliedSuperuser = !role.isDeclared() && roles.isSuperuser(name);
+      rows.add()
+          .set("oid", Roles.oidOf(name))
+          .set("rolname", name)
+          .set("rolsuper", roles.isSuperuser(name))
+          .set("rolinherit", role.has(RoleAttribute.INHERIT))
+          .set("rolcreaterole", isImpliedSuperuser || role.has(RoleAttribute.CREATEROLE))
+          .set("rolcreatedb", isImpliedSuperuser || role.has(RoleAttribute.CREATEDB))
+          .set("rolbypassrls", isImpliedSuperuser || role.has(RoleAttribute.BYPASSRLS))
+          .set("rolcanlogin", canLogIn(roles, name))
+          .set("rolconfig", settingsOf(role));
+    }
+  }
+
+  private static boolean canLogIn(Roles roles, String name) {
+    return roles.definition(name).has(RoleAttribute.LOGIN)
+        && (name.equals(roles.login())
+            || !(Roles.isBuiltIn(name) || roles.access().policy().roles().contains(name)));
+  }
+
+  private static Optional<List<String>> settingsOf(RoleDefinition role) {
+    return Optional.of(
+            role.settings().entrySet().stream()
+                .map(each -> each.getKey() + "=" + each.getValue())
+                .toList())
+        .filter(all -> !all.isEmpty());
+  }
+
+  static void users(Visible visible, Rows rows) {
+    Roles roles = visible.context().authority().roles();
+    for (String name : Sets.filter(roles.names(), each -> canLogIn(roles, each))) {
+      Actor actor = new Actor(roles, name);
+      rows.add()
+          .set("usename", name)
+          .set("usesysid", Roles.oidOf(name))
+          .set("usesuper", actor.isSuperuser())
+          .set("usecreatedb", actor.is(RoleAttribute.CREATEDB))
+          .set("usebypassrls", actor.is(RoleAttribute.BYPASSRLS))
+          .set("useconfig", settingsOf(roles.definition(name)));
+    }
+  }
+
+  static void settings(Visible visible, Rows rows) {
+    for (SqlObject role : visible.schema().roles()) {
+      settingsOf((RoleDefinition) role.definition().body())
+          .ifPresent(
+              all ->
+                  rows.add()
+                      .set("setdatabase", 0)
+                      .set("setrole", Roles.oidOf(role.name()))
+                      .set("setconfig", all));
+    }
+  }
+
+  static void members(Visible visible, Rows rows) {
+    for (SqlObject member : visible.schema().roles()) {
+      ((RoleDefinition) member.definition().body())
+          .memberships()
+          .forEach(
+              (role, isAdmin) ->
+                  rows.add()
+                      .set("roleid", Roles.oidOf(role))
+                      .set("member", Roles.oidOf(member.name()))
+                      .set("grantor", Roles.oidOf(Protection.NONE.owner()))
+                      .set("admin_option", isAdmin));
+    }
+  }
+
+  static void defaults(Visible visible, Rows rows) {
+    Schema schema = visible.schema();
+    Map<Integer, Guarded> places = new TreeMap<>(Map.of(0, Guarded.of(schema, schema.database())));
+    schema.namespaces().forEach(each -> places.put(each.oid(), Guarded.of(schema, each)));
+    places.forEach(
+        (oid, place) ->
+            place
+                .protection()
+                .defaults()
+                .forEach(
+                    each ->
+                        rows.add()
+                            .set("oid", SqlObject.FIRST_OID + rows.all().size())
+                            .set("defaclrole", Roles.oidOf(each.role()))
+                            .set("defaclnamespace", oid)
+                            .set("defaclobjtype", each.kind().letter())
+                            .set("defaclacl", AccessFunctions.print(each.acl()))));
+  }
+
+  static void policies(Visible visible, Rows rows) {
+    for (Table table : visible.relations(Table.class)) {
+      for (Part.Policy policy : table.parts(Part.Policy.class)) {
+        rows.add()
+            .set("oid", table.oid(policy))
+            .set("polname", policy.name())
+            .set("polrelid", table.oid())
+            .set("polcmd", policy.letter())
+            .set("polpermissive", policy.isPermissive())
+            .set("polroles", Lists.transform(policy.roles(), Roles::oidOf))
+            .set("polqual", policy.using())
+            .set("polwithcheck", policy.check());
+      }
+    }
+  }
+
+  static void policyDefinitions(Visible visible, Rows rows) {
+    ObjectNames names = new ObjectNames(visible);
+    for (Table table : visible.relations(Table.class)) {
+      for (Part.Policy policy : table.parts(Part.Policy.class)) {
+        rows.add()
+            .set("schemaname", table.schema())
+            .set("tablename", table.name())
+            .set("policyname", policy.name())
+            .set("permissive", policy.isPermissive() ? "PERMISSIVE" : "RESTRICTIVE")
+            .set("roles", policy.roles().stream().sorted().toList())
+            .set("cmd", policy.command().map(Privilege::name).orElse("ALL"))
+            .set("qual", policy.using().map(names::respell))
+            .set("with_check", policy.check().map(names::respell));
+      }
+    }
+  }
+
+  /** Those that the session's role has granted or holds. */
+  static void tablePrivileges(Visible visible, Rows rows) {
+    Actor actor = visible.context().authority().current();
+    for (Relation relation :
+        visible.entries().stream()
+            .filter(RelationEntry::isTableOrView)
+            .flatMap(entry -> entry.relation().stream())
+            .toList()) {
+      Guarded table = Guarded.of(visible.schema(), relation);
+      for (Acl.Item item :
+          Iterables.filter(
+              table.shownAcl().orElse(Acl.initial(table.kind(), table.owner())).items(),
+              each ->
+                  actor.isSuperuser()
+                      || actor.countsAs(each.grantee())
+                      || actor.countsAs(each.grantor()))) {
+        for (Privilege privilege : item.privileges()) {
+          rows.add()
+              .set("grantor", item.grantor())
+              .set("grantee", item.grantee().equals(Acl.PUBLIC) ? "PUBLIC" : item.grantee())
+              .set("table_schema", relation.schema())
+              .set("table_name", relation.name())
+              .set("privilege_type", privilege)
+              .set(
+                  "is_grantable",
+                  item.grantable().contains(privilege) || item.grantee().equals(table.owner()))
+              .set("with_hierarchy", privilege == Privilege.SELECT);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.sql.access.Guarded;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.syntax.AccessStatement;
+import dev.isochrone.sql.syntax.AccessStatement.ChangeAcls;
+import dev.isochrone.sql.syntax.AccessStatement.ChangeDefaults;
+import dev.isochrone.sql.syntax.AccessStatement.Disown;
+import dev.isochrone.sql.syntax.AccessStatement.OfPolicy;
+import dev.isochrone.sql.syntax.AccessStatement.OfRoles;
+import dev.isochrone.sql.syntax.AccessStatement.SetDatabaseOwner;
+import dev.isochrone.sql.syntax.Control;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/** Runs the statements about roles, privileges and policies, in the session's transaction. */
+public final class AccessStatements {
+  private AccessStatements() {}
+
+  /**
+   * Returns the command tag.
+   *
+   * @param checkAlone refuses the statement with this description in a transaction block
+   * @param configure applies a {@code SET} or {@code RESET} to stored settings
+   */
+  public static String run(
+      Library library,
+      Context context,
+      AccessStatement statement,
+      Consumer<String> checkAlone,
+      BiFunction<Map<String, String>, Control, Map<String, String>> configure) {
+    requireLevel(context.store());
+    AccessStatement.Body body = statement.body();
+    new Editor(
+            library,
+            context,
+            (body instanceof OfPolicy || body instanceof Disown)
+                ? Editor.Mode.WITHOUT_READERS
+                : Editor.Mode.GENTLY)
+        .run(
+            edit -> {
+              if (body instanceof OfRoles ofRoles) {
+                new RoleChanges(edit, checkAlone, configure).run(ofRoles);
+              } else if (body instanceof ChangeAcls grant) {
+                new Grants(edit, grant.change()).run(grant);
+              } else if (body instanceof ChangeDefaults defaults) {
+                new Grants(edit, defaults.change()).run(defaults);
+              } else if (body instanceof SetDatabaseOwner set) {
+                Owners.set(edit, Guarded.ofDatabase(edit.schema(), set.database()), set.owner());
+              } else if (body instanceof AccessStatement.SetFunctionOwner set) {
+                Owners.set(
+                    edit,
+                    Guarded.of(UserFunctions.get(edit, set.function()).object()),
+                    set.owner());
+              } else if (body instanceof Disown disown) {
+                Owners.disown(edit, disown);
+              } else {
+                Policies.run(edit, (OfPolicy) body);
+              }
+            });
+    return statement.tag();
+  }
+
+  static void requireLevel(Store store) {
+    if (!store.isOn(FormatFeature.SQL_OBJECTS)) {
+      throw SqlException.notSupported("a change of roles, privileges or policies during an upgrade")
+          .withHint("Run 'isochrone upgrade finalize'.");
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.sql.access.Actor;
+import dev.isochrone.sql.access.Guarded;
+import dev.isochrone.sql.schema.Database;
+import dev.isochrone.sql.schema.Draft;
+import dev.isochrone.sql.schema.FunctionDefinition;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.Protection;
+import dev.isochrone.sql.schema.Protection.Flag;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.syntax.Privilege;
+import dev.isochrone.sql.syntax.RoleAttribute;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Checks each change of a draft against the role of its session, whichever statement has made it.
+ */
+record EditRights(Edit edit, Actor actor, Schema before) {
+  static void check(Edit edit) {
+    Draft draft = edit.draft();
+    if (draft.isEmpty()) {
+      return;
+    }
+    Actor actor = edit.authority().current();
+    List<SqlObject> former =
+        draft.affected().stream()
+            .flatMap(spec -> draft.basis().object(spec.name()).stream())
+            .toList();
+    List<SqlObject> all =
+        Stream.concat(former.stream(), draft.results().stream())
+            .filter(object -> !Temporary.has(object.spec()))
+            .toList();
+    List<SqlObject> unowned =
+        (actor.isSuperuser() || edit.isAuthorized())
+            ? List.of()
+            : new EditRights(edit, actor, draft.basis()).findUnowned(former);
+    // The store checks the caller's grants, unless it has been told that a privilege suffices.
+    if (!unowned.isEmpty()
+        && actor.isCaller()
+        && !edit.authority().roles().definition(actor.name()).isDeclared()
+        && all.stream()
+            .noneMatch(
+                object ->
+                    object.protection().has(Flag.OWNED)
+                        || edit.store()
+                            .access()
+                            .isVouchedFor(subject(edit.schema(), object).spec()))) {
+      return;
+    }
+    unowned.forEach(object -> requireGrant(edit, object));
+    all.forEach(object -> actor.vouchFor(object, /* isWritten= */ true));
+  }
+
+  /** For a statement that works on the rows of a table, perhaps without changing its definition. */
+  static void requireAlterable(Edit edit, SqlObject object) {
+    Actor actor = edit.authority().current();
+    if (actor.owns(Guarded.of(object))) {
+      actor.vouchFor(object, /* isWritten= */ true);
+    } else if (isReserved(actor, object)) {
+      actor.requireOwner(Guarded.of(object));
+    } else if (!actor.isCaller() || edit.store().access().isVouchedFor(object.spec())) {
+      requireGrant(edit, object);
+    }
+  }
+
+  /** DDL can read and write rows, which the store does not check once a table is vouched for. */
+  private static void requireGrant(Edit edit, SqlObject object) {
+    Actor actor = edit.authority().current();
+    SqlObject subject = subject(edit.schema(), object);
+    if (!Stream.of(Action.SCHEMA, Action.READ, Action.WRITE)
+        .allMatch(action -> actor.isGranted(subject, action))) {
+      throw actor.refuse(
+          Guarded.of(subject),
+          Action.SCHEMA,
+          edit.draft().isNew(subject.spec()) ? "permission denied to create" : "must be owner of");
+    }
+  }
+
+  /**
+   * With a change of these objects, a mere grant would pass policies or borrow the owner's rights.
+   */
+  private static boolean isReserved(Actor actor, SqlObject object) {
+    Protection protection = object.protection();
+    ObjectDefinition.Body body = object.definition().body();
+    boolean lends =
+        body instanceof FunctionDefinition
+            || (body instanceof ObjectDefinition.Query
+                && (protection.has(Flag.OWNED) || protection.acl().isPresent()));
+    return protection.has(Flag.ROW_SECURITY) || (lends && !actor.countsAs(protection.owner()));
+  }
+
+  /** Indexes and the sequences of columns count as their table. */
+  private static SqlObject subject(Schema schema, SqlObject object) {
+    return object.definition().owner().flatMap(schema::object).orElse(object);
+  }
+
+  /** The objects whose changes no privilege permits. */
+  private List<SqlObject> findUnowned(List<SqlObject> former) {
+    List<SqlObject> unowned = new ArrayList<>();
+    for (SqlObject old : former) {
+      if (!Temporary.has(old.spec()) && !canChange(old)) {
+        unowned.add(subject(before, old));
+      }
+    }
+    for (SqlObject result : edit.draft().results()) {
+      if (before
+          .objectWithOid(result.oid())
+          .filter(
+              old ->
+                  old.schema().equals(result.schema())
+                      && old.definition().owner().equals(result.definition().owner()))
+          .isPresent()) {
+        continue;
+      }
+      if (Temporary.has(result.spec())) {
+        actor.require(Guarded.of(before, before.database()), Privilege.TEMPORARY);
+      } else if (!canAdd(result)) {
+        unowned.add(subject(edit.schema(), result));
+      }
+    }
+    unowned.stream()
+        .filter(object -> isReserved(actor, object))
+        .forEach(object -> actor.requireOwner(Guarded.of(object)));
+    return unowned;
+  }
+
+  private boolean canChange(SqlObject old) {
+    Guarded subject = Guarded.of(subject(before, old));
+    SqlObject next = edit.schema().objectWithOid(old.oid()).orElse(null);
+    if (actor.owns(subject)) {
+      return true;
+    } else if (next == null) {
+      Database database = before.databaseOf(old.spec().name());
+      if (!database.exists()) {
+        return actor.is(RoleAttribute.CREATEDB);
+      }
+      return actor.owns(
+          edit.schema().databaseOf(old.spec().name()).exists()
+              ? Guarded.around(before, old)
+              : Guarded.of(before, database));
+    }
+    // A new foreign key only revises its parent.
+    return old.definition().body() instanceof TableDefinition was
+        && next.definition().body() instanceof TableDefinition now
+        && old.spec().name().equals(next.spec().name())
+        && old.definition().with(now).equals(next.definition())
+        && now.revision() > was.revision()
+        && now.parts().equals(was.parts())
+        && now.columns().equals(was.columns())
+        && actor.holds(subject, Privilege.REFERENCES);
+  }
+
+  private boolean canAdd(SqlObject object) {
+    return object.definition().owner().isPresent()
+        ? actor.owns(Guarded.of(subject(edit.schema(), object)))
+        : canCreate(object.spec().name(), object.definition().body());
+  }
+
+  /** Whether a privilege permits a new object. */
+  boolean canCreate(TableName name, ObjectDefinition.Body body) {
+    Database database = before.databaseOf(name);
+    Guarded parent = Guarded.of(before, database);
+    if (body instanceof ObjectDefinition.DatabaseState state) {
+      return (state.isDropped() || name.namespace().equals(TableName.DEFAULT_NAMESPACE))
+          ? actor.owns(parent)
+          : actor.is(RoleAttribute.CREATEDB);
+    } else if (database.oid() != before.database().oid()) {
+      return actor.owns(parent); // It is the copy of a template.
+    }
+    return Guarded.schemaOf(before, name)
+        .map(
+            schema ->
+                body instanceof ObjectDefinition.Namespace
+                    ? actor.owns(schema)
+                    : actor.holds(schema, Privilege.CREATE))
+        .orElseGet(() -> actor.holds(parent, Privilege.CREATE));
+  }
+}

@@ -1,0 +1,227 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.access.Actor;
+import dev.isochrone.sql.access.Authority;
+import dev.isochrone.sql.access.Guarded;
+import dev.isochrone.sql.access.Roles;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Acl;
+import dev.isochrone.sql.schema.Database;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Protection;
+import dev.isochrone.sql.schema.Protection.Flag;
+import dev.isochrone.sql.schema.RoleDefinition;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SequenceDefinition;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.syntax.AccessStatement.Disown;
+import dev.isochrone.sql.syntax.Privilege;
+import dev.isochrone.sql.syntax.RoleSpec;
+import dev.isochrone.sql.syntax.Securable;
+import java.util.List;
+import java.util.Optional;
+
+/** Gives objects their owners. */
+final class Owners {
+  private Owners() {}
+
+  /** The owner and privileges of a new object. */
+  static Protection ofNew(Edit edit, TableSpec spec, ObjectDefinition.Body body) {
+    Schema before = edit.draft().basis();
+    Securable kind = Guarded.kindOf(body);
+    Optional<Guarded> schema = Guarded.schemaOf(before, spec.name());
+    boolean isHolder =
+        (kind == Securable.SCHEMA && schema.isPresent())
+            || (body instanceof ObjectDefinition.DatabaseState state
+                && (state.isDropped()
+                    || spec.name().namespace().equals(TableName.DEFAULT_NAMESPACE)));
+    if (isHolder
+        || body instanceof ObjectDefinition.Entries
+        || body instanceof ObjectDefinition.Materialized
+        || body instanceof RoleDefinition
+        || !edit.store().isOn(FormatFeature.SQL_OBJECTS)
+        || edit.authority().user().isEmpty()) {
+      return Protection.NONE;
+    }
+    Actor actor = edit.authority().current();
+    Optional<Protection> ofTable =
+        body instanceof SequenceDefinition sequence
+            ? sequence
+                .owner()
+                .flatMap(column -> edit.schema().object(column.table()))
+                .map(SqlObject::protection)
+            : Optional.empty();
+    String owner = ofTable.map(Protection::owner).orElse(actor.name());
+    boolean isOwned =
+        ofTable
+            .map(table -> table.has(Flag.OWNED))
+            .orElseGet(
+                () ->
+                    Temporary.has(spec)
+                        || (actor.isSuperuser()
+                            ? edit.authority().roles().definition(owner).isDeclared()
+                            : new EditRights(edit, actor, before).canCreate(spec.name(), body)));
+    Acl initial = Acl.initial(kind, owner);
+    Acl acl =
+        Guarded.of(before, before.database())
+            .protection()
+            .defaultOf(owner, kind)
+            .orElse(initial)
+            .plus(
+                schema
+                    .flatMap(own -> own.protection().defaultOf(owner, kind))
+                    .orElse(Acl.EMPTY)
+                    .items());
+    Protection plain = Protection.of(owner).with(Flag.OWNED, isOwned);
+    return acl.equals(initial) ? plain : plain.with(isOwned ? acl : acl.without(owner));
+  }
+
+  /** Stores a protection, unless it is the same. */
+  static void put(Edit edit, Guarded object, Protection protection) {
+    if (protection.equals(object.protection())) {
+      return;
+    }
+    AccessStatements.requireLevel(edit.store());
+    SqlObject holder =
+        object
+            .holder()
+            .orElseGet(
+                () ->
+                    edit.createWithoutRows(
+                        object.stored(),
+                        object.name(),
+                        object.kind() == Securable.SCHEMA
+                            ? new ObjectDefinition.Namespace()
+                            : Database.DEFAULT.state()));
+    edit.put(holder.spec(), holder.definition().with(protection));
+  }
+
+  /**
+   * Runs {@code OWNER TO}. Earlier releases accepted any name, so it only warns until the cluster
+   * has a role of SQL.
+   */
+  static void set(Edit edit, Guarded object, RoleSpec role) {
+    Authority authority = edit.authority();
+    Roles roles = authority.roles();
+    Actor actor = authority.current();
+    String owner = authority.nameIn(role);
+    if (owner.equals(object.owner()) && (roles.isSuperuser(owner) || !actor.owns(object))) {
+      return;
+    } else if (edit.schema().roles().isEmpty()
+        && !(roles.exists(owner)
+            && actor.owns(object)
+            && edit.store().isOn(FormatFeature.SQL_OBJECTS))) {
+      edit.notices()
+          .add(
+              SqlState.WARNING
+                  .error("%s keeps its owner", object.describe())
+                  .withHint(
+                      "OWNER TO needs the owner's rights, a role that exists, and a finalized upgrade."));
+      return;
+    }
+    roles.require(owner);
+    actor.requireOwner(object);
+    requireMember(edit, owner);
+    if (!actor.isSuperuser()
+        && object.kind() != Securable.SCHEMA
+        && object.kind() != Securable.DATABASE) {
+      authority
+          .actor(owner)
+          .require(Guarded.around(edit.schema(), object.holder().orElseThrow()), Privilege.CREATE);
+    }
+    if (!owner.equals(object.owner())
+        && object.holder().flatMap(own -> own.definition().owner()).isPresent()) {
+      throw SqlException.notSupported("another owner for the sequence of a column")
+          .withHint("Change the owner of its table.");
+    }
+    put(edit, object, object.givenTo(owner));
+    for (Sequence sequence :
+        object
+            .holder()
+            .flatMap(edit.schema()::asTable)
+            .map(edit.schema()::sequencesOf)
+            .orElse(List.of())) {
+      Guarded owned = Guarded.of(sequence.object());
+      put(edit, owned, owned.givenTo(owner));
+    }
+  }
+
+  static void requireMember(Edit edit, String role) {
+    if (!edit.authority().roles().isMember(edit.authority().current().name(), role)) {
+      throw edit.authority().refuse("must be member of role \"" + role + "\"");
+    }
+  }
+
+  static void disown(Edit edit, Disown statement) {
+    for (String role : Lists.transform(statement.roles(), edit.authority()::resolve)) {
+      requireMember(edit, role);
+      if (Roles.isBuiltIn(role)) {
+        throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST.error(
+            "the objects of role %s are required by the database system", role);
+      }
+      List<SqlObject> owned =
+          reachable(edit, role).stream()
+              .filter(
+                  object ->
+                      object.protection().owner().equals(role)
+                          && object.definition().owner().isEmpty())
+              .toList();
+      if (statement.successor().isPresent()) {
+        owned.forEach(object -> set(edit, Guarded.of(object), statement.successor().get()));
+      } else {
+        new Removal(edit, statement.isCascade())
+            .dropAll(owned.stream().filter(object -> !isDatabase(object)).toList());
+        reachable(edit, role).forEach(object -> forget(edit, object, role));
+      }
+    }
+  }
+
+  /** Those of the session's database, and the databases themselves. */
+  private static List<SqlObject> reachable(Edit edit, String role) {
+    Schema schema = edit.schema();
+    return schema.objectsNaming(role).stream()
+        .filter(
+            object ->
+                !Temporary.has(object.spec())
+                    && (isDatabase(object)
+                        || schema.databaseOf(object.spec().name()).oid()
+                            == schema.database().oid()))
+        .toList();
+  }
+
+  private static boolean isDatabase(SqlObject object) {
+    return object.definition().body() instanceof ObjectDefinition.DatabaseState;
+  }
+
+  private static void forget(Edit edit, SqlObject object, String role) {
+    Protection old = object.protection();
+    put(
+        edit,
+        Guarded.of(object),
+        new Protection(
+            old.owner(),
+            old.flags(),
+            old.acl().map(acl -> acl.without(role).rootedAt(old.owner())),
+            old.defaults().stream()
+                .filter(each -> !each.role().equals(role))
+                .map(
+                    each ->
+                        new Protection.Default(each.role(), each.kind(), each.acl().without(role)))
+                .filter(each -> !each.acl().items().isEmpty())
+                .toList()));
+    for (Part.Policy policy : object.definition().policies()) {
+      List<String> others = policy.roles().stream().filter(each -> !each.equals(role)).toList();
+      edit.change(
+          edit.schema().asTable(object).orElseThrow(),
+          table -> others.isEmpty() ? table.without(policy) : table.with(policy.withRoles(others)));
+    }
+  }
+}

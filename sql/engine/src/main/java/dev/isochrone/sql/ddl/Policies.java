@@ -1,0 +1,265 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Lists;
+import com.google.common.graph.Traverser;
+import dev.isochrone.sql.access.Guarded;
+import dev.isochrone.sql.bind.RowSecurity;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Acl;
+import dev.isochrone.sql.schema.Dependencies;
+import dev.isochrone.sql.schema.Dependency;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Protection.Flag;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.syntax.AccessStatement.CommentOnPolicy;
+import dev.isochrone.sql.syntax.AccessStatement.DefinePolicy;
+import dev.isochrone.sql.syntax.AccessStatement.DropPolicy;
+import dev.isochrone.sql.syntax.AccessStatement.OfPolicy;
+import dev.isochrone.sql.syntax.AccessStatement.PolicyChange;
+import dev.isochrone.sql.syntax.AccessStatement.RenamePolicy;
+import dev.isochrone.sql.syntax.Alteration;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Mention;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.syntax.Privilege;
+import dev.isochrone.sql.write.StoredContext;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Defines row security, and keeps other DDL from changing its meaning. */
+final class Policies {
+  private Policies() {}
+
+  static void run(Edit edit, OfPolicy statement) {
+    PolicyChange change = statement.change();
+    boolean maySkip = change instanceof DropPolicy drop && drop.ifExists();
+    SqlException missing =
+        SqlState.UNDEFINED_OBJECT.error(
+            "policy \"%s\" for table \"%s\" does not exist",
+            statement.name(), statement.table().name());
+    if (maySkip && edit.resolver().find(statement.table()).isEmpty()) {
+      edit.skipIf(maySkip, missing);
+      return;
+    }
+    Table table = edit.table(statement.table());
+    edit.authority().current().requireOwner(Guarded.of(table.object()));
+    Part.Policy old = find(table, statement.name()).orElse(null);
+    if (change instanceof DefinePolicy create && create.isNew()) {
+      checkFree(table, statement.name());
+      define(
+          edit,
+          table,
+          new Part.Policy(
+              table.definition().freePartNumber(),
+              statement.name(),
+              List.of(),
+              create.command(),
+              create.isPermissive(),
+              List.of(Acl.PUBLIC),
+              Optional.empty(),
+              Optional.empty(),
+              List.of()),
+          create);
+    } else if (old == null) {
+      edit.skipIf(maySkip, missing);
+    } else if (change instanceof DefinePolicy alter) {
+      define(edit, table, old, alter);
+    } else if (change instanceof RenamePolicy rename) {
+      checkFree(table, rename.newName());
+      edit.change(table, each -> each.with(old.with(rename.newName(), /* isValid= */ true)));
+    } else if (change instanceof CommentOnPolicy comment) {
+      edit.put(
+          table.spec(), table.object().definition().withComment(-old.number(), comment.text()));
+    } else {
+      Removal.remove(edit, table, old);
+    }
+  }
+
+  private static Optional<Part.Policy> find(Table table, String name) {
+    return table.parts(Part.Policy.class).stream()
+        .filter(policy -> policy.name().equals(name))
+        .findAny();
+  }
+
+  private static void checkFree(Table table, String name) {
+    if (find(table, name).isPresent()) {
+      throw SqlState.DUPLICATE_OBJECT.error(
+          "policy \"%s\" for table \"%s\" already exists", name, table.name());
+    }
+  }
+
+  private static void define(Edit edit, Table table, Part.Policy old, DefinePolicy statement) {
+    Privilege command = old.command().orElse(Privilege.UPDATE);
+    if (command == Privilege.INSERT && statement.using().isPresent()) {
+      throw SqlState.SYNTAX_ERROR.error("only WITH CHECK expression allowed for INSERT");
+    } else if ((command == Privilege.SELECT || command == Privilege.DELETE)
+        && statement.check().isPresent()) {
+      throw SqlState.SYNTAX_ERROR.error("WITH CHECK cannot be applied to SELECT or DELETE");
+    }
+    Optional<String> using =
+        statement.using().map(source -> textOf(edit, table, source)).or(old::using);
+    Optional<String> check =
+        statement.check().map(source -> textOf(edit, table, source)).or(old::check);
+    RowSecurity.Uses uses = usesOf(edit, edit.schema(), table, using, check);
+    List<String> sources =
+        Stream.concat(Stream.of(table), uses.relations().values().stream())
+            .filter(any -> uses.isVerbatim())
+            .map(used -> StoredTexts.regclass(used.schema(), used.name()))
+            .distinct()
+            .toList();
+    List<String> roles =
+        statement.roles().isEmpty()
+            ? old.roles()
+            : edit.authority().resolveGrantees(statement.roles());
+    edit.change(
+        table,
+        each ->
+            each.with(
+                new Part.Policy(
+                    old.number(),
+                    old.name(),
+                    List.copyOf(uses.columns().getOrDefault(table.oid(), Set.of())),
+                    old.command(),
+                    old.isPermissive(),
+                    roles,
+                    using,
+                    check,
+                    sources)));
+  }
+
+  /** A text that means the same with any search path. */
+  private static String textOf(Edit edit, Table table, Definition.Source source) {
+    if (!RowSecurity.usesOf(edit.library(), edit.context(), table, List.of(source.expr()))
+        .isVerbatim()) {
+      return StoredTexts.ofCheck(edit, table, source.expr()).text(/* isPretty= */ false);
+    }
+    NavigableMap<Integer, String> schemas = new TreeMap<>();
+    RowSecurity.usesOf(
+            edit.library(), edit.context(), table, List.of(Parser.expression(source.text())))
+        .relations()
+        .forEach(
+            (name, relation) -> {
+              if (name.schema().isEmpty()) {
+                schemas.put(name.at(), relation.schema());
+              }
+            });
+    for (Mention mention : Mention.in(source.text())) {
+      int at = mention.name().at() + (source.text().charAt(mention.name().at()) == '\'' ? 1 : 0);
+      edit.schema()
+          .dependencies()
+          .schemaOf(mention, edit.context().searchPath())
+          .filter(any -> mention.name().schema().isEmpty())
+          .ifPresent(schema -> schemas.put(at, schema));
+    }
+    StringBuilder text = new StringBuilder(source.text());
+    schemas.descendingMap().forEach((at, schema) -> text.insert(at, Names.quote(schema) + "."));
+    return text.toString();
+  }
+
+  private static RowSecurity.Uses usesOf(
+      Edit edit, Schema schema, Table table, Optional<String> using, Optional<String> check) {
+    return RowSecurity.usesOf(
+        edit.library(),
+        new StoredContext(
+            edit.context(), schema.around(table.spec().name()), List.of(Schema.PUBLIC)),
+        table,
+        Stream.concat(using.stream(), check.stream()).map(Parser::expression).toList());
+  }
+
+  static void enable(Edit edit, Table table, Alteration.SetRowSecurity set) {
+    Guarded object = Guarded.of(table.object());
+    edit.authority().current().requireOwner(object);
+    Owners.put(
+        edit,
+        object,
+        object.protection().with(set.isForOwner() ? Flag.FORCED : Flag.ROW_SECURITY, set.isOn()));
+  }
+
+  /** Call it after each edit. */
+  static void follow(Edit edit) {
+    Schema before = edit.draft().basis();
+    for (SqlObject object : edit.draft().results()) {
+      markCopies(edit, object);
+      if (before
+          .objectWithOid(object.oid())
+          .filter(
+              old ->
+                  !old.spec().name().equals(object.spec().name())
+                      || !old.definition().columns().equals(object.definition().columns()))
+          .isPresent()) {
+        Stream.concat(
+                Stream.of(object),
+                before.dependencies().on(object.oid()).stream().map(Dependency::dependent))
+            .flatMap(user -> before.asTable(user).stream())
+            .distinct()
+            .forEach(
+                table ->
+                    table
+                        .parts(Part.Policy.class)
+                        .forEach(policy -> checkIntact(edit, table, policy)));
+      }
+    }
+  }
+
+  /** A materialized view has rows of its sources, so a grant by its name must not show them. */
+  private static void markCopies(Edit edit, SqlObject object) {
+    Dependencies graph = edit.schema().dependencies();
+    if (!object.protection().has(Flag.ROW_SECURITY)
+        && graph.queryOf(object).map(graph::sourcesOf).orElse(Set.of()).stream()
+            .noneMatch(source -> source.object().protection().has(Flag.ROW_SECURITY))) {
+      return;
+    }
+    for (int oid :
+        Traverser.<Integer>forGraph(each -> Lists.transform(graph.viewsOn(each), View::oid))
+            .breadthFirst(object.oid())) {
+      if (edit.schema().relation(oid).orElse(null) instanceof Table view
+          && view.materialization().isPresent()) {
+        if (view.materialization().get().isContinuous()) {
+          throw SqlException.notSupported(
+              "row security on the source of continuous view " + view.name());
+        }
+        edit.store().access().vouchFor(view.spec());
+        Owners.put(
+            edit,
+            Guarded.of(view.object()),
+            view.object().protection().with(Flag.ROW_SECURITY, true));
+      }
+    }
+  }
+
+  /** Refuses an edit after which a policy fails, or its names mean other columns. */
+  private static void checkIntact(Edit edit, Table before, Part.Policy old) {
+    if (!(edit.schema().relation(before.oid()).orElse(null) instanceof Table table)
+        || !(table.definition().part(old.number()).orElse(null) instanceof Part.Policy policy)) {
+      return;
+    }
+    try {
+      Map<Integer, Set<Integer>> now =
+          usesOf(edit, edit.schema(), table, policy.using(), policy.check()).columns();
+      if (usesOf(edit, edit.draft().basis(), before, old.using(), old.check())
+          .columns()
+          .entrySet()
+          .stream()
+          .allMatch(
+              used -> now.getOrDefault(used.getKey(), Set.of()).containsAll(used.getValue()))) {
+        return;
+      }
+    } catch (SqlException e) {
+      edit.context().checkCancelled();
+    }
+    throw SqlException.notSupported(
+            "changing what policy %s on table %s uses".formatted(old.name(), before.name()))
+        .withHint(
+            "In one transaction, drop the policy, make the change, and create the policy again.");
+  }
+}

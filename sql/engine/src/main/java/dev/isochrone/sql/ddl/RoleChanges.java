@@ -1,0 +1,262 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.sql.access.Authority;
+import dev.isochrone.sql.access.Guarded;
+import dev.isochrone.sql.access.Roles;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Acl;
+import dev.isochrone.sql.schema.RoleDefinition;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.StoreAccess;
+import dev.isochrone.sql.syntax.AccessStatement.ConfigureRole;
+import dev.isochrone.sql.syntax.AccessStatement.DefineRole;
+import dev.isochrone.sql.syntax.AccessStatement.DropRoles;
+import dev.isochrone.sql.syntax.AccessStatement.Membership;
+import dev.isochrone.sql.syntax.AccessStatement.OfRoles;
+import dev.isochrone.sql.syntax.Control;
+import dev.isochrone.sql.syntax.RoleAttribute;
+import dev.isochrone.sql.syntax.RoleSpec;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Creates, alters and drops roles, and changes their memberships. See {@link AccessStatements}. */
+record RoleChanges(
+    Edit edit,
+    Consumer<String> checkAlone,
+    BiFunction<Map<String, String>, Control, Map<String, String>> configure) {
+  private static final Pattern HASHED = Pattern.compile("md5[0-9a-f]{32}|SCRAM-SHA-256\\$.*");
+
+  void run(OfRoles statement) {
+    edit.authorize();
+    if (statement instanceof DefineRole define) {
+      define(define);
+    } else if (statement instanceof ConfigureRole configure) {
+      configure(resolve(configure.role()), configure.setting());
+    } else if (statement instanceof DropRoles drop) {
+      drop.roles().forEach(role -> drop(edit.authority().nameIn(role), drop.ifExists()));
+    } else {
+      change((Membership) statement);
+    }
+  }
+
+  /** With the changes so far. */
+  private Roles roles() {
+    return new Roles(edit.schema(), edit.store().access(), edit.authority().roles().login());
+  }
+
+  private String resolve(RoleSpec role) {
+    return roles().require(edit.authority().nameIn(role));
+  }
+
+  private void require(boolean isPermitted, String what) {
+    if (!isPermitted && !edit.authority().current().isSuperuser()) {
+      throw edit.authority().refuse("permission denied to " + what);
+    }
+  }
+
+  /**
+   * {@code CREATEROLE} must not lead to a superuser, or to the grants of a caller from outside SQL.
+   */
+  private boolean canManage(String role) {
+    Roles roles = roles();
+    return edit.authority().current().is(RoleAttribute.CREATEROLE)
+        && (!roles.exists(role)
+            || roles.memberships(role).stream()
+                .allMatch(
+                    each ->
+                        !roles.isSuperuser(each)
+                            && (roles.definition(each).isDeclared()
+                                || each.equals(Roles.DATABASE_OWNER))));
+  }
+
+  private void define(DefineRole statement) {
+    String name =
+        statement.isNew() ? edit.authority().nameIn(statement.role()) : resolve(statement.role());
+    require(
+        canManage(name)
+            && Stream.of(RoleAttribute.SUPERUSER, RoleAttribute.BYPASSRLS)
+                .noneMatch(each -> statement.attributes().getOrDefault(each, false)),
+        statement.isNew() ? "create role" : "alter role");
+    if (statement.isNew() && roles().isTaken(name)) {
+      throw SqlState.DUPLICATE_OBJECT.error("role \"%s\" already exists", name);
+    }
+    RoleDefinition old = roles().definition(name);
+    Set<RoleAttribute> attributes =
+        new HashSet<>(statement.isNew() ? Set.of(RoleAttribute.INHERIT) : old.attributes());
+    attributes.removeAll(statement.attributes().keySet());
+    attributes.addAll(Maps.filterValues(statement.attributes(), isOn -> isOn).keySet());
+    boolean isDemoted = !statement.attributes().getOrDefault(RoleAttribute.SUPERUSER, true);
+    put(
+        name,
+        new RoleDefinition(
+            statement.isNew() || isDemoted || old.isDeclared(),
+            attributes,
+            old.memberships(),
+            old.settings()));
+    if (isDemoted && roles().isSuperuser(name)) {
+      throw SqlException.notSupported("NOSUPERUSER for an administrator of the cluster")
+          .withHint("Use 'isochrone revoke admin'.");
+    }
+    statement.memberships().forEach(this::change);
+    statement.password().ifPresent(password -> setPassword(name, password));
+  }
+
+  private void put(String name, RoleDefinition role) {
+    if (name.startsWith("pg_") || name.equals(Acl.PUBLIC) || name.equals(Authority.NO_ROLE)) {
+      throw SqlState.RESERVED_NAME.error("role name \"%s\" is reserved", name);
+    }
+    Function<String, TableName> stored = table -> new TableName(TableName.DEFAULT_NAMESPACE, table);
+    edit.schema()
+        .role(name)
+        .ifPresentOrElse(
+            object -> edit.put(object, role),
+            () ->
+                edit.createWithoutRows(
+                    stored.apply(
+                        StoredNames.table(
+                            StoredNames.ROLE_PREFIX + name,
+                            each -> edit.draft().isUsed(stored.apply(each)))),
+                    name,
+                    role));
+  }
+
+  private void setPassword(String name, String password) {
+    StoreAccess access = edit.store().access();
+    Context context = edit.context();
+    if (HASHED.matcher(password).matches()) {
+      throw SqlException.notSupported("a password that is hashed already");
+    }
+    // Nothing refers to a role by its id. A new id tells whether this statement gets committed.
+    long id = context.random() | 1;
+    SqlObject role = edit.schema().role(name).orElseThrow();
+    edit.put(role.spec(), role.definition().withId(id));
+    if (password.isEmpty() && !access.policy().users().containsKey(name)) {
+      return;
+    }
+    try {
+      // A user keeps its grants only while it has a password, so NULL gives it an unknown one.
+      String next =
+          password.isEmpty() ? new UUID(context.random(), context.random()).toString() : password;
+      edit.authority()
+          .afterCommit(schema -> schema.object(id).isPresent(), access.preparePassword(name, next));
+    } catch (SqlException e) {
+      if (access.caller().isPresent() || access.policy().users().containsKey(name)) {
+        throw e;
+      }
+      edit.notices()
+          .add(
+              SqlState.WARNING
+                  .error("the password is not stored: %s", e.getMessage())
+                  .withHint("No login needs one while access control is off."));
+    }
+  }
+
+  private void configure(String name, Control setting) {
+    require(name.equals(edit.authority().user()) || canManage(name), "alter role");
+    RoleDefinition old = roles().definition(name);
+    Map<String, String> settings = configure.apply(old.settings(), setting);
+    put(name, new RoleDefinition(old.isDeclared(), old.attributes(), old.memberships(), settings));
+  }
+
+  private void change(Membership statement) {
+    for (String role : Lists.transform(statement.roles(), this::resolve)) {
+      require(
+          canManage(role)
+              || (!roles().isSuperuser(role)
+                  && roles().hasAdminOption(edit.authority().user(), role)),
+          "change the members of role \"" + role + "\"");
+      for (String member : Lists.transform(statement.members(), this::resolve)) {
+        if (statement.isGrant() && roles().memberships(role).contains(member)) {
+          throw SqlState.INVALID_GRANT_OPERATION.error(
+              "role \"%s\" is a member of role \"%s\"", role, member);
+        }
+        changeMemberships(
+            member,
+            all -> {
+              if (statement.isGrant()) {
+                all.merge(role, statement.isOption(), Boolean::logicalOr);
+              } else if (statement.isOption()) {
+                all.replace(role, false);
+              } else {
+                all.remove(role);
+              }
+            });
+      }
+    }
+  }
+
+  private void changeMemberships(String member, Consumer<Map<String, Boolean>> change) {
+    RoleDefinition old = roles().definition(member);
+    Map<String, Boolean> memberships = new LinkedHashMap<>(old.memberships());
+    change.accept(memberships);
+    if (!memberships.equals(old.memberships())) {
+      put(
+          member,
+          new RoleDefinition(old.isDeclared(), old.attributes(), memberships, old.settings()));
+    }
+  }
+
+  private void drop(String name, boolean ifExists) {
+    Authority authority = edit.authority();
+    require(canManage(name), "drop role");
+    if (!roles().exists(name)) {
+      edit.skipIf(ifExists, SqlState.UNDEFINED_OBJECT.error("role \"%s\" does not exist", name));
+      return;
+    } else if (List.of(authority.user(), authority.sessionUser(), roles().login()).contains(name)) {
+      throw SqlState.OBJECT_IN_USE.error("current user cannot be dropped");
+    }
+    List<String> users =
+        edit.schema().objectsNaming(name).stream()
+            .filter(object -> !Temporary.has(object.spec()))
+            .limit(10)
+            .map(object -> Guarded.of(object).describe())
+            .toList();
+    if (Roles.isBuiltIn(name) || !users.isEmpty()) {
+      throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST
+          .error("role \"%s\" cannot be dropped because some objects depend on it", name)
+          .withDetail(String.join("\n", users))
+          .withHint("Use REASSIGN OWNED and DROP OWNED.");
+    }
+    dropCaller(name);
+    edit.schema().role(name).ifPresent(role -> edit.draft().drop(role.spec()));
+    edit.schema()
+        .roles()
+        .forEach(member -> changeMemberships(member.name(), all -> all.remove(name)));
+  }
+
+  private void dropCaller(String name) {
+    StoreAccess access = edit.store().access();
+    if (access.policy().users().containsKey(name) || access.policy().roles().contains(name)) {
+      Optional<Integer> oid =
+          edit.context().workspace().definitions().basis().role(name).map(SqlObject::oid);
+      if (oid.isEmpty()) {
+        checkAlone.accept("DROP ROLE of a user from outside SQL");
+      } // No definition would show a rollback.
+      edit.authority()
+          .afterCommit(
+              schema -> oid.flatMap(schema::objectWithOid).isEmpty(), access.prepareDrop(name));
+    } else if (access.policy().grants().stream()
+        .anyMatch(grant -> grant.holder().toString().equals(name))) {
+      throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST
+          .error("role \"%s\" has grants of the cluster", name)
+          .withHint("Use 'isochrone revoke'.");
+    }
+  }
+}
