@@ -229,3 +229,18 @@ DROP EXTENSION citext CASCADE;
 SELECT *, to_regtype('address') FROM posts;
 --> id int4 | plain text | to_regtype regtype
 --> 3 | NULL | NULL
+
+-- With the functions of users
+CREATE EXTENSION pgcrypto;
+--> CREATE EXTENSION
+CREATE EXTENSION citext;
+--> CREATE EXTENSION
+CREATE FUNCTION digest(a text) RETURNS text IMMUTABLE LANGUAGE sql AS $$ SELECT encode(public.digest(lower(a), 'md5'), 'hex') $$;
+--> CREATE FUNCTION
+CREATE FUNCTION same(a citext) RETURNS bool LANGUAGE plpgsql AS $$ DECLARE b citext := 'Ä'; BEGIN RETURN a = b; END $$;
+--> CREATE FUNCTION
+SELECT digest('Ä' COLLATE "de-x-icu"), same('ä');
+--> digest text | same bool
+--> 8419b71c87a225a2c70b50486fbee545 | t
+DROP EXTENSION citext;
+--> ERROR 2BP01

@@ -140,6 +140,4 @@ final class FloatFunctions {
     }
     return Numerics.round(Types.INT4, Math.floor(count * (x - from) / (to - from) + 1));
   }
-
-  /** A UUID of version 4. */
 }
