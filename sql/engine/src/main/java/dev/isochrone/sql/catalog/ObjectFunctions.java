@@ -27,14 +27,9 @@ final class ObjectFunctions {
   /** These get NULL: we have no such objects, and the schema knows no sizes. */
   private static final ImmutableList<String> UNKNOWN =
       ImmutableList.of(
-          "pg_get_function_arguments(oid) text",
-          "pg_get_function_identity_arguments(oid) text",
-          "pg_get_function_result(oid) text",
           "pg_get_function_sqlbody(oid) text",
           "pg_statistics_obj_is_visible(oid) bool",
           "pg_tablespace_location(oid) text",
-          "pg_get_functiondef(oid) text",
-          "pg_function_is_visible(oid) bool",
           "pg_get_partkeydef(oid) text",
           "pg_get_ruledef(oid) text",
           "pg_get_ruledef(oid, bool) text",

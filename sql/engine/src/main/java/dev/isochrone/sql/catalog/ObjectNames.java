@@ -40,8 +40,7 @@ record ObjectNames(Visible visible) {
     } else if (regTypeOid == Types.REGROLE.oid()) {
       return Roles.oidOf(visible.context().authority().roles().require(name(text).name()));
     }
-    return Optional.ofNullable(TypeRows.INPUT_FUNCTIONS.get(name(text).name()))
-        .orElseThrow(() -> SqlException.notSupported("regproc, except for the input of types"));
+    Integer input = TypeRows.INPUT_FUNCTIONS.get(text.replaceAll("^pg_catalog[.]|[(].*", "")); return input != null ? input : FunctionTexts.oidOf(visible.context(), text);
   }
 
   String nameOf(int regTypeOid, long oid) {
@@ -55,7 +54,7 @@ record ObjectNames(Visible visible) {
     } else if (regTypeOid == Types.REGROLE.oid()) {
       name = visible.context().authority().nameOf(oid).map(Names::quote);
     } else {
-      name = keyOf(TypeRows.INPUT_FUNCTIONS, oid);
+      name = keyOf(TypeRows.INPUT_FUNCTIONS, oid).or(() -> FunctionTexts.of(this, oid).map(regTypeOid == Types.REGPROC.oid() ? FunctionTexts::name : FunctionTexts::signature));
     }
     return name.orElse(oid == 0 ? "-" : Long.toString(oid));
   }

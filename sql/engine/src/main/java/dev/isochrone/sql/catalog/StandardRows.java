@@ -144,7 +144,9 @@ final class StandardRows {
   }
 
   /** Describes a type. The columns for its schema and name begin with the prefix. */
-  static void setType(Visible visible, Rows.Row row, String prefix, Type type) {
+  static void setType(Visible visible, Rows.Row row, String prefix, Type type) { setTypeName(visible, row, prefix, type); setLimits(row, type); }
+
+static void setTypeName(Visible visible, Rows.Row row, String prefix, Type type) {
     String schema = visible.schemaOf(type);
     row.set(
             "data_type",
@@ -153,7 +155,6 @@ final class StandardRows {
                 : schema.equals(Visible.CATALOG) ? type : "USER-DEFINED")
         .set(prefix + "_schema", schema)
         .set(prefix + "_name", TypeRows.name(type));
-    setLimits(row, type);
   }
 
   /** Sets the lengths and precisions that apply to the type. */

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.ddl;
 
+import dev.isochrone.sql.plan.UserCall;
+import dev.isochrone.sql.plan.CallSite;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.sql.error.SqlException;
@@ -153,13 +155,13 @@ final class IndexShapes {
     if (!isImmutable(bound)) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error(
           "functions in index %s must be marked IMMUTABLE", role);
-    }
+    } else if (Scalars.parts(bound.scalar()).anyMatch(part -> part instanceof UserCall call && call.site().effect() != CallSite.Effect.NONE)) { throw SqlException.notSupported("a function that reads tables in an index"); }
     return bound.text(/* isPretty= */ false);
   }
 
   static boolean isImmutable(RowExpression bound) {
     return Scalars.parts(bound.scalar())
-        .allMatch(part -> Portable.isByItself(part) && isImmutable(part));
+        .allMatch(part -> part instanceof UserCall call ? call.function().definition().isImmutable() : (Portable.isByItself(part) && isImmutable(part)));
   }
 
   private static boolean isImmutable(Scalar part) {

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.session;
 
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.SharedMemory;
@@ -104,6 +105,13 @@ public final class Engine {
     return context(store, transaction, locks, all -> all.around(table));
   }
 
+/** The same for a request, whose functions must end by its deadline. */
+public Context context(Store store, StoreTransaction transaction, StoreLocks locks, TableName table, TimeLimit deadline) {
+SessionContext context = context(store, transaction, locks, all -> all.around(table));
+context.setFunctionLimit(() -> deadline);
+return context;
+}
+
   /** A context in the database of a table, for long work that begins its own transactions. */
   public Context context(Store store, TableName table, Runnable check) {
     StoreTransaction ended = SessionTransaction.beginOwn(store, WriteConcern.HOME, check);
@@ -119,12 +127,12 @@ public final class Engine {
         (notice, isWarning) -> {}) {
       @Override
       public void checkCancelled() {
-        check.run();
+        check.run(); super.checkCancelled();
       }
     };
   }
 
-  private Context context(
+  private SessionContext context(
       Store store, StoreTransaction transaction, StoreLocks locks, UnaryOperator<Schema> scope) {
     return new SessionContext(
         store,
@@ -158,7 +166,7 @@ public final class Engine {
             (notice, isWarning) -> {}) {
           @Override
           public void checkCancelled() {
-            check.run();
+            check.run(); super.checkCancelled();
           }
         };
     SessionTransaction transaction = SessionTransaction.beginOwn(store, context.workspace(), check);

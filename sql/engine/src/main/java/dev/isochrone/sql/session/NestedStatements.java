@@ -329,7 +329,7 @@ final class NestedStatements implements Host {
                 context.set(name, value, /* isLocal= */ true);
                 before.put(name, old);
               });
-      context.authority().call(function, body);
+      context.authority().call(function, () -> context.runFunction(body));
     } finally {
       canCommit = couldCommit;
       before.forEach((name, value) -> context.set(name, value, /* isLocal= */ true));

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.session;
 
+import dev.isochrone.hlc.TimeLimit;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.LinkedListMultimap;
@@ -54,7 +55,9 @@ import org.jspecify.annotations.Nullable;
 /** A session as its statements see it. Only {@link #interrupt} may come from another thread. */
 class SessionContext implements Context {
 
-  private final Store store;
+  private static final Duration FUNCTION_RUN_MAX = Duration.ofSeconds(10);
+
+private final Store store;
   private final Engine engine;
   private final Settings settings;
   private final SessionActivity activity;
@@ -76,6 +79,11 @@ class SessionContext implements Context {
   private Variables variables = Variables.NONE;
   private Optional<Runner> runner = Optional.empty();
   private @Nullable NestedStatements nested;
+
+/** Without a session, nobody can cancel a function. */
+private Supplier<TimeLimit> functionLimit = () -> TimeLimit.in(FUNCTION_RUN_MAX, engine().ticker());
+
+private @Nullable TimeLimit functionDeadline;
   private long sampleUses;
   private Instant statementStart;
   private Instant transactionStart;
@@ -173,7 +181,16 @@ class SessionContext implements Context {
     }
   }
 
-  /** Whether a handler of PL/pgSQL may see an error. */
+  void setFunctionLimit(Supplier<TimeLimit> limit) { functionLimit = limit; }
+
+/** Runs the body of a function, and limits its time unless a session does. */
+void runFunction(Runnable body) {
+TimeLimit outer = functionDeadline;
+functionDeadline = (outer == null && runner.isEmpty()) ? functionLimit.get() : outer;
+try { body.run(); } finally { functionDeadline = outer; }
+}
+
+/** Whether a handler of PL/pgSQL may see an error. */
   boolean mayCatch(SqlException error) {
     return true;
   }
@@ -248,7 +265,7 @@ class SessionContext implements Context {
     } else if (deadlineNanos.isPresent()
         && engine.ticker().nanos() - deadlineNanos.getAsLong() > 0) {
       throw SqlState.QUERY_CANCELED.error("canceling statement due to statement timeout");
-    }
+    } else if (functionDeadline != null && functionDeadline.isExpired()) { throw SqlState.QUERY_CANCELED.error("a function has run for too long"); }
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.write;
 
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.bind.Expressions;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.FixedContext;
@@ -19,7 +21,7 @@ public final class IndexFormulas {
   private IndexFormulas() {}
 
   public static RowExpression bind(Schema schema, Table table, String text) {
-    return Expressions.over(
+    RowExpression bound = Expressions.over(
         LIBRARY,
         new StoredContext(
             FixedContext.UNCANCELLED, schema, List.of(Schema.PUBLIC), Optional.of(table.object())),
@@ -27,6 +29,6 @@ public final class IndexFormulas {
         table.fields(),
         Parser.expression(text),
         Types.UNKNOWN,
-        "index expressions");
+        "index expressions"); return Scalars.parts(bound.scalar()).anyMatch(UserCall.class::isInstance) ? new IndexFunctions(bound, LIBRARY, schema, table) : bound;
   }
 }

@@ -217,6 +217,24 @@ CREATE TABLE pg_catalog.pg_tablespace (
 ) WITH (oid = 1213);
 INSERT INTO pg_tablespace (oid, spcname) VALUES (1663, 'pg_default');
 
+CREATE TABLE information_schema.routines (
+  specific_catalog name DEFAULT '$database', specific_schema name, specific_name name,
+  routine_catalog name DEFAULT '$database', routine_schema name, routine_name name,
+  routine_type varchar, data_type varchar, character_maximum_length int4, numeric_precision int4,
+  numeric_scale int4, type_udt_catalog name DEFAULT '$database', type_udt_schema name,
+  type_udt_name name, routine_body varchar, routine_definition varchar, external_name varchar,
+  external_language varchar, parameter_style varchar DEFAULT 'GENERAL', is_deterministic varchar(3),
+  sql_data_access varchar DEFAULT 'MODIFIES', is_null_call varchar(3), security_type varchar
+) WITH (oid = 13377, view);
+
+CREATE TABLE information_schema.parameters (
+  specific_catalog name DEFAULT '$database', specific_schema name, specific_name name,
+  ordinal_position int4, parameter_mode varchar, is_result varchar(3) DEFAULT 'NO',
+  parameter_name name, data_type varchar, character_maximum_length int4, numeric_precision int4,
+  numeric_scale int4, udt_catalog name DEFAULT '$database', udt_schema name, udt_name name,
+  parameter_default varchar
+) WITH (oid = 13334, view);
+
 CREATE TABLE information_schema.schemata (
   catalog_name name DEFAULT '$database', schema_name name, schema_owner name DEFAULT 'isochrone',
   default_character_set_catalog name, default_character_set_schema name,
@@ -507,9 +525,10 @@ CREATE TABLE pg_catalog.pg_inherits (
 ) WITH (oid = 2611);
 
 CREATE TABLE pg_catalog.pg_language (
-  oid oid, lanname name, lanowner oid, lanispl bool, lanpltrusted bool, lanplcallfoid oid,
-  laninline oid, lanvalidator oid, lanacl aclitem[]
+  oid oid, lanname name, lanowner oid DEFAULT 10, lanispl bool, lanpltrusted bool DEFAULT true,
+  lanplcallfoid oid NOT NULL, laninline oid NOT NULL, lanvalidator oid NOT NULL, lanacl aclitem[]
 ) WITH (oid = 2612);
+INSERT INTO pg_language (oid, lanname, lanispl) VALUES (14, 'sql', false), (13565, 'plpgsql', true);
 
 CREATE TABLE pg_catalog.pg_partitioned_table (
   partrelid oid, partstrat "char", partnatts int2, partdefid oid, partattrs int2vector,
@@ -522,8 +541,8 @@ CREATE TABLE pg_catalog.pg_policy (
 ) WITH (oid = 3256, key = polrelid);
 
 CREATE TABLE pg_catalog.pg_proc (
-  oid oid, proname name, pronamespace oid, proowner oid, prolang oid, procost float4,
-  prorows float4, provariadic oid, prosupport regproc, prokind "char", prosecdef bool,
+  oid oid, proname name, pronamespace oid, proowner oid DEFAULT 10, prolang oid, procost float4,
+  prorows float4, provariadic oid, prosupport regproc NOT NULL, prokind "char", prosecdef bool,
   proleakproof bool, proisstrict bool, proretset bool, provolatile "char", proparallel "char",
   pronargs int2, pronargdefaults int2, prorettype oid, proargtypes oidvector, proallargtypes oid[],
   proargmodes "char"[], proargnames text[], proargdefaults pg_node_tree, protrftypes oid[],

@@ -90,8 +90,7 @@ final class DocumentStatement {
             store,
             joined,
             OwnerLocks.ofTransaction(
-                context, transaction, new Waiter(deadline.ticker(), checkDeadline)),
-            table);
+                context, transaction, new Waiter(deadline.ticker(), checkDeadline)), table, deadline);
     this.locks = session.locks();
     this.writer = new DocumentWriter(engine.library(), session);
   }
