@@ -58,7 +58,10 @@ public final class Catalog {
           .put("pg_stat_statements", ActivityRows::statements)
           .put("isochrone_locality_advice", LocalityRows::advice)
           .put("isochrone_remote_statements", LocalityRows::remoteStatements)
-          .put("pg_proc", FunctionRows::procedures).put("routines", FunctionRows::routines).put("parameters", FunctionRows::parameters).put("schemata", StandardRows::schemata)
+          .put("pg_proc", FunctionRows::procedures)
+          .put("routines", FunctionRows::routines)
+          .put("parameters", FunctionRows::parameters)
+          .put("schemata", StandardRows::schemata)
           .put("tables", StandardRows::tables)
           .put("columns", StandardRows::columns)
           .put("attributes", StandardRows::attributes)
@@ -81,7 +84,8 @@ public final class Catalog {
         others
             .with(SessionFunctions::define)
             .with(AccessFunctions::define)
-            .with(ObjectFunctions::define).with(FunctionTexts::define)
+            .with(ObjectFunctions::define)
+            .with(FunctionTexts::define)
             .with(ActivityRows::define)
             .with(SignalFunctions::define);
     return new DefinitionTexts(new Library(routines, tables)).library();

@@ -94,7 +94,8 @@ final class Comments {
         Iterables.concat(schema.addOns(Extension.class), schema.addOns(AddOn.OfCollation.class))) {
       add(AddOnRows.catalogOf(each), each.oid(), 0, each.comment(0));
     }
-    schema.functions().forEach(each -> add("pg_proc", each.oid(), 0, each.object().comment(0))); for (Schema.Namespace each : schema.namespaces()) {
+    schema.functions().forEach(each -> add("pg_proc", each.oid(), 0, each.object().comment(0)));
+    for (Schema.Namespace each : schema.namespaces()) {
       add("pg_namespace", each.oid(), 0, each.object().flatMap(object -> object.comment(0)));
     }
   }

@@ -40,7 +40,8 @@ record ObjectNames(Visible visible) {
     } else if (regTypeOid == Types.REGROLE.oid()) {
       return Roles.oidOf(visible.context().authority().roles().require(name(text).name()));
     }
-    Integer input = TypeRows.INPUT_FUNCTIONS.get(text.replaceAll("^pg_catalog[.]|[(].*", "")); return input != null ? input : FunctionTexts.oidOf(visible.context(), text);
+    Integer input = TypeRows.INPUT_FUNCTIONS.get(text.replaceAll("^pg_catalog[.]|[(].*", ""));
+    return input != null ? input : FunctionTexts.oidOf(visible.context(), text);
   }
 
   String nameOf(int regTypeOid, long oid) {
@@ -54,7 +55,15 @@ record ObjectNames(Visible visible) {
     } else if (regTypeOid == Types.REGROLE.oid()) {
       name = visible.context().authority().nameOf(oid).map(Names::quote);
     } else {
-      name = keyOf(TypeRows.INPUT_FUNCTIONS, oid).or(() -> FunctionTexts.of(this, oid).map(regTypeOid == Types.REGPROC.oid() ? FunctionTexts::name : FunctionTexts::signature));
+      name =
+          keyOf(TypeRows.INPUT_FUNCTIONS, oid)
+              .or(
+                  () ->
+                      FunctionTexts.of(this, oid)
+                          .map(
+                              regTypeOid == Types.REGPROC.oid()
+                                  ? FunctionTexts::name
+                                  : FunctionTexts::signature));
     }
     return name.orElse(oid == 0 ? "-" : Long.toString(oid));
   }

@@ -144,9 +144,12 @@ final class StandardRows {
   }
 
   /** Describes a type. The columns for its schema and name begin with the prefix. */
-  static void setType(Visible visible, Rows.Row row, String prefix, Type type) { setTypeName(visible, row, prefix, type); setLimits(row, type); }
+  static void setType(Visible visible, Rows.Row row, String prefix, Type type) {
+    setTypeName(visible, row, prefix, type);
+    setLimits(row, type);
+  }
 
-static void setTypeName(Visible visible, Rows.Row row, String prefix, Type type) {
+  static void setTypeName(Visible visible, Rows.Row row, String prefix, Type type) {
     String schema = visible.schemaOf(type);
     row.set(
             "data_type",

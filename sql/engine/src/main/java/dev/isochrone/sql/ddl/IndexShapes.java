@@ -1,17 +1,17 @@
 package dev.isochrone.sql.ddl;
 
-import dev.isochrone.sql.plan.UserCall;
-import dev.isochrone.sql.plan.CallSite;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.fragment.Portable;
 import dev.isochrone.sql.function.Immutability;
+import dev.isochrone.sql.plan.CallSite;
 import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.IndexMethod;
@@ -155,13 +155,22 @@ final class IndexShapes {
     if (!isImmutable(bound)) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error(
           "functions in index %s must be marked IMMUTABLE", role);
-    } else if (Scalars.parts(bound.scalar()).anyMatch(part -> part instanceof UserCall call && call.site().effect() != CallSite.Effect.NONE)) { throw SqlException.notSupported("a function that reads tables in an index"); }
+    } else if (Scalars.parts(bound.scalar())
+        .anyMatch(
+            part ->
+                part instanceof UserCall call && call.site().effect() != CallSite.Effect.NONE)) {
+      throw SqlException.notSupported("a function that reads tables in an index");
+    }
     return bound.text(/* isPretty= */ false);
   }
 
   static boolean isImmutable(RowExpression bound) {
     return Scalars.parts(bound.scalar())
-        .allMatch(part -> part instanceof UserCall call ? call.function().definition().isImmutable() : (Portable.isByItself(part) && isImmutable(part)));
+        .allMatch(
+            part ->
+                part instanceof UserCall call
+                    ? call.function().definition().isImmutable()
+                    : (Portable.isByItself(part) && isImmutable(part)));
   }
 
   private static boolean isImmutable(Scalar part) {

@@ -8,6 +8,7 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.plan.ValueSlot;
@@ -48,9 +49,14 @@ public record Expand(
     };
   }
 
-  private static Iterator<@Nullable Object> generate(Scalar scalar, Execution run) {
-    if (scalar instanceof UserCall call && call.returnsSet()) {
-      return call.generate(run);
+  private Iterator<@Nullable Object> generate(Scalar scalar, Execution run) {
+    if (scalar instanceof UserCall call) {
+      // As in PostgreSQL, a join does not repeat a call in FROM whose arguments stay the same.
+      boolean isFixed =
+          input instanceof Values values
+              && values.rows().size() == 1
+              && Scalars.slots(call).isEmpty();
+      return (isFixed ? run.once(call, () -> call.generate(run)) : call.generate(run)).iterator();
     } else if (scalar instanceof Scalar.Call call
         && call.routine().body() instanceof Routine.Generator generator) {
       Object[] arguments = run.evaluate(call.operands());

@@ -24,6 +24,7 @@ import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
@@ -212,6 +213,7 @@ final class Estimates {
                 part ->
                     part instanceof Subquery
                         || part instanceof Scalar.Parameter
+                        || part instanceof UserCall
                         || part instanceof Scalar.Let)) {
       return Optional.empty();
     }

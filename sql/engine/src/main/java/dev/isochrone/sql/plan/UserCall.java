@@ -2,7 +2,7 @@ package dev.isochrone.sql.plan;
 
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
-import com.google.common.collect.Iterators;
+import com.google.common.collect.Iterables;
 import dev.isochrone.sql.schema.FunctionDefinition;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.UserFunction;
@@ -11,7 +11,7 @@ import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.syntax.ParameterMode;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -42,8 +42,11 @@ public record UserCall(
     return run.context().functions().call(this, run.evaluate(operands), value -> {});
   }
 
-  /** Runs a function that returns a set to its end. The values last until the next call. */
-  public Iterator<@Nullable Object> generate(Execution run) {
+  /** Runs the function to its end. Its values last until the next call. */
+  public Iterable<@Nullable Object> generate(Execution run) {
+    if (!returnsSet()) {
+      return Collections.<@Nullable Object>singletonList(evaluate(run));
+    }
     Memory memory = run.memory().sibling();
     run.memory().open(this).onClear(memory::release);
     RowSpool values = new RowSpool(memory);
@@ -51,8 +54,7 @@ public record UserCall(
         run.context()
             .functions()
             .call(this, run.evaluate(operands), value -> values.add(new Object[] {value}));
-    return Iterators.<@Nullable Object[], @Nullable Object>transform(
-        values.iterator(), row -> row[0]);
+    return Iterables.<@Nullable Object[], @Nullable Object>transform(values, row -> row[0]);
   }
 
   @Override

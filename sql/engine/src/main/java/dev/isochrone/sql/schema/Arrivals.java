@@ -133,12 +133,17 @@ public final class Arrivals {
       return namesake;
     }
     Optional<UserFunction> function = UserFunction.of(object);
-if (function.isPresent() && live.object(object.id()).isEmpty()) {
-// A second function with one signature would make its calls ambiguous.
-return live.in(saved.databaseOf(object.spec().name())).functions(object.schema(), object.name()).stream()
-  .filter(other -> other.signature().equals(function.get().signature())).map(UserFunction::object).findAny();
-}
-return object.id() == 0 || object.isCopy()
+    if (function.isPresent() && live.object(object.id()).isEmpty()) {
+      // A second function with one signature would make its calls ambiguous.
+      return live
+          .in(saved.databaseOf(object.spec().name()))
+          .functions(object.schema(), object.name())
+          .stream()
+          .filter(other -> other.signature().equals(function.get().signature()))
+          .map(UserFunction::object)
+          .findAny();
+    }
+    return object.id() == 0 || object.isCopy()
         ? live.object(object.spec().name()).filter(found -> found.oid() == object.oid())
         : live.object(object.id())
             .filter(found -> found.definition().allowsValuesOf(object.definition()));
@@ -296,7 +301,14 @@ return object.id() == 0 || object.isCopy()
     }
 
     private long newId(long id) {
-      return ids.getOrDefault(id, saved.object(id).filter(object -> UserFunction.of(object).isPresent()).flatMap(Arrivals.this::liveFormOf).map(SqlObject::id).orElse(id));
+      return ids.getOrDefault(
+          id,
+          saved
+              .object(id)
+              .filter(object -> UserFunction.of(object).isPresent())
+              .flatMap(Arrivals.this::liveFormOf)
+              .map(SqlObject::id)
+              .orElse(id));
     }
 
     private TableSpec define(SqlObject object) {

@@ -1,8 +1,8 @@
 package dev.isochrone.sql.session;
 
-import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.SharedMemory;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.TableName;
@@ -105,12 +105,17 @@ public final class Engine {
     return context(store, transaction, locks, all -> all.around(table));
   }
 
-/** The same for a request, whose functions must end by its deadline. */
-public Context context(Store store, StoreTransaction transaction, StoreLocks locks, TableName table, TimeLimit deadline) {
-SessionContext context = context(store, transaction, locks, all -> all.around(table));
-context.setFunctionLimit(() -> deadline);
-return context;
-}
+  /** The same for a request, whose functions must end by its deadline. */
+  public Context context(
+      Store store,
+      StoreTransaction transaction,
+      StoreLocks locks,
+      TableName table,
+      TimeLimit deadline) {
+    SessionContext context = context(store, transaction, locks, all -> all.around(table));
+    context.setFunctionLimit(() -> deadline);
+    return context;
+  }
 
   /** A context in the database of a table, for long work that begins its own transactions. */
   public Context context(Store store, TableName table, Runnable check) {
@@ -127,7 +132,8 @@ return context;
         (notice, isWarning) -> {}) {
       @Override
       public void checkCancelled() {
-        check.run(); super.checkCancelled();
+        check.run();
+        super.checkCancelled();
       }
     };
   }
@@ -166,7 +172,8 @@ return context;
             (notice, isWarning) -> {}) {
           @Override
           public void checkCancelled() {
-            check.run(); super.checkCancelled();
+            check.run();
+            super.checkCancelled();
           }
         };
     SessionTransaction transaction = SessionTransaction.beginOwn(store, context.workspace(), check);

@@ -1,11 +1,11 @@
 package dev.isochrone.sql.session;
 
-import dev.isochrone.hlc.TimeLimit;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multiset;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.activity.SessionActivity;
@@ -57,7 +57,7 @@ class SessionContext implements Context {
 
   private static final Duration FUNCTION_RUN_MAX = Duration.ofSeconds(10);
 
-private final Store store;
+  private final Store store;
   private final Engine engine;
   private final Settings settings;
   private final SessionActivity activity;
@@ -80,10 +80,11 @@ private final Store store;
   private Optional<Runner> runner = Optional.empty();
   private @Nullable NestedStatements nested;
 
-/** Without a session, nobody can cancel a function. */
-private Supplier<TimeLimit> functionLimit = () -> TimeLimit.in(FUNCTION_RUN_MAX, engine().ticker());
+  /** Without a session, nobody can cancel a function. */
+  private Supplier<TimeLimit> functionLimit =
+      () -> TimeLimit.in(FUNCTION_RUN_MAX, engine().ticker());
 
-private @Nullable TimeLimit functionDeadline;
+  private @Nullable TimeLimit functionDeadline;
   private long sampleUses;
   private Instant statementStart;
   private Instant transactionStart;
@@ -181,16 +182,22 @@ private @Nullable TimeLimit functionDeadline;
     }
   }
 
-  void setFunctionLimit(Supplier<TimeLimit> limit) { functionLimit = limit; }
+  void setFunctionLimit(Supplier<TimeLimit> limit) {
+    functionLimit = limit;
+  }
 
-/** Runs the body of a function, and limits its time unless a session does. */
-void runFunction(Runnable body) {
-TimeLimit outer = functionDeadline;
-functionDeadline = (outer == null && runner.isEmpty()) ? functionLimit.get() : outer;
-try { body.run(); } finally { functionDeadline = outer; }
-}
+  /** Runs the body of a function, and limits its time unless a session does. */
+  void runFunction(Runnable body) {
+    TimeLimit outer = functionDeadline;
+    functionDeadline = (outer == null && runner.isEmpty()) ? functionLimit.get() : outer;
+    try {
+      body.run();
+    } finally {
+      functionDeadline = outer;
+    }
+  }
 
-/** Whether a handler of PL/pgSQL may see an error. */
+  /** Whether a handler of PL/pgSQL may see an error. */
   boolean mayCatch(SqlException error) {
     return true;
   }
@@ -265,7 +272,9 @@ try { body.run(); } finally { functionDeadline = outer; }
     } else if (deadlineNanos.isPresent()
         && engine.ticker().nanos() - deadlineNanos.getAsLong() > 0) {
       throw SqlState.QUERY_CANCELED.error("canceling statement due to statement timeout");
-    } else if (functionDeadline != null && functionDeadline.isExpired()) { throw SqlState.QUERY_CANCELED.error("a function has run for too long"); }
+    } else if (functionDeadline != null && functionDeadline.isExpired()) {
+      throw SqlState.QUERY_CANCELED.error("a function has run for too long");
+    }
   }
 
   @Override

@@ -1,12 +1,12 @@
 package dev.isochrone.sql.write;
 
-import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.bind.Expressions;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.FixedContext;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.RowExpression;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Parser;
@@ -21,14 +21,21 @@ public final class IndexFormulas {
   private IndexFormulas() {}
 
   public static RowExpression bind(Schema schema, Table table, String text) {
-    RowExpression bound = Expressions.over(
-        LIBRARY,
-        new StoredContext(
-            FixedContext.UNCANCELLED, schema, List.of(Schema.PUBLIC), Optional.of(table.object())),
-        table.name(),
-        table.fields(),
-        Parser.expression(text),
-        Types.UNKNOWN,
-        "index expressions"); return Scalars.parts(bound.scalar()).anyMatch(UserCall.class::isInstance) ? new IndexFunctions(bound, LIBRARY, schema, table) : bound;
+    RowExpression bound =
+        Expressions.over(
+            LIBRARY,
+            new StoredContext(
+                FixedContext.UNCANCELLED,
+                schema,
+                List.of(Schema.PUBLIC),
+                Optional.of(table.object())),
+            table.name(),
+            table.fields(),
+            Parser.expression(text),
+            Types.UNKNOWN,
+            "index expressions");
+    return Scalars.parts(bound.scalar()).anyMatch(UserCall.class::isInstance)
+        ? new IndexFunctions(bound, LIBRARY, schema, table)
+        : bound;
   }
 }

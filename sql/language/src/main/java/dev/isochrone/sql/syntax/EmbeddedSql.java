@@ -55,21 +55,37 @@ public final class EmbeddedSql implements Pl.Source {
     return parsed != null ? parsed : Parser.split(new Tokens(text)).get(0);
   }
 
-  /** False only for a {@code SELECT} whose {@code FROM} clauses have nothing but calls and subqueries. */
-boolean mayUseTables() {
-List<Token> tokens = Lexer.split(text);
-Deque<String> clauses = new ArrayDeque<>(List.of("")); // one for each open parenthesis
-for (int i = 1; i + 2 < tokens.size() && !clauses.isEmpty(); i++) {
- String key = tokens.get(i).key();
- boolean isFrom = key.equals("from") && !tokens.get(i - 1).is("distinct") && !WITH_FROM.contains(clauses.element());
- boolean isItem = isFrom || key.equals("join") || (key.equals(",") && clauses.element().equals("from"));
- Token next = tokens.get(i + 1);
- boolean isDerived = next.is("(") ? tokens.get(i + 2).is("select") : (next.isTypeOrFunctionName() && tokens.get(i + 2).is("("));
- if (key.equals("table") || key.equals("into") || (isItem && !isDerived)) { return true;
- } else if (isFrom) { clauses.pop(); clauses.push(key);
- } else if (key.equals("(")) { clauses.push(tokens.get(i - 1).is("from") ? "" : tokens.get(i - 1).key());
- } else if (key.equals(")")) { clauses.pop(); }
-}
-return !tokens.get(0).is("select");
-}
+  /**
+   * False only for a {@code SELECT} whose {@code FROM} clauses have nothing but calls and
+   * subqueries.
+   */
+  boolean mayUseTables() {
+    List<Token> tokens = Lexer.split(text);
+    Deque<String> clauses = new ArrayDeque<>(List.of("")); // one for each open parenthesis
+    for (int i = 1; i + 2 < tokens.size() && !clauses.isEmpty(); i++) {
+      String key = tokens.get(i).key();
+      boolean isFrom =
+          key.equals("from")
+              && !tokens.get(i - 1).is("distinct")
+              && !WITH_FROM.contains(clauses.element());
+      boolean isItem =
+          isFrom || key.equals("join") || (key.equals(",") && clauses.element().equals("from"));
+      Token next = tokens.get(i + 1);
+      boolean isDerived =
+          next.is("(")
+              ? tokens.get(i + 2).is("select")
+              : (next.isTypeOrFunctionName() && tokens.get(i + 2).is("("));
+      if (key.equals("table") || key.equals("into") || (isItem && !isDerived)) {
+        return true;
+      } else if (isFrom) {
+        clauses.pop();
+        clauses.push(key);
+      } else if (key.equals("(")) {
+        clauses.push(tokens.get(i - 1).is("from") ? "" : tokens.get(i - 1).key());
+      } else if (key.equals(")")) {
+        clauses.pop();
+      }
+    }
+    return !tokens.get(0).is("select");
+  }
 }

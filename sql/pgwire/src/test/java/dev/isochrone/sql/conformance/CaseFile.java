@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * A sequence of statements with their expected {@link Answer}s. A statement ends with a semicolon
- * at the end of a line, outside {@code $$} quotes. PostgreSQL's answer follows. Where ours differs on purpose, it comes next:
+ * at the end of a line, outside {@code $$} quotes. PostgreSQL's answer follows. Where ours differs
+ * on purpose, it comes next:
  *
  * <pre>{@code
  * SELECT 1 AS one, 'NaN'::numeric;
@@ -61,7 +62,9 @@ public record CaseFile(Path path, List<Case> cases) {
         cases.get(cases.size() - 1).postgres().add(line.substring(POSTGRES.length()));
       } else if (line.startsWith(OURS)) {
         cases.get(cases.size() - 1).difference().add(line.substring(OURS.length()));
-      } else if (line.endsWith(";") && !line.startsWith("--") && (text + line).split("[$][$]", -1).length % 2 == 1) {
+      } else if (line.endsWith(";")
+          && !line.startsWith("--")
+          && (text + line).split("[$][$]", -1).length % 2 == 1) {
         cases.add(new Case(number, text + line, new ArrayList<>(), new ArrayList<>()));
         text = "";
       } else {

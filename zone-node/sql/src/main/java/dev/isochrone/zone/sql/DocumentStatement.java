@@ -90,7 +90,9 @@ final class DocumentStatement {
             store,
             joined,
             OwnerLocks.ofTransaction(
-                context, transaction, new Waiter(deadline.ticker(), checkDeadline)), table, deadline);
+                context, transaction, new Waiter(deadline.ticker(), checkDeadline)),
+            table,
+            deadline);
     this.locks = session.locks();
     this.writer = new DocumentWriter(engine.library(), session);
   }
