@@ -203,6 +203,16 @@ enum Feature {
         assertThat(cell.command("residency check " + cell.schema() + ".notes"))
             .contains("inside their domains");
       }),
+  TRIGGER(
+      "[triggers](sql-triggers.md)",
+      cell -> {
+        cell.run(
+            "CREATE FUNCTION shout() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.name := upper(NEW.name); RETURN NEW; END'",
+            "CREATE TRIGGER shout BEFORE UPDATE ON people FOR EACH ROW EXECUTE FUNCTION shout()",
+            "UPDATE people SET age = 31 WHERE id = 2");
+        cell.command("put TABLE KEY {\"name\":\"Eve\"}");
+        cell.await("SELECT name FROM people", "EVE", "BOB");
+      }),
   VERIFY(
       "[verify](operating/verify.md)",
       cell -> {

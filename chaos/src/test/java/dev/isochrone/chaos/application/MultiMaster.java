@@ -13,6 +13,7 @@ final class MultiMaster {
   static final Set<Step> LACKING =
       Set.of(
           Step.FOLLOW,
+          Step.TRIGGER,
           Step.MIGRATE,
           Step.INTERRUPT,
           Step.LOCK_ROW,

@@ -31,6 +31,7 @@ enum Step {
   MIGRATE(4, Blocks::migrate),
   ABANDON(1, Blocks::abandon),
   INTERRUPT(4, HeldMigration::interrupt),
+  TRIGGER(2, Triggering::report),
   LOCK_KEY(2, Blocks::lockKey),
   LOCK_ROW(2, Blocks::lockRow),
 

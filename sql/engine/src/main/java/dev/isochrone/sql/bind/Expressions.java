@@ -1,5 +1,6 @@
 package dev.isochrone.sql.bind;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.CallSite;
@@ -14,6 +15,7 @@ import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,8 +48,41 @@ public final class Expressions {
             Scalar.Constant.TRUE,
             Optional.empty(),
             /* isOpen= */ true);
+    return over(binding, List.of(row), slots, expr, wanted, clause);
+  }
+
+  /**
+   * Binds a trigger's condition. Its input has the columns and the whole of {@code old}, then those
+   * of {@code new}.
+   */
+  public static RowExpression overVersions(
+      Library library, Context context, List<Type.Field> columns, Type whole, Expr expr) {
+    Binding binding = new Binding(new Resolver(library, context), List.of(), Set.of());
+    List<ValueSlot> slots = new ArrayList<>();
+    List<Range> versions = new ArrayList<>();
+    for (String name : List.of("old", "new")) {
+      List<NamedValue> values = new ArrayList<>();
+      for (Type.Field column : columns) {
+        slots.add(binding.slot(column.type(), name, column.name()));
+        values.add(new NamedValue(column.name(), Iterables.getLast(slots)));
+      }
+      slots.add(binding.slot(whole, name, ValueSlot.WHOLE_ROW));
+      versions.add(
+          new Range(name, values, Iterables.getLast(slots), Optional.empty(), /* isOpen= */ true));
+    }
+    return over(binding, versions, slots, expr, Types.BOOL, "trigger WHEN conditions");
+  }
+
+  private static RowExpression over(
+      Binding binding,
+      List<Range> rows,
+      List<ValueSlot> slots,
+      Expr expr,
+      Type wanted,
+      String clause) {
+    Context context = binding.resolver().context();
     Scalar scalar =
-        new ExprBinder(binding, Scope.EMPTY.with(List.of(row)), clause)
+        new ExprBinder(binding, Scope.EMPTY.with(rows), clause)
             .bind(
                 expr,
                 value ->
@@ -78,7 +113,7 @@ public final class Expressions {
                   context
                       .owner()
                       .map(owner -> owner.oid() == table.oid())
-                      .orElse(table.name().equals(tableName)))
+                      .orElse(table.name().equals(rows.get(0).name())))
           .forEach(binding.site().targets()::add);
     }
     return new RowExpression(scalar, slots, binding.slotCount(), context);

@@ -96,7 +96,8 @@ public record Range(
 
   /** All its columns as one value. */
   Scalar wholeRow() {
-    if (NamedValue.values(columns).equals(List.of(presence))) {
+    if (NamedValue.values(columns).equals(List.of(presence))
+        || (presence instanceof ValueSlot slot && slot.name().equals(ValueSlot.WHOLE_ROW))) {
       return presence;
     }
     Scalar whole = row.orElseGet(this::record);

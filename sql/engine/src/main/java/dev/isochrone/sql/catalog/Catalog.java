@@ -31,6 +31,8 @@ public final class Catalog {
           .put("pg_tables", RelationRows::tables)
           .put("pg_views", RelationRows::views)
           .put("pg_matviews", RelationRows::materializedViews)
+          .put("pg_trigger", TriggerRows::triggers)
+          .put("triggers", TriggerRows::events)
           .put("pg_index", PartRows::indexes)
           .put("pg_indexes", PartRows::indexDefinitions)
           .put("pg_constraint", PartRows::constraints)

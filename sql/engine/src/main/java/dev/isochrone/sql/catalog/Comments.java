@@ -68,6 +68,8 @@ final class Comments {
       for (Part part : table.parts(Part.class)) {
         if (part instanceof Part.Policy) {
           add("pg_policy", table.oid(part), 0, table.comment(part));
+        } else if (part instanceof Part.Trigger) {
+          add("pg_trigger", table.oid(part), 0, table.comment(part));
         } else if (!(part instanceof Part.Indexed)) {
           add("pg_constraint", table.oid(part), 0, table.comment(part));
         }

@@ -55,6 +55,7 @@ final class DefinitionTexts {
   }
 
   void define(Overloads functions) {
+    TriggerRows.define(functions, library);
     functions.scalar("pg_get_expr(pg_node_tree, oid) text", call -> respell(call, call.text(0)));
     functions.scalar(
         "pg_get_expr(pg_node_tree, oid, bool) text", call -> respell(call, expression(call)));
@@ -134,6 +135,11 @@ final class DefinitionTexts {
             + columns(table, key.definition().columns())
             + deferral(key.definition())
             + (key.kind() == Index.Kind.PRIMARY ? dump.commentOf(table) : "");
+      }
+    }
+    for (Part.Trigger trigger : table.triggers()) {
+      if (table.oid(trigger) == oid) {
+        return "TRIGGER" + deferral(trigger);
       }
     }
     for (Part.Check check : table.parts(Part.Check.class)) {

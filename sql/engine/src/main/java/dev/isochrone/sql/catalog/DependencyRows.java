@@ -106,6 +106,7 @@ record DependencyRows(Visible visible, Rows rows) {
       case QUERY -> ruleOf(oid);
       case COLUMN -> new Address(CLASS, oid, edge.number());
       case DEFAULT -> new Address("pg_attrdef", RelationRows.memberOid(oid, edge.number()));
+      case TRIGGER -> new Address("pg_trigger", oid + edge.number());
       case CHECK ->
           new Address(
               edge.dependent().definition().policies().stream()
@@ -127,6 +128,9 @@ record DependencyRows(Visible visible, Rows rows) {
         add(new Address(CLASS, index.oid()), address, 'i');
       }
     }
+    table
+        .triggers()
+        .forEach(trigger -> add(new Address("pg_trigger", table.oid(trigger)), own, 'a'));
     for (Part.Check check : table.parts(Part.Check.class)) {
       addColumns(new Address(CONSTRAINT, table.oid(check)), own, check.columns(), 'a');
     }

@@ -34,8 +34,6 @@ final class ObjectFunctions {
           "pg_get_ruledef(oid) text",
           "pg_get_ruledef(oid, bool) text",
           "pg_get_statisticsobjdef_columns(oid) text",
-          "pg_get_triggerdef(oid) text",
-          "pg_get_triggerdef(oid, bool) text",
           "shobj_description(oid, name) text",
           "pg_database_size(name) int8",
           "pg_indexes_size(regclass) int8",

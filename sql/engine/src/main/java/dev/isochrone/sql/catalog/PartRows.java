@@ -86,6 +86,16 @@ final class PartRows {
                 dump.isInline(index) ? 'c' : index.kind() == Index.Kind.PRIMARY ? 'p' : 'u')
             .set("conindid", index.oid());
       }
+      for (Part.Trigger trigger : table.triggers()) {
+        trigger
+            .shape()
+            .constraint()
+            .ifPresent(
+                any ->
+                    add(visible, rows, table, trigger)
+                        .set("contype", 't')
+                        .set("conkey", Optional.empty()));
+      }
       for (Part.Check check : table.parts(Part.Check.class)) {
         add(visible, rows, table, check)
             .set("contype", 'c')

@@ -68,6 +68,7 @@ final class RelationRows {
   /** PostgreSQL enforces foreign keys by triggers, so clients only look for them if this holds. */
   private static boolean hasTriggers(Visible visible, Table table) {
     return !visible.schema().referencesFrom(table).isEmpty()
+        || !table.triggers().isEmpty()
         || !visible.schema().referencesTo(table).isEmpty();
   }
 

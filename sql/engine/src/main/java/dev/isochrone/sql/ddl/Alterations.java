@@ -47,7 +47,8 @@ final class Alterations {
                     || (action instanceof Alteration.AddConstraint add && !add.isValid()))) {
       return Editor.Mode.GENTLY;
     }
-    return alter.actions().stream().allMatch(Alterations::addsForeignKey)
+    return alter.actions().stream()
+            .allMatch(action -> addsForeignKey(action) || action instanceof Alteration.SetTriggers)
         ? Editor.Mode.WITHOUT_WRITERS
         : Editor.Mode.WITHOUT_READERS;
   }
@@ -203,6 +204,8 @@ final class Alterations {
       return dropConstraint(view, now, drop);
     } else if (action instanceof Alteration.AlterConstraint alter) {
       return List.of(step((edit, current) -> Constraints.alter(edit, current, alter)));
+    } else if (action instanceof Alteration.SetTriggers set) {
+      return List.of(step((edit, current) -> TriggerDefinitions.setMode(edit, current, set)));
     } else if (action instanceof Alteration.SetDefault set) {
       return List.of(step((edit, current) -> Columns.setDefault(edit, current, set)));
     } else if (action instanceof Alteration.AddIdentity add) {

@@ -340,6 +340,10 @@ final class Columns {
   static void checkConvertible(
       Edit edit, Table table, SqlColumn column, Type type, boolean isKept) {
     int number = column.number();
+    if (table.triggers().stream().anyMatch(trigger -> trigger.columns().contains(number))) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "cannot alter type of a column used in a trigger definition");
+    }
     boolean isInForeignKey =
         table.parts(Part.ForeignKey.class).stream().anyMatch(key -> key.columns().contains(number))
             || edit.schema().referencesTo(table).stream()

@@ -83,6 +83,8 @@ public final class Definitions {
       return "CREATE INDEX";
     } else if (statement instanceof Definition.OfFunction function) {
       return UserFunctions.run(editor, function);
+    } else if (statement instanceof Definition.OfTrigger trigger) {
+      return TriggerDefinitions.run(editor, trigger);
     } else if (statement instanceof Definition.Reindex reindex) {
       Reindexing.run(editor, reindex);
       return "REINDEX";

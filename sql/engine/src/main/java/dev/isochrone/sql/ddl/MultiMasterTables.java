@@ -43,6 +43,10 @@ final class MultiMasterTables {
     for (Part part : table.parts()) {
       if (part instanceof Part.ForeignKey) {
         throw foreignKey(part.name());
+      } else if (part instanceof Part.Trigger) {
+        throw SqlException.notSupported("a trigger on a multi-master table")
+            .withDetail("A row that two regions write can end in a state that no trigger has seen.")
+            .withHint("Use defaults and checks, or follow the table's feed.");
       } else if (part instanceof Part.Indexed index && !index.isKey()) {
         checkNotUnique(index);
       } else if (part instanceof Part.Check && spec.placement().isMerging()) {

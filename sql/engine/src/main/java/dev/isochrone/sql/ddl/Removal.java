@@ -218,7 +218,12 @@ final class Removal {
 
   /** The table remembers the last foreign key of each name, for an undrop of its parent. */
   private void dropPart(Table table, Part part, String cause) {
-    cascade("constraint " + part.name() + " on " + describe(table), cause);
+    cascade(
+        (part instanceof Part.Trigger ? "trigger " : "constraint ")
+            + part.name()
+            + " on "
+            + describe(table),
+        cause);
     if (part instanceof Part.ForeignKey key) {
       ObjectDefinition definition = table.object().definition();
       List<Part.ForeignKey> severed = new ArrayList<>(definition.severed());
@@ -299,6 +304,9 @@ final class Removal {
     Views.using(edit, table, column).forEach(view -> dropDependent(view, cause));
     GeneratedColumns.using(edit.current(table).definition(), column)
         .forEach(user -> dropDefault(edit.current(table), user, cause));
+    edit.current(table).triggers().stream()
+        .filter(trigger -> trigger.columns().contains(column.number()))
+        .forEach(trigger -> dropPart(table, trigger, cause));
     for (Reference reference : edit.schema().referencesTo(edit.current(table))) {
       if (reference.key().parentColumns().contains(column.number())) {
         dropReference(reference, cause);

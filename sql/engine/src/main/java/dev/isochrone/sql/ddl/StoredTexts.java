@@ -114,7 +114,9 @@ final class StoredTexts {
         table.object(),
         mention ->
             mention.kind() == Mention.Kind.COLUMN && mention.name().name().equals(old.name()),
-        mention -> Names.quote(newName));
+        mention ->
+            mention.name().schema().map(row -> Names.quote(row) + ".").orElse("")
+                + Names.quote(newName));
   }
 
   /** Follows the new names and schemas of objects, which are as they were before this edit. */

@@ -12,6 +12,8 @@ import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.Privilege;
+import dev.isochrone.sql.syntax.TriggerShape.Event;
+import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +37,12 @@ final class Truncation {
       editor.run(restart -> tables.forEach(table -> SequenceSettings.restartAll(restart, table)));
     }
     Edit after = editor.view();
+    RowWriter writer = new RowWriter(editor.library(), context);
+    tables.forEach(
+        table -> writer.triggers().begin(after.current(table), Event.TRUNCATE, List.of()));
     ((SessionTransaction) context.transaction())
         .truncate(tables.stream().map(after::current).collect(ImmutableSet.toImmutableSet()));
+    writer.finish();
   }
 
   /** Locks the tables, and looks again, because the schema may change during a wait. */

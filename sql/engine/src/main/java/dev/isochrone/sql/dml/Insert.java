@@ -12,8 +12,10 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.RowWriter;
+import dev.isochrone.sql.write.Triggers;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -52,16 +54,39 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
   }
 
   @Override
+  public Triggers.Firing begin(RowWriter writer) {
+    Triggers.Firing firing = writer.triggers().begin(table, Event.INSERT, List.of());
+    onConflict.ifPresent(clause -> clause.begin(writer));
+    return firing;
+  }
+
+  @Override
   public void apply(Execution run, RowWriter writer, ChangedRows changed) {
-    Iterator<@Nullable Object[]> rows = withHomes(Cursors.rows(source, run), writer);
+    Triggers.Firing firing = begin(writer);
+    Consumer<List<@Nullable Object[]>> insert =
+        batch -> writer.insert(table, batch).forEach(row -> firing.after(null, row));
+    Consumer<List<@Nullable Object[]>> write =
+        onConflict
+            .map(clause -> clause.open(run, writer, firing, changed))
+            .orElse(
+                batch -> {
+                  batch.forEach(changed::add);
+                  insert.accept(batch);
+                });
+    Iterator<@Nullable Object[]> accepted =
+        Iterators.filter(Cursors.rows(source, run), row -> firing.before(null, row));
+    while (accepted.hasNext() && firing.isStepwise()) {
+      inBatches(withHomes(Iterators.singletonIterator(accepted.next()), writer), write);
+    }
+    Iterator<@Nullable Object[]> rows = withHomes(accepted, writer);
     if (onConflict.isPresent()) {
-      onConflict.get().write(spool(rows, run), run, writer, changed);
+      inBatches(spool(rows, run).iterator(), write);
     } else if (isReadingTarget) {
       RowSpool all = spool(rows, run);
       all.forEach(changed::add);
-      insert(all.iterator(), writer, row -> {});
+      inBatches(all.iterator(), insert);
     } else {
-      insert(countAhead(rows, run), writer, changed::add);
+      inBatches(countAhead(rows, run), write);
     }
   }
 
@@ -119,14 +144,10 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
     return isLarge;
   }
 
-  private void insert(
-      Iterator<@Nullable Object[]> rows,
-      RowWriter writer,
-      Consumer<@Nullable Object[]> beforeWrite) {
+  private static void inBatches(
+      Iterator<@Nullable Object[]> rows, Consumer<List<@Nullable Object[]>> write) {
     while (rows.hasNext()) {
-      List<@Nullable Object[]> batch = Batches.take(rows);
-      batch.forEach(beforeWrite);
-      writer.insert(table, batch);
+      write.accept(Batches.take(rows));
     }
   }
 }

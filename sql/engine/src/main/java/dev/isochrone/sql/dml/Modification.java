@@ -1,8 +1,10 @@
 package dev.isochrone.sql.dml;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.write.RowWriter;
+import dev.isochrone.sql.write.Triggers;
 
 /** What an insert, update or delete does to its table. */
 interface Modification {
@@ -11,6 +13,10 @@ interface Modification {
 
   /** Finds or makes the rows. */
   Node source();
+
+  /** Fires the BEFORE STATEMENT triggers, unless they have fired. */
+  @CanIgnoreReturnValue
+  Triggers.Firing begin(RowWriter writer);
 
   void apply(Execution run, RowWriter writer, ChangedRows changed);
 }

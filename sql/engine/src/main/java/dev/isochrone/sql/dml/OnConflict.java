@@ -1,23 +1,25 @@
 package dev.isochrone.sql.dml;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Execution;
-import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.write.Batches;
+import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.SeenKeys;
+import dev.isochrone.sql.write.Triggers;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,22 +35,28 @@ record OnConflict(
     TableScan target,
     List<ValueSlot> excluded,
     Optional<List<Scalar>> values,
+    Set<Integer> assigned,
     List<Scalar> conditions) {
   Stream<Scalar> scalars() {
     return Stream.concat(values.orElse(List.of()).stream(), conditions.stream());
   }
 
-  /** Writes all rows, one after the other. */
-  void write(RowSpool rows, Execution run, RowWriter writer, ChangedRows changed) {
+  @CanIgnoreReturnValue
+  Optional<Triggers.Firing> begin(RowWriter writer) {
+    return values.map(any -> writer.triggers().begin(target.table(), Event.UPDATE, assigned));
+  }
+
+  /** Returns what writes batches of rows, one row after the other. */
+  Consumer<List<@Nullable Object[]>> open(
+      Execution run, RowWriter writer, Triggers.Firing inserts, ChangedRows changed) {
     SeenKeys written = new SeenKeys(run.memory().open(this));
-    for (Iterator<@Nullable Object[]> rest = rows.iterator(); rest.hasNext(); ) {
-      List<@Nullable Object[]> batch = Batches.take(rest);
+    return batch -> {
       writer.prefetchConflicts(target.table(), batch, arbiters);
       for (@Nullable Object[] row : batch) {
         run.context().checkCancelled();
-        writeRow(row, run, writer, changed, written);
+        writeRow(row, run, writer, inserts, changed, written);
       }
-    }
+    };
   }
 
   /**
@@ -59,6 +67,7 @@ record OnConflict(
       @Nullable Object[] row,
       Execution run,
       RowWriter writer,
+      Triggers.Firing inserts,
       ChangedRows changed,
       SeenKeys written) {
     Table table = target.table();
@@ -70,6 +79,7 @@ record OnConflict(
       changed.add(row);
       Key key = RowCodec.keyOf(writer.insert(table, Collections.singletonList(row)).get(0));
       values.ifPresent(any -> written.add(key));
+      inserts.after(null, row);
     } else if (values.isPresent()) {
       Key key = RowCodec.keyOf(existing.get());
       if (written.contains(key) || run.context().transaction().isHidden(table.spec(), key)) {
@@ -82,6 +92,10 @@ record OnConflict(
       ChangedRows.load(excluded, row, run);
       if (run.holds(conditions)) {
         Object[] updated = run.evaluate(values.get());
+        Triggers.Firing updates = begin(writer).orElseThrow();
+        if (!updates.before(existing.get(), updated)) {
+          return;
+        }
         writer.homes().follow(table, existing.get(), updated);
         changed.add(updated, /* isConflict= */ true);
         writer
@@ -90,6 +104,7 @@ record OnConflict(
                 Collections.singletonList(existing.get()),
                 Collections.singletonList(updated))
             .forEach(stored -> written.add(RowCodec.keyOf(stored)));
+        updates.after(existing.get(), updated);
       }
     }
   }

@@ -13,6 +13,7 @@ import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowWriter;
+import dev.isochrone.sql.write.Triggers;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -55,7 +56,13 @@ record PlannedWrite(
     Execution run = new Execution(context, parameters, slotCount);
     scans.announce(run);
     RowWriter writer = new RowWriter(library, context);
-    ChangedRows changed = apply(run, writer);
+    ChangedRows changed;
+    if (Triggers.runsStatements(context, target.table())) {
+      change.begin(writer);
+      changed = context.transaction().hideWrites(() -> apply(run, writer));
+    } else {
+      changed = apply(run, writer);
+    }
     writer.finish();
     return resultOf(changed);
   }

@@ -21,6 +21,8 @@ import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.Write;
 import dev.isochrone.sql.write.RowWriter;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The table of a write, and the rules for the values of its columns. */
 record Target(Binding binding, FromBinder.Source source) {
@@ -60,6 +62,13 @@ record Target(Binding binding, FromBinder.Source source) {
           .at(column.at());
     }
     return position;
+  }
+
+  Set<Integer> positions(List<Write.Assignment> assignments) {
+    return assignments.stream()
+        .flatMap(each -> each.columns().stream())
+        .map(this::position)
+        .collect(Collectors.toSet());
   }
 
   Scalar defaultValue(int position) {

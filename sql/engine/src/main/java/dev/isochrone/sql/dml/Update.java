@@ -1,25 +1,37 @@
 package dev.isochrone.sql.dml;
 
+import com.google.common.collect.Iterables;
+import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.write.EditBatcher;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.SeenKeys;
+import dev.isochrone.sql.write.Triggers;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * An update, or without new values a delete. It finds and locks all rows before it writes, so it
  * never finds what it has written.
  *
  * @param values one for each slot of the target
+ * @param assigned the positions of the columns that {@code SET} names
  * @param isJoin whether the source can find a row twice
  */
-record Update(Node source, TableScan target, Optional<List<Scalar>> values, boolean isJoin)
+record Update(
+    Node source,
+    TableScan target,
+    Optional<List<Scalar>> values,
+    Set<Integer> assigned,
+    boolean isJoin)
     implements Modification {
   @Override
   public String verb() {
@@ -27,23 +39,42 @@ record Update(Node source, TableScan target, Optional<List<Scalar>> values, bool
   }
 
   @Override
+  public Triggers.Firing begin(RowWriter writer) {
+    return writer
+        .triggers()
+        .begin(target.table(), values.isPresent() ? Event.UPDATE : Event.DELETE, assigned);
+  }
+
+  @Override
   public void apply(Execution run, RowWriter writer, ChangedRows changed) {
-    EditBatcher edits = writer.edit(target.table());
+    Triggers.Firing firing = begin(writer);
+    EditBatcher edits = writer.edit(target.table(), firing);
     Memory.Account keyMemory = run.memory().open(this);
     SeenKeys keys = new SeenKeys(keyMemory);
-    for (Node.Cursor rows = source.open(run); rows.next(); ) {
+    for (Node.Cursor rows = open(run, firing); rows.next(); ) {
       Object[] row = run.evaluate(target.outputs());
       if (!isJoin || keys.add(RowCodec.keyOf(row))) {
         Object[] next = values.map(run::evaluate).orElse(row);
-        if (values.isPresent()) {
-          edits.update(row, next);
-        } else {
-          edits.delete(row);
+        if (edits.offer(row, values.isPresent() ? next : null)) {
+          changed.add(next);
+          edits.endRow();
         }
-        changed.add(next);
       }
     }
     keyMemory.clear();
     edits.finish();
+  }
+
+  /**
+   * Locks all rows before a function can change one, which the source would then skip without an
+   * error.
+   */
+  private Node.Cursor open(Execution run, Triggers.Firing firing) {
+    if (!firing.isStepwise() && !Iterables.any(values.orElse(List.of()), Scalar::isVolatile)) {
+      return source.open(run);
+    }
+    RowSpool locked = new RowSpool(run.memory());
+    Cursors.rows(source, run).forEachRemaining(locked::add);
+    return Cursors.over(locked.iterator(), source.outputs(), run);
   }
 }

@@ -151,7 +151,11 @@ final class WriteBinder {
     }
     Node locked = new Locks(binding, found).ofTarget(found, target.scan(), mode, readsMore);
     return new Update(
-        binding.planner().plan(locked), target.scan(), values, !(from.node() instanceof TableScan));
+        binding.planner().plan(locked),
+        target.scan(),
+        values,
+        target.positions(assignments),
+        !(from.node() instanceof TableScan));
   }
 
   private List<Scalar> conditions(Optional<Expr> where, Scope scope) {
@@ -291,6 +295,7 @@ final class WriteBinder {
         target.scan(),
         excluded.scan().outputs(),
         values(clause.assignments(), scope),
+        target.positions(clause.assignments()),
         conditions(clause.where(), scope));
   }
 

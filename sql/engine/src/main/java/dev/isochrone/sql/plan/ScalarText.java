@@ -67,7 +67,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
   private String print(Scalar scalar, Level around) {
     if (scalar instanceof ValueSlot slot) {
       return (isQualified && !slot.relation().isEmpty() ? Names.quote(slot.relation()) + "." : "")
-          + Names.quote(slot.name());
+          + (slot.name().equals(ValueSlot.WHOLE_ROW) ? "*" : Names.quote(slot.name()));
     } else if (scalar instanceof Scalar.Constant constant) {
       return constant(constant.type(), constant.value());
     } else if (scalar instanceof Scalar.Parameter parameter) {

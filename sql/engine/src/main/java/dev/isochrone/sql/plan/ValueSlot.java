@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param relation with the name, for messages; empty for a computed value
  */
 public record ValueSlot(int id, Type type, String relation, String name) implements Scalar {
+  /** The name of a slot that has all columns of its relation. No column can have it. */
+  public static final String WHOLE_ROW = "\0";
+
   @Override
   public @Nullable Object evaluate(Execution run) {
     return run.get(this);

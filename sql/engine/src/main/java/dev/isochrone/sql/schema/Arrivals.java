@@ -341,6 +341,10 @@ public final class Arrivals {
           next =
               next.with(column.withDefault(Optional.empty()).withIdentity(SqlColumn.Identity.NONE));
           noteLoss(object, "the default of " + column.name());
+        } else if (name.kind() == Dependency.Kind.TRIGGER) {
+          Part part = body.part(name.number()).orElseThrow();
+          next = next.without(part);
+          noteLoss(object, "the trigger " + part.name());
         } else if (name.kind() == Dependency.Kind.CHECK || name.kind() == Dependency.Kind.INDEX) {
           Part part = body.part(name.number()).orElseThrow();
           // Without a restrictive policy, the others would show more rows.
@@ -382,6 +386,12 @@ public final class Arrivals {
       for (Part part : object.isCopy() ? List.<Part>of() : body.parts()) {
         if (part instanceof Part.Indexed) {
           next = next.with(part.with(freeName(object, part.name()), part.isValid()));
+        } else if (part instanceof Part.Trigger trigger
+            && trigger.builtIn().isEmpty()
+            && !ids.containsKey(trigger.function())
+            && live.object(trigger.function()).isEmpty()) {
+          next = next.without(part);
+          noteLoss(object, "the trigger " + part.name());
         } else if (part instanceof Part.ForeignKey key) {
           boolean isArriving = ids.containsKey(key.parent());
           Table child = saved.asTable(object).orElseThrow();

@@ -13,6 +13,8 @@ import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Deferral;
 import dev.isochrone.sql.syntax.FunctionTrait;
 import dev.isochrone.sql.syntax.ParameterMode;
+import dev.isochrone.sql.syntax.TriggerMode;
+import dev.isochrone.sql.syntax.TriggerShape;
 import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -62,6 +64,8 @@ final class DefinitionCodec {
   private static final int FOREIGN_KEY = 3;
   private static final int DEFERRABLE = 4;
   private static final int SHAPED_INDEX = 5;
+  private static final int TRIGGER = 10;
+  private static final int DISABLED_KEYS = 11;
   private static final int METHOD = 16;
   private static final int EQUAL_NULLS = 17;
 
@@ -82,6 +86,8 @@ final class DefinitionCodec {
           Constraint.Action.CASCADE,
           Constraint.Action.SET_NULL,
           Constraint.Action.SET_DEFAULT);
+  private static final List<TriggerMode> MODES =
+      List.of(TriggerMode.ORIGIN, TriggerMode.DISABLED, TriggerMode.REPLICA, TriggerMode.ALWAYS);
   private static final List<Boolean> FLAGS = List.of(false, true);
 
   private DefinitionCodec() {}
@@ -397,6 +403,11 @@ final class DefinitionCodec {
         list(index.orders(), out::u8);
         out.u64(id(index.entries()));
         index.storedShape().ifPresent(this::shape);
+      } else if (part instanceof Part.Trigger trigger) {
+        trigger(trigger);
+      } else if (part instanceof Part.DisabledKeys disabled) {
+        out.u8(DISABLED_KEYS);
+        list(disabled.keys(), out::string);
       } else if (part instanceof Part.Check check) {
         out.u8(CHECK).string(check.text());
       } else if (part instanceof Part.Policy policy) {
@@ -407,6 +418,17 @@ final class DefinitionCodec {
         flag(key.isMatchFull());
         out.u8(ACTIONS.indexOf(key.onDelete())).u8(ACTIONS.indexOf(key.onUpdate()));
       }
+    }
+
+    private void trigger(Part.Trigger trigger) {
+      TriggerShape shape = trigger.shape();
+      out.u8(TRIGGER).u8(shape.type());
+      flag(shape.constraint().isPresent());
+      out.string(shape.oldTable().orElse("")).string(shape.newTable().orElse(""));
+      list(shape.arguments(), out::string);
+      list(trigger.updated(), out::u16);
+      out.string(trigger.condition().orElse("")).u64(id(trigger.function()));
+      out.string(trigger.builtIn().orElse("")).u8(MODES.indexOf(trigger.mode()));
     }
 
     private void shape(IndexShape shape) {
@@ -623,6 +645,8 @@ final class DefinitionCodec {
                     : Optional.of(shape(columns, method, areNullsEqual)));
         case POLICY -> ProtectionCodec.policy(in, number, name, columns);
         case CHECK -> new Part.Check(number, name, columns, isValid, in.string());
+        case TRIGGER -> trigger(number, name, columns, deferral);
+        case DISABLED_KEYS -> new Part.DisabledKeys(number, in.list(1, ByteReader::string));
         case FOREIGN_KEY ->
             new Part.ForeignKey(
                 number,
@@ -652,6 +676,27 @@ final class DefinitionCodec {
         throw FormatException.malformed("an index has an unknown column");
       }
       return shape;
+    }
+
+    private Part trigger(int number, String name, List<Integer> columns, Deferral deferral)
+        throws FormatException {
+      var shape =
+          TriggerShape.of(
+              in.u8(),
+              oneOf(FLAGS) ? Optional.of(deferral) : Optional.empty(),
+              text(),
+              text(),
+              in.list(1, ByteReader::string));
+      return new Part.Trigger(
+          number,
+          name,
+          columns,
+          shape,
+          in.list(2, ByteReader::u16),
+          text(),
+          in.u64(),
+          text(),
+          oneOf(MODES));
     }
 
     private Optional<String> text() throws FormatException {

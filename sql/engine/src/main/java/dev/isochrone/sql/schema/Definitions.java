@@ -196,6 +196,9 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
     definition.owner().ifPresent(usedIds::add);
     usedIds.addAll(definition.namedIds().values());
     parts(definition)
+        .filter(Part.Trigger.class::isInstance)
+        .forEach(trigger -> usedIds.add(((Part.Trigger) trigger).function()));
+    parts(definition)
         .filter(Part.ForeignKey.class::isInstance)
         .forEach(key -> usedIds.add(((Part.ForeignKey) key).parent()));
 

@@ -143,6 +143,9 @@ public final class Dependencies {
               .flatMap(used -> own.collationObject(used.schema(), used.name())));
       add.to(Kind.COLUMN, column.number(), own.objectWithOid(column.type().catalogOid()));
     }
+    for (Part.Trigger trigger : table.map(Table::triggers).orElse(List.of())) {
+      add.to(Kind.TRIGGER, trigger.number(), schema.object(trigger.function()));
+    }
     for (Reference reference : table.map(schema::referencesFrom).orElse(List.of())) {
       add.to(Kind.FOREIGN_KEY, reference.key().number(), Optional.of(reference.parent().object()));
     }
@@ -251,7 +254,10 @@ public final class Dependencies {
                 text -> names.addAll(namesIn(object, text, Kind.DEFAULT, column.number(), PUBLIC)));
       }
       for (Part part : table.parts()) {
-        Kind kind = part instanceof Part.Indexed ? Kind.INDEX : Kind.CHECK;
+        Kind kind =
+            part instanceof Part.Indexed
+                ? Kind.INDEX
+                : part instanceof Part.Trigger ? Kind.TRIGGER : Kind.CHECK;
         part.texts()
             .forEach(text -> names.addAll(namesIn(object, text, kind, part.number(), PUBLIC)));
       }

@@ -18,6 +18,8 @@ public record Dependency(SqlObject dependent, Kind kind, int number, SqlObject t
     CHECK,
     /** An expression or the predicate of an index. */
     INDEX,
+    /** The function or the condition of a trigger. */
+    TRIGGER,
     /** A part that is a foreign key. */
     FOREIGN_KEY,
     /** A type or default of a function. */

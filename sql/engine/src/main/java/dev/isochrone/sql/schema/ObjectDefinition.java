@@ -356,6 +356,10 @@ public record ObjectDefinition(
             .anyMatch(
                 part -> part instanceof Part.Indexed index && index.storedShape().isPresent())) {
       return FormatFeature.INDEX_SHAPES.level();
+    } else if (body instanceof TableDefinition table
+        && table.parts().stream()
+            .anyMatch(part -> part instanceof Part.Trigger || part instanceof Part.DisabledKeys)) {
+      return FormatFeature.SQL_OBJECTS.level();
     } else if (!droppedColumns.isEmpty()) {
       return FormatFeature.UNDROPS_FROM_HISTORY.level();
     }

@@ -4,6 +4,8 @@ import com.google.common.collect.Streams;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Deferral;
 import dev.isochrone.sql.syntax.Privilege;
+import dev.isochrone.sql.syntax.TriggerMode;
+import dev.isochrone.sql.syntax.TriggerShape;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -217,6 +219,82 @@ public sealed interface Part {
     @Override
     public Check with(String name, boolean isValid) {
       return new Check(number, name, columns, isValid, text);
+    }
+  }
+
+  /**
+   * A trigger.
+   *
+   * @param updated the columns of {@code UPDATE OF}
+   * @param condition like the text of a check, over {@code old} and {@code new}
+   * @param function the id of a user's function, unless {@code builtIn} has the name of one of ours
+   */
+  record Trigger(
+      int number,
+      String name,
+      List<Integer> columns,
+      TriggerShape shape,
+      List<Integer> updated,
+      Optional<String> condition,
+      long function,
+      Optional<String> builtIn,
+      TriggerMode mode)
+      implements Part {
+    @Override
+    public boolean isValid() {
+      return true;
+    }
+
+    @Override
+    public Deferral deferral() {
+      return shape.constraint().orElse(Deferral.NOT_DEFERRABLE);
+    }
+
+    @Override
+    public List<String> texts() {
+      return condition.stream().toList();
+    }
+
+    @Override
+    public Trigger withTexts(UnaryOperator<String> change) {
+      return new Trigger(
+          number, name, columns, shape, updated, condition.map(change), function, builtIn, mode);
+    }
+
+    @Override
+    public Trigger with(String name, boolean isValid) {
+      return new Trigger(number, name, columns, shape, updated, condition, function, builtIn, mode);
+    }
+
+    public Trigger with(TriggerMode other) {
+      return new Trigger(
+          number, name, columns, shape, updated, condition, function, builtIn, other);
+    }
+  }
+
+  /**
+   * The names of the foreign keys, from or to this table, that its writes ignore after {@code
+   * DISABLE TRIGGER ALL}.
+   */
+  record DisabledKeys(int number, List<String> keys) implements Part {
+    @Override
+    public String name() {
+      return "";
+    }
+
+    @Override
+    public List<Integer> columns() {
+      return List.of();
+    }
+
+    @Override
+    public boolean isValid() {
+      return true;
+    }
+
+    @Override
+    public Part with(String name, boolean isValid) {
+      return this;
     }
   }
 

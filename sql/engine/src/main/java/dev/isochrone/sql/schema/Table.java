@@ -26,6 +26,7 @@ public final class Table implements Relation {
   private final List<Index> allIndexes;
   private final List<Index> indexes;
   private final Index primary;
+  private final List<Part.Trigger> triggers;
   private final RowCodec codec;
   private final Border border;
   private final List<String> homes;
@@ -43,6 +44,11 @@ public final class Table implements Relation {
     this.materialization = materialization;
     this.definition = (TableDefinition) object.definition().body();
     this.border = border;
+    this.triggers =
+        parts(Part.Trigger.class).stream()
+            .filter(any -> !object.isCopy())
+            .sorted(Comparator.comparing(Part::name))
+            .toList();
     this.homes =
         border.narrow(object.spec(), definition.locality().map(Locality::homes).orElse(List.of()));
     this.codec = new RowCodec(object.spec(), definition.columns());
@@ -211,8 +217,16 @@ public final class Table implements Relation {
     return definition.parts().stream()
         .filter(part -> !(part instanceof Part.Policy))
         .filter(part -> part.name().equals(name))
+        .filter(
+            part ->
+                !(part instanceof Part.Trigger trigger) || trigger.shape().constraint().isPresent())
         .filter(part -> !(part instanceof Part.Indexed index) || index.kind().isConstraint())
         .findFirst();
+  }
+
+  /** In the order in which they fire. Those of a restored copy belong to its original. */
+  public List<Part.Trigger> triggers() {
+    return triggers;
   }
 
   /** The parts of one kind. */

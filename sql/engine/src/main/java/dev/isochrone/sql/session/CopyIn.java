@@ -8,12 +8,14 @@ import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Control;
+import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.syntax.Write;
 import dev.isochrone.sql.type.Cast;
 import dev.isochrone.sql.type.Casts;
 import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.Defaults;
 import dev.isochrone.sql.write.RowWriter;
+import dev.isochrone.sql.write.Triggers;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -41,9 +43,11 @@ final class CopyIn {
   private final CopyFormat format;
   private final RowWriter writer;
   private final Defaults defaults;
+  private final Triggers.Firing firing;
   private List<@Nullable Object[]> batch = new ArrayList<>();
   private long batchBytes;
   private long rows;
+  private long skipped;
 
   /** The first batches, until it is known whether they close the table. Then they need no locks. */
   private @Nullable RowSpool ahead;
@@ -83,6 +87,7 @@ final class CopyIn {
     this.format = CopyFormat.of(copy.options(), names, /* isIn= */ true, context.encoding());
     this.writer = new RowWriter(context.library(), context);
     this.defaults = new Defaults(context.library(), context);
+    this.firing = writer.triggers().begin(found, Event.INSERT, List.of());
   }
 
   /** Returns the number of rows. */
@@ -104,7 +109,7 @@ final class CopyIn {
     while (readRow(() -> isBinary ? readBinary(data) : readText(lines))) {
       context.checkCancelled();
       batchBytes += data.endRow();
-      if (batch.size() >= BATCH_ROWS_MAX || batchBytes >= BATCH_BYTES_MAX) {
+      if (firing.isStepwise() || batch.size() >= BATCH_ROWS_MAX || batchBytes >= BATCH_BYTES_MAX) {
         onBatchFull();
       }
     }
@@ -127,12 +132,13 @@ final class CopyIn {
 
   private String where() {
     return "COPY %s, line %s"
-        .formatted(table.name(), rows + (format.header() == CopyFormat.Header.NONE ? 1 : 2));
+        .formatted(
+            table.name(), rows + skipped + (format.header() == CopyFormat.Header.NONE ? 1 : 2));
   }
 
   private void onBatchFull() {
     OptionalLong room = context.transaction().room(table.spec());
-    if (room.isPresent() && rows == batch.size()) {
+    if (room.isPresent() && ahead == null && rows == batch.size() && !firing.isStepwise()) {
       ahead = new RowSpool(context.memory());
     }
     if (ahead == null) {
@@ -154,7 +160,7 @@ final class CopyIn {
   private void insertAhead() {
     if (ahead != null) {
       for (Iterator<@Nullable Object[]> rest = ahead.iterator(); rest.hasNext(); ) {
-        writer.insert(table, Batches.take(rest));
+        writer.insert(table, Batches.take(rest)).forEach(row -> firing.after(null, row));
       }
       ahead = null;
     }
@@ -162,7 +168,7 @@ final class CopyIn {
 
   private void insertBatch() {
     if (!batch.isEmpty()) {
-      writer.insert(table, batch);
+      writer.insert(table, batch).forEach(row -> firing.after(null, row));
     }
   }
 
@@ -249,8 +255,12 @@ final class CopyIn {
     for (int position : omitted) {
       row[position] = defaults.of(table, position);
     }
-    batch.add(row);
-    rows++;
+    if (firing.before(null, row)) {
+      batch.add(row);
+      rows++;
+    } else {
+      skipped++;
+    }
   }
 
   private interface FieldReader {

@@ -12,6 +12,7 @@ import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.write.SessionTransaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -148,6 +149,8 @@ public final class ForwardedRun {
     statements.lockTables(prepared);
     transactions.onQuery(prepared.command().isWrite(), /* isOneRead= */ false);
     Bytes answer = transactions.attempt(() -> run(prepared.command()), context.memory()::release);
+    ((SessionTransaction) transactions.store())
+        .runDeferredChecks(); // A trigger may need the session.
     if (!isCurrent.getAsBoolean()
         || !ForwardedStatement.resultOids(prepared).equals(statement.resultOids())) {
       return Bytes.EMPTY;

@@ -13,6 +13,7 @@ import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.type.Encoding;
 import dev.isochrone.sql.type.Styles;
+import dev.isochrone.sql.write.Triggers;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -116,6 +117,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               choice(UNKNOWN_DATABASE, "default", "error"),
               new Setting(WRITE_CONCERN, "home", value -> WriteConcern.parse(value).toString()),
               flag("jit", "off"),
+              choice(Triggers.ROLE, "origin", "replica", "local"),
               fixed("lc_collate", "C"),
               fixed("lc_ctype", "C"),
               only("lc_messages", "C"),
@@ -134,7 +136,6 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               fixed("server_version", "15.0 (Isochrone)"),
               fixed("server_version_num", "150000"),
               new Setting(Authority.SESSION_USER, "", name -> name),
-              only("session_replication_role", "origin"),
               only("standard_conforming_strings", "on"),
               new Setting("statement_timeout", "0", SettingValues::timeout),
               flag("synchronize_seqscans", "on"),

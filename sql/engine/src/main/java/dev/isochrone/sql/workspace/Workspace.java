@@ -76,6 +76,7 @@ public final class Workspace {
   private final Scratch scratch;
   private final DomainLog domainLog;
   private final SessionChannels channels;
+  private final Nesting nesting = new Nesting();
   private final SessionLocks locks;
   private final Runnable checkCancelled;
   private final Consumer<SqlException> notices;
@@ -127,6 +128,10 @@ public final class Workspace {
 
   public SessionChannels channels() {
     return channels;
+  }
+
+  public Nesting nesting() {
+    return nesting;
   }
 
   public void becomeDelegate() {
@@ -509,6 +514,7 @@ public final class Workspace {
     closed.clear();
     domainLog.clear();
     channels.endTransaction();
+    nesting.endTransaction();
     sequences.clear();
     temporary.onEnd();
     scratch.rollBackTo(committedRows);

@@ -2,7 +2,9 @@ package dev.isochrone.sql.write;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.ContiguousSet;
 import com.google.common.collect.Streams;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Chunks;
@@ -34,11 +36,13 @@ import dev.isochrone.sql.store.ChunkReader;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.type.Casts;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -78,16 +82,38 @@ public final class DocumentWriter {
    */
   public void put(TableSpec spec, Key key, Document document) {
     Table table = table(spec);
-    @Nullable Object[] row = toCheckedRow(table, key, document);
+    @Nullable Object[] row = toRow(table, key, document);
     lockReplicas(spec, List.of(key));
     Optional<@Nullable Object[]> old = reader().get(table, List.of(key), Guard.LOCK).get(0);
-    writer.apply(table, List.of(new RowEdit(old.orElse(null), row)));
+    writer.apply(table, fire(table, key, new RowEdit(old.orElse(null), row)));
+  }
+
+  /**
+   * Runs the triggers and checks of a row. Returns its edit, unless a trigger skips it. A put sets
+   * all columns.
+   */
+  private List<RowEdit> fire(Table table, Key key, RowEdit edit) {
+    Triggers.Firing firing =
+        writer
+            .triggers()
+            .begin(table, edit.event(), ContiguousSet.closedOpen(0, table.columns().size()));
+    if (!firing.before(edit.before(), edit.after())) {
+      return List.of();
+    } else if (edit.after() != null) {
+      check(table, key, edit.after());
+    }
+    firing.after(edit.before(), edit.after());
+    return List.of(edit);
+  }
+
+  public boolean hasTriggers(TableSpec spec) {
+    return !table(spec).triggers().isEmpty();
   }
 
   /** The document that {@link #put} would store. */
   public Document complete(TableSpec spec, Key key, Document document) {
     Table table = table(spec);
-    return table.codec().encode(toCheckedRow(table, key, document)).document();
+    return table.codec().encode(check(table, key, toRow(table, key, document))).document();
   }
 
   /** The same for many rows, with as few round trips as for one. */
@@ -98,6 +124,7 @@ public final class DocumentWriter {
     List<Optional<Document>> stored = context.transaction().get(table.spec(), keys, Guard.LOCK);
     // A batch can edit each row only once, and must fit the heap.
     if (Set.copyOf(replicas).size() < replicas.size()
+        || Triggers.runsStatements(context, table)
         || stored.stream()
             .flatMap(Optional::stream)
             .anyMatch(row -> !Chunks.references(row).isEmpty())) {
@@ -105,11 +132,14 @@ public final class DocumentWriter {
       return;
     }
     List<RowEdit> edits = new ArrayList<>();
-    documents.forEach(
-        (key, document) -> {
-          Optional<@Nullable Object[]> old =
-              stored.get(edits.size()).map(row -> table.codec().decode(key, row));
-          edits.add(new RowEdit(old.orElse(null), toCheckedRow(table, key, document)));
+    Streams.forEachPair(
+        documents.entrySet().stream(),
+        stored.stream(),
+        (given, present) -> {
+          Key key = given.getKey();
+          Optional<@Nullable Object[]> old = present.map(row -> table.codec().decode(key, row));
+          edits.addAll(
+              fire(table, key, new RowEdit(old.orElse(null), toRow(table, key, given.getValue()))));
         });
     writer.apply(table, edits);
   }
@@ -128,13 +158,14 @@ public final class DocumentWriter {
     return HomeKeys.replicas(table(spec), key).stream().filter(each -> !each.equals(key)).toList();
   }
 
-  private @Nullable Object[] toCheckedRow(Table table, Key key, Document document) {
-    @Nullable Object[] row = toRow(table, key, document);
+  @CanIgnoreReturnValue
+  private @Nullable Object[] check(Table table, Key key, @Nullable Object[] row) {
     RowChecks.of(library, context, table).check(null, row, context);
     writer.homes().checkGiven(table, row);
     if (!RowCodec.keyOf(table.codec().withKey(row, () -> KeyValues.last(key))).equals(key)) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
-          "the key has trailing spaces or more precision than the columns of \"%s\"", table.name());
+          "the key has trailing spaces or more precision than the columns of \"%s\", or a trigger has changed it",
+          table.name());
     }
     return row;
   }
@@ -146,21 +177,32 @@ public final class DocumentWriter {
         .noneMatch(LockedRow::isSkipped);
   }
 
-  /** Deletes a row, even if it has lost chunks. */
-  public void delete(TableSpec spec, Key key) {
-    lockReplicas(spec, List.of(key));
+  /** Deletes a row. Returns false if a trigger keeps it. */
+  @CanIgnoreReturnValue
+  public boolean delete(TableSpec spec, Key key) {
     Table table = table(spec);
-    context
+    writer.triggers().begin(table, Event.DELETE, List.of());
+    Optional<List<RowEdit>> edits =
+        lockForDeletion(table, key).map(row -> fire(table, key, new RowEdit(row, null)));
+    edits.ifPresent(one -> writer.apply(table, one));
+    return edits.filter(List::isEmpty).isEmpty();
+  }
+
+  /** Finds a row even if it has lost chunks. */
+  private Optional<@Nullable Object[]> lockForDeletion(Table table, Key key) {
+    lockReplicas(table.spec(), List.of(key));
+    return context
         .transaction()
         .lock(table.spec(), List.of(key), RowLockMode.KEY_WRITE, LockWait.WAIT)
         .get(0)
         .document()
         .map(stored -> chunks(table).find(key, stored).orElseGet(() -> Chunks.withNulls(stored)))
-        .map(document -> table.codec().decode(key, document))
-        .ifPresent(row -> writer.apply(table, List.of(new RowEdit(row, null))));
+        .map(document -> table.codec().decode(key, document));
   }
 
-  /** The same for locked rows with these documents, with as few round trips as for one. */
+  /**
+   * Deletes locked rows that have expired, with as few round trips as for one. No trigger fires.
+   */
   public void deleteAll(TableSpec spec, Map<Key, Document> stored) {
     Table table = table(spec);
     List<@Nullable Object[]> rows = new ArrayList<>();
@@ -169,7 +211,8 @@ public final class DocumentWriter {
           if (Chunks.references(document).isEmpty()) {
             rows.add(table.codec().decode(key, document));
           } else {
-            delete(spec, key);
+            lockForDeletion(table, key)
+                .ifPresent(row -> writer.delete(table, Collections.singletonList(row)));
           }
         });
     writer.delete(table, rows);

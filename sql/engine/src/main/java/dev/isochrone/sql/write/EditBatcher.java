@@ -1,5 +1,6 @@
 package dev.isochrone.sql.write;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Table;
@@ -14,15 +15,35 @@ public final class EditBatcher {
 
   private final RowWriter writer;
   private final Table table;
-  private final EditSpool edits;
+  private final Context context;
+  private final Triggers.Firing firing;
+  private EditSpool edits;
   private final RowProgress found;
   private boolean movesUniqueValues;
 
-  EditBatcher(RowWriter writer, Context context, Table table) {
+  EditBatcher(RowWriter writer, Context context, Table table, Triggers.Firing firing) {
+    this.context = context;
+    this.firing = firing;
     this.writer = writer;
     this.table = table;
     this.edits = new EditSpool(context, BATCH_BYTES_MAX);
     this.found = new RowProgress(context, table, "found");
+  }
+
+  /**
+   * Fires the BEFORE triggers, and then updates a row, or deletes it. Returns false if they skip
+   * it.
+   */
+  @CanIgnoreReturnValue
+  public boolean offer(@Nullable Object[] lockedRow, @Nullable Object @Nullable [] newRow) {
+    if (!firing.before(lockedRow, newRow)) {
+      return false;
+    } else if (newRow == null) {
+      delete(lockedRow);
+    } else {
+      update(lockedRow, newRow);
+    }
+    return true;
   }
 
   public void update(@Nullable Object[] lockedRow, @Nullable Object[] newRow) {
@@ -47,17 +68,28 @@ public final class EditBatcher {
 
   private void add(RowEdit edit) {
     edits.add(edit);
+    firing.after(edit.before(), edit.after());
     found.add(1);
   }
 
+  /** Writes the rows so far, if the triggers of the next one must see them. */
+  public void endRow() {
+    if (firing.isStepwise()) {
+      finish();
+      edits = new EditSpool(context, BATCH_BYTES_MAX);
+    }
+  }
+
   public void finish() {
-    try (edits) {
+    try {
       if (movesUniqueValues && !edits.isOneBatch()) {
         edits.forEachBatch(batch -> writer.apply(table, batch, RowEdit.Phase.REMOVE));
         edits.forEachBatch(batch -> writer.apply(table, batch, RowEdit.Phase.ADD));
       } else {
         edits.forEachBatch(batch -> writer.apply(table, batch));
       }
+    } finally {
+      edits.close();
     }
   }
 }

@@ -22,6 +22,7 @@ import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.Constraint.Action;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.type.Casts;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
@@ -90,6 +91,9 @@ final class ForeignKeys {
     for (Reference reference : schema.referencesTo(table)) {
       List<Integer> columns = reference.parentColumns();
       Action action = onDelete.apply(reference);
+      if (isIgnored(table, reference)) {
+        continue;
+      }
 
       for (RowEdit change : changes) {
         boolean isChanged = change.affects(columns);
@@ -109,7 +113,16 @@ final class ForeignKeys {
         }
       }
     }
-    schema.referencesFrom(table).forEach(reference -> addChildren(reference, changes));
+    for (Reference reference : schema.referencesFrom(table)) {
+      if (!isIgnored(table, reference)) {
+        addChildren(reference, changes);
+      }
+    }
+  }
+
+  /** Readers would not find an orphan whose parent returns in another home. */
+  private boolean isIgnored(Table written, Reference reference) {
+    return writer.triggers().ignores(written, reference) && !reference.givesHome();
   }
 
   private void addChildren(Reference reference, List<RowEdit> changes) {
@@ -221,8 +234,8 @@ final class ForeignKeys {
     if (reference.parent().isGlobal() && Border.divides(reference.child().spec())) {
       checkOtherDomains(reference, changes);
     }
-    Action action =
-        (hasActions || removal.cause() == Cause.MOVE) ? removal.action() : Action.NO_ACTION;
+    boolean acts = hasActions && !writer.triggers().ignores(reference.parent(), reference);
+    Action action = (acts || removal.cause() == Cause.MOVE) ? removal.action() : Action.NO_ACTION;
     StoreTransaction transaction = context.transaction();
     if (changes.size() > VALIDATED_PARENTS_MAX && transaction.isClosed(reference.parent().spec())) {
       transaction.enlarge(List.of(reference.child().spec()));
@@ -239,6 +252,12 @@ final class ForeignKeys {
           parents -> refuseChildren(reference, parents, searchChildren(reference, parents)));
     } else {
       cascade(removal, changes);
+      if (reference.givesHome()
+          && removal.cause() != Cause.MOVE
+          && !reference.child().triggers().isEmpty()) {
+        // A trigger may have kept a child.
+        forParents(changes, parents -> checkRemoved(reference, parents));
+      }
     }
     if (action == Action.SET_DEFAULT) { // A default may be the old value.
       forParents(changes, parents -> checkRemoved(reference, parents));
@@ -286,7 +305,23 @@ final class ForeignKeys {
   private void cascade(Removal removal, EditSpool changes) {
     Table table = removal.reference().child();
     context.locks().lockTable(table.spec(), LockMode.ROW_EXCLUSIVE);
-    EditBatcher edits = writer.edit(table);
+    boolean deletes = removal.cause() == Cause.DELETION && removal.action() == Action.CASCADE;
+    Triggers.Firing firing =
+        removal.cause() == Cause.MOVE
+            ? writer.triggers().none(table)
+            : writer
+                .triggers()
+                .beginCascade(
+                    table,
+                    deletes ? Event.DELETE : Event.UPDATE,
+                    removal.reference().childColumns());
+    EditBatcher edits = writer.edit(table, firing);
+    EditSpool stepwise = new EditSpool(context, PARENT_BATCH_BYTES_MAX);
+    Consumer<RowEdit> offer = edit -> edits.offer(requireNonNull(edit.before()), edit.after());
+    Consumer<RowEdit> sink =
+        removal.cause() == Cause.MOVE
+            ? edit -> edits.replace(requireNonNull(edit.before()), requireNonNull(edit.after()))
+            : firing.isStepwise() ? stepwise::add : offer;
     Memory.Account memory = context.memory().open(this);
     SeenKeys seen = new SeenKeys(memory);
     changes.forEachBatch(
@@ -296,10 +331,13 @@ final class ForeignKeys {
                 batch,
                 (child, cause) -> {
                   if (changes.isOneBatch() || seen.add(RowCodec.keyOf(child))) {
-                    follow(removal, child, cause, edits);
+                    sink.accept(new RowEdit(child, deletes ? null : follow(removal, child, cause)));
                   }
                 }));
     memory.clear();
+    try (stepwise) {
+      stepwise.forEachBatch(batch -> batch.forEach(offer.andThen(edit -> edits.endRow())));
+    }
     edits.finish();
   }
 
@@ -388,18 +426,13 @@ final class ForeignKeys {
             .get(0);
   }
 
-  private void follow(Removal removal, @Nullable Object[] child, RowEdit cause, EditBatcher edits) {
+  /** The next version of a child that stays. */
+  private @Nullable Object[] follow(Removal removal, @Nullable Object[] child, RowEdit cause) {
     Reference reference = removal.reference();
     Action action = removal.action();
     @Nullable Object[] parent = cause.after();
-    if (action == Action.CASCADE && parent == null) {
-      edits.delete(child);
-      return;
-    } else if (removal.cause() == Cause.MOVE) {
-      edits.replace(
-          child,
-          HomeKeys.withHome(reference.child(), child, HomeKeys.homeOf(requireNonNull(parent))));
-      return;
+    if (removal.cause() == Cause.MOVE) {
+      return HomeKeys.withHome(reference.child(), child, HomeKeys.homeOf(requireNonNull(parent)));
     }
     @Nullable Object[] changed = child.clone();
     boolean isErasure = parent == null && action != reference.key().onDelete();
@@ -416,7 +449,7 @@ final class ForeignKeys {
             default -> null;
           };
     }
-    edits.update(child, changed);
+    return changed;
   }
 
   private @Nullable Object inherit(Reference reference, int column, @Nullable Object[] parent) {

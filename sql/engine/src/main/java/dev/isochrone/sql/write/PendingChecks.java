@@ -7,21 +7,25 @@ import com.google.common.collect.Iterators;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
+import com.google.common.primitives.Ints;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Deferral;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +37,13 @@ import org.jspecify.annotations.Nullable;
 final class PendingChecks {
   static final int BATCH_ROWS_MAX = 5_000;
   private static final int ATTEMPTS_MAX = 20;
+  private static final String SAVEPOINT = "deferred triggers";
 
   enum Kind {
     NEW_CHILD,
     REMOVED_PARENT,
-    DUPLICATE
+    DUPLICATE,
+    TRIGGER
   }
 
   /**
@@ -85,7 +91,10 @@ final class PendingChecks {
    */
   record State(long size, ImmutableMap<Check, Long> open, ConstraintModes modes) {}
 
-  /** Each row has a tag, a key, and the values of its check's columns. */
+  /**
+   * Each row has a tag, a key, and the values of its check's columns. For a trigger it is {@link
+   * RowEdit#toEntry}.
+   */
   private record Log(Library library, Context context, Memory memory, RowSpool rows) {}
 
   private State state = new State(0, ImmutableMap.of(), ConstraintModes.INITIAL);
@@ -100,6 +109,37 @@ final class PendingChecks {
   }
 
   void add(Library library, Context context, Check check, List<@Nullable Object[]> rows) {
+    append(
+        library,
+        context,
+        check,
+        rows,
+        (row, tag) ->
+            new Object[] {tag, RowCodec.keyOf(row), RowCodec.values(row, check.columns())});
+  }
+
+  /** Keeps an event for later, if its trigger is deferred. */
+  boolean defer(Library library, Context context, BoundTrigger trigger, RowEdit edit) {
+    Check check =
+        new Check(
+            Kind.TRIGGER,
+            ConstraintId.of(trigger.table(), trigger.part()),
+            trigger.part().deferral(),
+            trigger.table(),
+            List.of());
+    if (isDue(check)) {
+      return false;
+    }
+    append(library, context, check, List.of(edit), RowEdit::toEntry);
+    return true;
+  }
+
+  private <T> void append(
+      Library library,
+      Context context,
+      Check check,
+      List<T> rows,
+      BiFunction<T, Long, @Nullable Object[]> toEntry) {
     if (rows.isEmpty()) {
       return;
     }
@@ -115,21 +155,32 @@ final class PendingChecks {
                 .put(check, state.size())
                 .buildOrThrow();
     Long tag = requireNonNull(open.get(check));
-    for (@Nullable Object[] row : rows) {
-      log.rows()
-          .add(new Object[] {tag, RowCodec.keyOf(row), RowCodec.values(row, check.columns())});
+    for (T row : rows) {
+      log.rows().add(toEntry.apply(row, tag));
     }
     state = new State(log.rows().size(), open, state.modes());
   }
 
   /** Runs the checks that become due, as a statement of their own that repeats after conflicts. */
   void setModes(ConstraintModes modes) {
+    Predicate<Check> isDueTrigger =
+        check -> check.kind() == Kind.TRIGGER && !modes.isDeferred(check);
+    while (has(isDueTrigger)) { // Triggers can defer further events.
+      repeat(() -> fire(Map.copyOf(Maps.filterKeys(state.open(), isDueTrigger::test))));
+    }
     state = new State(state.size(), state.open(), modes);
-    for (int attempt = 1; has(this::isDue); attempt++) {
-      StoreTransaction transaction = requireNonNull(log).context().transaction();
+    if (hasDue()) {
+      repeat(this::runDue);
+    }
+  }
+
+  private void repeat(Runnable statement) {
+    StoreTransaction transaction = requireNonNull(log).context().transaction();
+    for (int attempt = 1; ; attempt++) {
       transaction.nextStatement();
       try {
-        runDue();
+        statement.run();
+        return;
       } catch (SqlException e) {
         if (!e.isConflict() || !transaction.isOpen() || attempt == ATTEMPTS_MAX) {
           throw e;
@@ -138,13 +189,68 @@ final class PendingChecks {
     }
   }
 
+  /**
+   * Fires deferred triggers in the order of their events. After a conflict, nothing has happened.
+   */
+  private void fire(Map<Check, Long> due) {
+    Log written = requireNonNull(log);
+    Context context = written.context();
+    Map<Object, BoundTrigger> byTag = new HashMap<>();
+    due.forEach(
+        (check, tag) ->
+            context
+                .schema()
+                .table(check.constraint().table())
+                .ifPresent(
+                    table -> {
+                      if (table.definition().part(check.constraint().number()).orElse(null)
+                          instanceof Part.Trigger part) {
+                        byTag.put(tag, BoundTrigger.of(written.library(), context, table, part));
+                      }
+                    }));
+    StoreTransaction transaction = context.transaction();
+    transaction.savepoint(SAVEPOINT);
+    long end = state.size();
+    state =
+        new State(
+            end,
+            ImmutableMap.copyOf(Maps.filterKeys(state.open(), check -> !due.containsKey(check))),
+            modes());
+    try {
+      for (long next = Collections.min(due.values()); next < end; ) {
+        // The triggers add to the log, so each batch is a copy.
+        for (var entry :
+            Batches.take(
+                Iterators.limit(written.rows().from(next), Ints.saturatedCast(end - next)))) {
+          BoundTrigger trigger = byTag.get(entry[0]);
+          if (trigger != null) {
+            RowEdit edit = RowEdit.ofEntry(entry);
+            trigger.fire(context, edit.event(), edit, Map.of());
+          }
+          next++;
+        }
+      }
+    } catch (SqlException e) {
+      if (e.isConflict() && transaction.isOpen()) {
+        transaction.rollBackTo(SAVEPOINT);
+        transaction.release(SAVEPOINT);
+      }
+      throw e;
+    }
+    transaction.release(SAVEPOINT);
+  }
+
+  boolean hasDue() {
+    return !state.open().isEmpty() && has(this::isDue);
+  }
+
   private boolean isDue(Check check) {
     return !modes().isDeferred(check);
   }
 
   /** Runs the checks that are not deferred. If one fails, all stay pending. */
   void runDue() {
-    if (!has(this::isDue)) {
+    if (!hasDue()) {
       return;
     }
     Log written = requireNonNull(log);

@@ -14,6 +14,8 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -104,6 +106,13 @@ public final class RowChecks {
         throw Violations.check(table, bound.check(), row, context);
       }
     }
+  }
+
+  /** Whether an update of some columns sets this one, or computes it again. */
+  boolean isSetBy(int position, Collection<Integer> assigned) {
+    RowExpression value = generated.get(position);
+    return assigned.contains(position)
+        || (value != null && !Collections.disjoint(value.columns(), assigned));
   }
 
   public void generate(@Nullable Object[] row, Context context) {

@@ -1,10 +1,14 @@
 package dev.isochrone.sql.write;
 
+import static org.assertj.core.api.Assertions.entry;
+
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.SqlArray;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +50,25 @@ record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable 
     return (old instanceof Json || old instanceof SqlArray || old instanceof List)
         ? old == next
         : Objects.equals(old, next);
+  }
+
+  Event event() {
+    return before == null ? Event.INSERT : after == null ? Event.DELETE : Event.UPDATE;
+  }
+
+  /** A row for a spool, which begins with the tag. */
+  @Nullable Object[] toEntry(Object tag) {
+    return new Object[] {
+      tag,
+      before == null ? null : Arrays.asList(before),
+      after == null ? null : Arrays.asList(after)
+    };
+  }
+
+  static RowEdit ofEntry(@Nullable Object[] entry) {
+    return new RowEdit(
+        entry[1] instanceof List<?> row ? row.toArray() : null,
+        entry[2] instanceof List<?> row ? row.toArray() : null);
   }
 
   /** The same edit for a replica of a global table. */

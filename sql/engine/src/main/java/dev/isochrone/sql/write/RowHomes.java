@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Sets the home column in the rows that one statement writes to tables with a {@link Locality}. */
@@ -113,6 +114,10 @@ public final class RowHomes {
     return table.locality().isPresent()
         && edit.affects(
             List.of(table.homePosition(), table.parentPosition().orElse(table.homePosition())));
+  }
+
+  void forgetParents(Predicate<Table> isChanged) {
+    parents.keySet().removeIf(reference -> isChanged.test(reference.parent()));
   }
 
   /** Checks edits that are about to be written. */

@@ -13,6 +13,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.read.RowLocker;
+import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
@@ -29,6 +30,7 @@ import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.Constraint.Action;
 import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,6 +55,14 @@ public final class RowWriter {
   private final Schema schema;
   private final ForeignKeys foreignKeys;
   private final RowHomes homes;
+  private final Triggers triggers;
+
+  /** See {@link Nesting#nextStatement}. */
+  private final long statement;
+
+  /** Whether a statement around this one has checks that must wait for its own end. */
+  private final boolean hasOuterChecks;
+
   private final boolean isRefresh;
   private @Nullable UUID lastHiddenKey;
   private Listener listener = (table, isDeleted) -> {};
@@ -73,6 +83,9 @@ public final class RowWriter {
     this.context = context;
     this.schema = context.schema();
     this.homes = new RowHomes(context, Guard.PRESENCE);
+    this.triggers = new Triggers(library, context, this);
+    this.statement = context.workspace().nesting().nextStatement();
+    this.hasOuterChecks = pending().filter(PendingChecks::hasDue).isPresent();
     this.foreignKeys = new ForeignKeys(context, schema, new Defaults(library, context), this);
   }
 
@@ -85,6 +98,10 @@ public final class RowWriter {
   /** Hears of each written row. */
   public interface Listener {
     void onRow(Table table, boolean isDeleted);
+  }
+
+  public Triggers triggers() {
+    return triggers;
   }
 
   public RowHomes homes() {
@@ -140,7 +157,12 @@ public final class RowWriter {
 
   /** Begins updates or deletions of any number of rows. */
   public EditBatcher edit(Table planned) {
-    return new EditBatcher(this, context, writable(planned));
+    return edit(planned, triggers.none(planned));
+  }
+
+  /** The same with triggers. */
+  public EditBatcher edit(Table planned, Triggers.Firing firing) {
+    return new EditBatcher(this, context, writable(planned), firing);
   }
 
   /**
@@ -179,10 +201,14 @@ public final class RowWriter {
         .map(found -> HomeKeys.withHome(table, found, HomeKeys.homeOf(keyed)));
   }
 
-  /** Ends the statement: runs the actions of foreign keys, and the checks that are not deferred. */
+  /**
+   * Ends the statement: runs the actions of foreign keys, and the checks and triggers that are not
+   * deferred.
+   */
   public void finish() {
     foreignKeys.finish();
-    pending().ifPresent(PendingChecks::runDue);
+    pending().filter(any -> !hasOuterChecks).ifPresent(PendingChecks::runDue);
+    triggers.finish();
   }
 
   /** The same, as if all foreign keys had NO ACTION. */
@@ -219,6 +245,7 @@ public final class RowWriter {
           schema.referencesTo(table).stream()
               .filter(isMeant)
               .forEach(each -> foreignKeys.checkRemoved(each, rows));
+      case TRIGGER -> throw new IllegalStateException("a trigger fires before it becomes due");
       case DUPLICATE ->
           table.allIndexes().stream()
               .filter(index -> index.definition().number() == check.constraint().number())
@@ -270,8 +297,10 @@ public final class RowWriter {
   void apply(Table planned, List<RowEdit> changes, RowEdit.Phase phase) {
     Table table = writable(planned);
     StoreTransaction transaction = context.transaction();
+    homes.forgetParents(this::isEditedWithin);
     homes.onEdits(table, changes);
     if (phase.removes()) {
+      checkUntouched(table, changes);
       removeRows(table, changes);
     }
     if (phase.adds()) {
@@ -292,6 +321,41 @@ public final class RowWriter {
       written
           .computeIfAbsent(table.spec().id(), id -> new RowProgress(context, table, "done"))
           .add(changes.size());
+    }
+  }
+
+  private boolean isEditedWithin(Table table) {
+    return context.workspace().nesting().isEditedWithin(table, statement);
+  }
+
+  /**
+   * Writing over a change of a trigger or function would lose that, and leave its index entries
+   * behind.
+   */
+  private void checkUntouched(Table table, List<RowEdit> changes) {
+    List<@Nullable Object[]> read = new ArrayList<>();
+    for (RowEdit change : changes) {
+      if (change.before() != null) {
+        read.add(change.before());
+      }
+    }
+    if (read.isEmpty()) {
+      return;
+    }
+    context.workspace().nesting().onEdit(table, statement);
+    if (isEditedWithin(table)) {
+      var now =
+          new TableReader(context.transaction(), context)
+              .get(table, Lists.transform(read, RowCodec::keyOf), Guard.LOCK);
+      for (int i = 0; i < read.size(); i++) {
+        if (!Arrays.equals(read.get(i), now.get(i).orElse(null))) {
+          throw SqlState.TRIGGERED_DATA_CHANGE_VIOLATION
+              .error(
+                  "a row of \"%s\" was already modified by an operation triggered by the current command",
+                  table.name())
+              .withHint("Change other rows in an AFTER trigger.");
+        }
+      }
     }
   }
 
@@ -405,7 +469,7 @@ public final class RowWriter {
   }
 
   /** The schema may be newer than the statement's plan, and only it knows the foreign keys. */
-  private Table writable(Table planned) {
+  Table writable(Table planned) {
     if (!(schema.relation(planned.oid()).orElse(null) instanceof Table table)
         || !table.hasDefinitionOf(planned.spec())) {
       throw SqlState.SERIALIZATION_FAILURE.error(

@@ -292,6 +292,15 @@ CREATE TABLE information_schema.columns (
   is_updatable varchar(3)
 ) WITH (oid = 13295, view, key = table_name);
 
+CREATE TABLE information_schema.triggers (
+  trigger_catalog name DEFAULT '$database', trigger_schema name, trigger_name name,
+  event_manipulation varchar, event_object_catalog name DEFAULT '$database', event_object_schema name,
+  event_object_table name, action_order int4, action_condition varchar, action_statement varchar,
+  action_orientation varchar, action_timing varchar, action_reference_old_table name,
+  action_reference_new_table name, action_reference_old_row name, action_reference_new_row name,
+  created timestamptz
+) WITH (oid = 13440, view);
+
 CREATE TABLE information_schema.views (
   table_catalog name DEFAULT '$database', table_schema name, table_name name,
   view_definition varchar, check_option varchar DEFAULT 'NONE', is_updatable varchar(3),

@@ -121,6 +121,9 @@ final class AlterParser {
       in.accept("column");
       return alterColumn(in, in.name());
     }
+    if (TriggerParser.isAction(in)) {
+      return TriggerParser.action(in);
+    }
     if (in.accept("validate", "constraint")) {
       return new Alteration.ValidateConstraint(in.name());
     }

@@ -57,6 +57,13 @@ public sealed interface Alteration {
 
   record RenameColumn(String column, String newName) implements Alteration {}
 
+  /**
+   * {@code ENABLE} or {@code DISABLE TRIGGER}. Without a name it means all, and for {@code ALL} the
+   * foreign keys, too.
+   */
+  record SetTriggers(TriggerMode mode, Optional<String> name, boolean withForeignKeys)
+      implements Alteration {}
+
   record ValidateConstraint(String name) implements Alteration {}
 
   record RenameConstraint(String name, String newName) implements Alteration {}

@@ -295,4 +295,29 @@ public sealed interface Definition extends Statement {
       Optional<String> constraint,
       Optional<String> text)
       implements Definition {}
+
+  /** A statement about one trigger. */
+  sealed interface OfTrigger extends Definition {
+    String name();
+
+    QualifiedName table();
+  }
+
+  /** The columns are those of {@code UPDATE OF}. */
+  record CreateTrigger(
+      String name,
+      QualifiedName table,
+      boolean orReplace,
+      TriggerShape shape,
+      List<String> columns,
+      Optional<Expr> condition,
+      QualifiedName function)
+      implements OfTrigger {}
+
+  record DropTrigger(String name, QualifiedName table, boolean ifExists) implements OfTrigger {}
+
+  record RenameTrigger(String name, QualifiedName table, String newName) implements OfTrigger {}
+
+  record CommentOnTrigger(String name, QualifiedName table, Optional<String> text)
+      implements OfTrigger {}
 }

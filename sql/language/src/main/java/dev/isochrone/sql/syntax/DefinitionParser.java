@@ -47,6 +47,8 @@ final class DefinitionParser {
   static Definition definition(Tokens in) {
     if (FunctionParser.isNext(in)) {
       return FunctionParser.definition(in);
+    } else if (TriggerParser.isStatement(in)) {
+      return TriggerParser.statement(in);
     }
     return switch (in.next().text()) {
       case "create" -> in.accept("database") ? DatabaseParser.create(in) : create(in);

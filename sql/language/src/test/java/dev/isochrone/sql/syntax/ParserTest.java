@@ -140,7 +140,6 @@ class ParserTest {
           (SELECT 1 LIMIT 1) ^LIMIT 2                => 42601 => multiple LIMIT
           SELECT f() OVER (ROWS ^1 FOLLOWING)        => 42P20 => frame
           CREATE TABLE t (a serial ^DEFAULT 1)       => 42601 => multiple default values
-          CREATE ^TRIGGER x                          => 0A000 => CREATE TRIGGER
           ALTER DATABASE d ^RENAME TO e              => 0A000 => RENAME
           REINDEX ^SYSTEM d                          => 0A000 => SYSTEM
           ALTER TABLE t ^ENABLE ROW LEVEL SECURITY   => 0A000 => ENABLE

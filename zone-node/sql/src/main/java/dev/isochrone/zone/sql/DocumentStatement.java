@@ -17,6 +17,7 @@ import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.plan.Context;
@@ -123,6 +124,10 @@ final class DocumentStatement {
 
   /** Puts rows, and deletes those without a document. If that fails, it has no effect. */
   void write(TableSpec table, Map<Key, Optional<Document>> rows) {
+    if (transaction.waivesStandbys() && writer.hasTriggers(table)) {
+      throw SqlException.notSupported(
+          "waiving the standbys for a table with triggers, whose writes a failover could tear");
+    }
     atomically(table, () -> rows.forEach((key, document) -> writeRow(table, key, document)));
   }
 
@@ -182,6 +187,7 @@ final class DocumentStatement {
       // These fail only if the transaction has ended.
       Optional<Refusal> unused = isDone ? Optional.empty() : transaction.rollBackTo(SAVEPOINT);
       unused = transaction.release(SAVEPOINT);
+      session.memory().release();
     }
   }
 
@@ -190,8 +196,7 @@ final class DocumentStatement {
     admitReplicas(table, key, document.isPresent() ? Action.WRITE : Action.DELETE);
     if (document.isPresent()) {
       writer.put(table, key, document.get());
-    } else {
-      writer.delete(table, key);
+    } else if (writer.delete(table, key)) {
       var delete = new Transaction.Write(place(table, key), document);
       Step.Ok unused = await(transaction.writeAll(List.of(delete), deadline));
     }

@@ -83,7 +83,7 @@ public final class SqlErrors {
     }
     RefusalCode kind =
         switch (code.substring(0, 2)) {
-          case "23" -> RefusalCode.CONSTRAINT_VIOLATED;
+          case "23", "P0" -> RefusalCode.CONSTRAINT_VIOLATED;
           case "22" -> RefusalCode.INVALID_DOCUMENT;
           case "54" -> RefusalCode.TOO_LARGE;
           case "0A" -> RefusalCode.NOT_SUPPORTED;

@@ -1,0 +1,43 @@
+package dev.isochrone.sql.workspace;
+
+import dev.isochrone.sql.schema.Table;
+import java.util.HashMap;
+import java.util.Map;
+
+/** What a running write must know of the statements that its triggers and functions run. */
+public final class Nesting {
+  /** By the ids of tables, the youngest statement that has updated or deleted rows. */
+  private final Map<Integer, Long> lastEditors = new HashMap<>();
+
+  private long statements;
+  private int triggerDepth;
+
+  /** Numbers a write. Until it ends, all greater numbers are those of statements within it. */
+  public long nextStatement() {
+    return ++statements;
+  }
+
+  public void onEdit(Table table, long statement) {
+    lastEditors.merge(table.spec().id(), statement, Math::max);
+  }
+
+  public boolean isEditedWithin(Table table, long statement) {
+    return lastEditors.getOrDefault(table.spec().id(), 0L) > statement;
+  }
+
+  public void enterTrigger() {
+    triggerDepth++;
+  }
+
+  public void leaveTrigger() {
+    triggerDepth--;
+  }
+
+  public int triggerDepth() {
+    return triggerDepth;
+  }
+
+  void endTransaction() {
+    lastEditors.clear();
+  }
+}

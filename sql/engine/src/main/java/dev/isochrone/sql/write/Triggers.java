@@ -1,0 +1,271 @@
+package dev.isochrone.sql.write;
+
+import static org.assertj.core.api.Assertions.entry;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.sql.access.Guarded;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.RowSpool;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.UserFunction;
+import dev.isochrone.sql.syntax.TriggerShape;
+import dev.isochrone.sql.syntax.TriggerShape.Event;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fires the triggers of one statement: docs/adr/0175. A writer fires none unless its caller uses
+ * {@link #begin}.
+ *
+ * <pre>
+ * begin           BEFORE STATEMENT, once for each table and event
+ * Firing.before   BEFORE ROW; then come homes, generated columns and checks
+ * Firing.after    tests the conditions of AFTER ROW, and spools the row or defers it
+ * finish          after the foreign keys, for each table: AFTER ROW, then AFTER STATEMENT
+ * </pre>
+ */
+public final class Triggers {
+  public static final String ROLE = "session_replication_role";
+
+  private static final RowEdit NO_ROW = new RowEdit(null, null);
+
+  private final Library library;
+  private final Context context;
+  private final RowWriter writer;
+  private final Map<Table, Backlog> backlogs = new LinkedHashMap<>();
+  private boolean isOn;
+
+  /**
+   * What is left to fire for a table.
+   *
+   * @param rows the tag of each has the numbers of its triggers
+   */
+  private record Backlog(
+      RowSpool rows, Map<Long, BoundTrigger> ofRows, Map<Event, List<BoundTrigger>> ofStatement) {}
+
+  Triggers(Library library, Context context, RowWriter writer) {
+    this.library = library;
+    this.context = context;
+    this.writer = writer;
+  }
+
+  /**
+   * Whether a trigger, default or check of a table uses tables. A write must then hide its own
+   * effects from its reads.
+   */
+  public static boolean runsStatements(Context context, Table table) {
+    record Answer(boolean isTrue) {}
+    return table
+        .derived(
+            Answer.class,
+            () ->
+                new Answer(
+                    context.schema().dependencies().of(table.object()).stream()
+                        .flatMap(edge -> UserFunction.of(edge.target()).stream())
+                        .anyMatch(context.functions()::usesTables)))
+        .isTrue();
+  }
+
+  /**
+   * Begins one kind of change. {@code assigned} has the positions of the columns that an update
+   * sets.
+   */
+  @CanIgnoreReturnValue
+  public Firing begin(Table planned, Event event, Collection<Integer> assigned) {
+    isOn = true;
+    if (planned.triggers().isEmpty()) {
+      return none(planned);
+    }
+    Table table = writer.writable(planned);
+    boolean isReplica = isReplica(table);
+    List<BoundTrigger> all =
+        table.triggers().stream()
+            .filter(part -> part.mode().fires(isReplica) && part.shape().events().contains(event))
+            .filter(
+                part ->
+                    event != Event.UPDATE
+                        || part.updated().isEmpty()
+                        || table.positions(part.updated()).stream()
+                            .anyMatch(
+                                at -> RowChecks.of(library, context, table).isSetBy(at, assigned)))
+            .map(part -> BoundTrigger.of(library, context, table, part))
+            .toList();
+    Backlog backlog =
+        backlogs.computeIfAbsent(
+            table,
+            any ->
+                new Backlog(
+                    new RowSpool(context.memory()), new HashMap<>(), new LinkedHashMap<>()));
+    if (backlog
+            .ofStatement()
+            .putIfAbsent(event, select(all, shape -> !shape.isBefore() && !shape.isForRow()))
+        == null) {
+      fireAll(select(all, shape -> shape.isBefore() && !shape.isForRow()), event, backlog);
+    }
+    return new Firing(table, all);
+  }
+
+  /** The same for the action of a foreign key, if the statement fires triggers. */
+  Firing beginCascade(Table table, Event event, Collection<Integer> assigned) {
+    return isOn ? begin(table, event, assigned) : none(table);
+  }
+
+  Firing none(Table table) {
+    return new Firing(table, List.of());
+  }
+
+  /** Whether writes of a table ignore a foreign key, which PostgreSQL enforces by triggers. */
+  boolean ignores(Table table, Reference reference) {
+    return isOn
+        && (isReplica(table)
+            || Iterables.any(
+                table.definition().parts(),
+                part ->
+                    part instanceof Part.DisabledKeys disabled
+                        && disabled.keys().contains(reference.key().name())));
+  }
+
+  private boolean isReplica(Table table) {
+    boolean isReplica = context.setting(ROLE).orElse("").equals("replica");
+    if (isReplica) {
+      context
+          .authority()
+          .current()
+          .requireOwner(Guarded.of(table.object())); // Its owner could disable the triggers, too.
+    }
+    return isReplica;
+  }
+
+  void finish() {
+    for (Backlog backlog : backlogs.values()) {
+      for (@Nullable Object[] entry : backlog.rows()) {
+        RowEdit edit = RowEdit.ofEntry(entry);
+        for (Object number : (List<?>) Objects.requireNonNull(entry[0])) {
+          fire(Objects.requireNonNull(backlog.ofRows().get(number)), edit.event(), edit, backlog);
+        }
+      }
+      // The update of an upsert begins last, and ends first.
+      Lists.reverse(List.copyOf(backlog.ofStatement().entrySet()))
+          .forEach(each -> fireAll(each.getValue(), each.getKey(), backlog));
+    }
+    backlogs.clear();
+  }
+
+  private void fireAll(List<BoundTrigger> ofStatement, Event event, Backlog backlog) {
+    for (BoundTrigger trigger : ofStatement) {
+      if (trigger.appliesTo(NO_ROW, context)) {
+        fire(trigger, event, NO_ROW, backlog);
+      }
+    }
+  }
+
+  private void fire(BoundTrigger trigger, Event event, RowEdit edit, Backlog backlog) {
+    var edits =
+        Iterables.filter(
+            Iterables.transform(backlog.rows(), RowEdit::ofEntry), each -> each.event() == event);
+    Map<String, Iterable<@Nullable Object[]>> transitions = new HashMap<>();
+    trigger
+        .shape()
+        .oldTable()
+        .ifPresent(
+            name ->
+                transitions.put(
+                    name,
+                    Iterables.transform(edits, each -> Objects.requireNonNull(each.before()))));
+    trigger
+        .shape()
+        .newTable()
+        .ifPresent(
+            name ->
+                transitions.put(
+                    name,
+                    Iterables.transform(edits, each -> Objects.requireNonNull(each.after()))));
+    trigger.fire(context, event, edit, transitions);
+  }
+
+  private static List<BoundTrigger> select(List<BoundTrigger> all, Predicate<TriggerShape> test) {
+    return all.isEmpty()
+        ? all
+        : all.stream().filter(trigger -> test.test(trigger.shape())).toList();
+  }
+
+  /** The row triggers of one kind of change. */
+  public final class Firing {
+    private final Table table;
+    private final List<BoundTrigger> before;
+    private final List<BoundTrigger> after;
+    private final boolean keepsAllRows;
+    private final boolean usesTables;
+    private final long usesAtBegin;
+
+    private Firing(Table table, List<BoundTrigger> all) {
+      this.table = table;
+      this.before = select(all, shape -> shape.isForRow() && shape.isBefore());
+      this.after = select(all, shape -> shape.isForRow() && !shape.isBefore());
+      this.keepsAllRows = !select(all, TriggerShape::hasTransitions).isEmpty();
+      this.usesTables = Iterables.any(before, BoundTrigger::usesTables);
+      this.usesAtBegin = context.functions().useCount(table);
+    }
+
+    /**
+     * Whether a trigger or function could miss earlier rows, unless each is written before the next
+     * is computed.
+     */
+    public boolean isStepwise() {
+      return usesTables || context.functions().useCount(table) != usesAtBegin;
+    }
+
+    /** Lets the triggers change the new row in place. Returns false if one skips the row. */
+    public boolean before(
+        @Nullable Object @Nullable [] oldRow, @Nullable Object @Nullable [] newRow) {
+      for (BoundTrigger trigger : before) {
+        RowEdit edit = new RowEdit(oldRow, newRow);
+        if (trigger.appliesTo(edit, context)) {
+          @Nullable Object[] result = trigger.fire(context, edit.event(), edit, Map.of());
+          if (result == null) {
+            return false;
+          } else if (newRow != null) {
+            System.arraycopy(result, 0, newRow, 0, table.columns().size());
+          }
+        }
+      }
+      return true;
+    }
+
+    /** Takes the final versions of a row. */
+    public void after(@Nullable Object @Nullable [] oldRow, @Nullable Object @Nullable [] newRow) {
+      if (after.isEmpty() && !keepsAllRows) {
+        return;
+      }
+      Backlog backlog = Objects.requireNonNull(backlogs.get(table));
+      RowEdit edit = new RowEdit(oldRow, newRow);
+      List<Long> numbers = new ArrayList<>();
+      for (BoundTrigger trigger : after) {
+        if (trigger.appliesTo(edit, context)
+            && !writer
+                .pending()
+                .map(all -> all.defer(library, context, trigger, edit))
+                .orElse(false)) {
+          long number = trigger.part().number();
+          numbers.add(number);
+          backlog.ofRows().put(number, trigger);
+        }
+      }
+      if (keepsAllRows || !numbers.isEmpty()) {
+        backlog.rows().add(edit.toEntry(numbers));
+      }
+    }
+  }
+}
