@@ -221,3 +221,19 @@ ALTER TABLE items DROP c;
 --> ERROR 2BP01
 ALTER TABLE items DROP a;
 --> ERROR 2BP01
+CREATE FUNCTION all_items() RETURNS SETOF items LANGUAGE sql AS 'TABLE items';
+--> CREATE FUNCTION
+CREATE VIEW called AS SELECT * FROM all_items();
+--> CREATE VIEW
+SELECT pg_get_viewdef('called') LIKE '%all_items()%';
+--> ?column? bool
+--> t
+CREATE VIEW defined AS SELECT m::text FROM json_to_record('{"m": "ok"}') AS x (n int, m mood);
+--> CREATE VIEW
+ALTER TYPE mood RENAME TO feeling;
+--> ALTER TYPE
+SELECT * FROM defined;
+--> m text
+--> ok
+DROP TYPE feeling;
+--> ERROR 2BP01

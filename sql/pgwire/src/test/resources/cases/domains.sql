@@ -176,6 +176,23 @@ UPDATE nested SET few[3] = 5;
 --> ERROR 23514
 ALTER DOMAIN code ADD CHECK (VALUE <> 'z');
 --> ERROR 0A000
+-- Functions.
+CREATE FUNCTION is_even(int) RETURNS bool LANGUAGE sql AS 'SELECT $1 % 2 = 0';
+--> CREATE FUNCTION
+CREATE DOMAIN even AS int CHECK (is_even(VALUE));
+--> CREATE DOMAIN
+CREATE FUNCTION half(n even) RETURNS even LANGUAGE plpgsql AS 'BEGIN RETURN n / 2; END';
+--> CREATE FUNCTION
+SELECT half(4);
+--> half int4
+--> 2
+SELECT half(2);
+--> ERROR 23514
+CREATE FUNCTION is_known(int) RETURNS bool LANGUAGE sql AS 'SELECT $1 IN (SELECT id FROM t)';
+--> CREATE FUNCTION
+CREATE DOMAIN known AS int CHECK (is_known(VALUE));
+--> CREATE DOMAIN
+--! ERROR 0A000
 -- Dependencies.
 CREATE SEQUENCE ids;
 --> CREATE SEQUENCE

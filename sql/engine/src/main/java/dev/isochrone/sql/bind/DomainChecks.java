@@ -8,6 +8,10 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.RowExpression;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.UserCall;
+import dev.isochrone.sql.schema.Programs;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.type.Cast;
@@ -50,6 +54,7 @@ public final class DomainChecks implements Cast {
           .forEach(
               (name, text) -> checks.add(new Check(name, bind(library, context, domain, text))));
     }
+    checks.forEach(check -> refuseTables(context.schema(), check.condition()));
     List<Type> inner =
         type.element().map(List::of).orElse(Lists.transform(type.fields(), Type.Field::type));
     this.parts =
@@ -67,6 +72,17 @@ public final class DomainChecks implements Cast {
         Parser.expression(check),
         Types.BOOL,
         "check constraints");
+  }
+
+  /** Statements plan their snapshots, locks and regions without knowing of these checks. */
+  public static void refuseTables(Schema schema, RowExpression check) {
+    if (Scalars.parts(check.scalar())
+        .anyMatch(
+            part ->
+                part instanceof UserCall call && Programs.usesTables(schema, call.function()))) {
+      throw SqlException.notSupported("a function that uses tables in the check of a domain")
+          .withHint("Use a foreign key or a trigger.");
+    }
   }
 
   /** The printed text of a check, with another spelling of its value. */

@@ -52,8 +52,8 @@ public final class ViewText implements NameListener {
     view.widths()
         .forEach(
             (oid, width) -> {
-              Relation used = schema.relation(oid).orElseThrow();
-              List<SqlColumn> columns = columnsOf(used);
+              Relation used = schema.relation(oid).orElse(null); // A view also uses functions.
+              List<SqlColumn> columns = used == null ? List.of() : columnsOf(used);
               for (int i = 0; i < columns.size(); i++) {
                 if ((used instanceof Table table && table.isHidden(columns.get(i)))
                     ? showsHome.test(table)

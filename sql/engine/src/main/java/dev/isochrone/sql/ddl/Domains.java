@@ -2,7 +2,6 @@ package dev.isochrone.sql.ddl;
 
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.sql.bind.DomainChecks;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -64,6 +63,7 @@ final class Domains {
     RowExpression condition =
         StoredTexts.bind(
             edit, "", value, check.condition().expr(), Types.BOOL, "check constraints");
+    DomainChecks.refuseTables(edit.schema(), condition);
     return new Part.Check(
         shape.freePartNumber(), name, List.of(), isValid, condition.text(/* isPretty= */ false));
   }
@@ -80,11 +80,8 @@ final class Domains {
     if (alter.action() instanceof Alteration.SetNotNull set && set.isNotNull()) {
       validate(editor, domain, "(ROW(value) IS NOT NULL)", SqlState.NOT_NULL_VIOLATION);
     } else if (alter.action() instanceof Alteration.AddConstraint add && add.isValid()) {
-      validate(
-          editor,
-          domain,
-          Iterables.getLast(bodyOf(domain).checks()).text(),
-          SqlState.CHECK_VIOLATION);
+      List<Part.Check> checks = bodyOf(domain).checks();
+      validate(editor, domain, checks.get(checks.size() - 1).text(), SqlState.CHECK_VIOLATION);
     } else if (alter.action() instanceof Alteration.ValidateConstraint named) {
       validate(editor, domain, check(domain, named.name()).text(), SqlState.CHECK_VIOLATION);
     }

@@ -26,10 +26,13 @@ public record Mention(Kind kind, QualifiedName name, int end) {
   /** These can be names, but before a string they belong to the grammar. */
   private static final Set<String> NO_TYPES = Set.of("zone", "escape", "between", "by");
 
+  /** Stands for the word before a column definition list. */
+  private static final String DEFINITIONS = "(definitions)";
+
   public enum Kind {
     /** The name after {@code COLLATE}. */
     COLLATION,
-    /** The type of a cast or of a literal. */
+    /** The type of a cast, a literal or a column definition. */
     TYPE,
     /** A string that is read as a {@code regclass}. */
     RELATION,
@@ -61,7 +64,7 @@ public record Mention(Kind kind, QualifiedName name, int end) {
       Deque<String> calls = new ArrayDeque<>(); // the word before each open parenthesis
       for (int i = 0; i < tokens.size(); i++) {
         if (get(i).is("(")) {
-          calls.push(get(i - 1).key());
+          calls.push(opensDefinitions(i) ? DEFINITIONS : get(i - 1).key());
         } else if (get(i).is(")")) {
           calls.poll();
         } else if (get(i).kind() == Token.Kind.STRING) {
@@ -69,10 +72,18 @@ public record Mention(Kind kind, QualifiedName name, int end) {
         } else if (get(i).isLabel()
             && !get(i - 1).is(".")
             && !(get(i + 1).is(".") && get(i + 2).kind() == Token.Kind.OPERATOR)) {
-          name(i, /* isInCast= */ Objects.equals(calls.peek(), "cast")).ifPresent(found::add);
+          name(i, Objects.requireNonNullElse(calls.peek(), "")).ifPresent(found::add);
         }
       }
       return found;
+    }
+
+    /** Whether a parenthesis begins column definitions, as in {@code f() AS x (a int)}. */
+    private boolean opensDefinitions(int open) {
+      int before = get(open - 1).isName() && !get(open - 1).is("over") ? open - 2 : open - 1;
+      return get(get(before).is("as") ? before - 1 : before).is(")")
+          && get(open + 1).isName()
+          && get(open + 2).isLabel();
     }
 
     private boolean isCastTo(int string, String type) {
@@ -102,7 +113,7 @@ public record Mention(Kind kind, QualifiedName name, int end) {
       }
     }
 
-    private Optional<Mention> name(int first, boolean isInCast) {
+    private Optional<Mention> name(int first, String call) {
       int last = first;
       while (get(last + 1).is(".")) {
         last += 2;
@@ -115,7 +126,10 @@ public record Mention(Kind kind, QualifiedName name, int end) {
       if (before.is("collate")) {
         return Optional.of(new Mention(Kind.COLLATION, name, get(last).end()));
       } else if (before.is("::")
-          || (isInCast && before.is("as"))
+          || (call.equals("cast") && before.is("as"))
+          || (call.equals(DEFINITIONS)
+              && before.isName()
+              && (get(first - 2).is("(") || get(first - 2).is(",")))
           || (get(first).isName()
               && !NO_TYPES.contains(get(first).key())
               && after.kind() == Token.Kind.STRING)) {
