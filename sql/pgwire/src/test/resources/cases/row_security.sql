@@ -263,13 +263,30 @@ SELECT seen();
 --> 2 false
 DO $$ BEGIN CREATE ROLE p_app; EXCEPTION WHEN duplicate_object THEN NULL; END $$;
 --> DO
+-- Policies see the row that a trigger has made.
+CREATE FUNCTION flip() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.org := 3 - NEW.org; RETURN NEW; END $$;
+--> CREATE FUNCTION
+SET ROLE p_app;
+--> SET
+CREATE TRIGGER flip BEFORE INSERT OR UPDATE ON docs FOR EACH ROW EXECUTE FUNCTION flip();
+--> CREATE TRIGGER
+DROP TRIGGER flip ON docs;
+--> ERROR 42501
+INSERT INTO docs VALUES (8, 1);
+--> ERROR 42501
+INSERT INTO docs VALUES (8, 2);
+--> INSERT 0 1
+UPDATE docs SET body = '1';
+--> ERROR 42501
+RESET ROLE;
+--> RESET
 ALTER ROLE p_app BYPASSRLS;
 --> ALTER ROLE
 SET ROLE p_app;
 --> SET
 EXECUTE ids;
 --> array_agg _int4
---> {1,2,3,4}
+--> {1,2,3,4,8}
 RESET ROLE;
 --> RESET
 DROP POLICY IF EXISTS own ON docs;

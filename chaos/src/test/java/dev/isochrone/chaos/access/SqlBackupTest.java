@@ -40,6 +40,9 @@ class SqlBackupTest {
           "CREATE VIEW buyers AS SELECT email, size FROM users JOIN shop.orders ON buyer = users.id",
           "CREATE TABLE notes (id int PRIMARY KEY)",
           "INSERT INTO notes VALUES (1), (2)",
+          "CREATE ROLE clerk; GRANT SELECT ON users TO clerk; GRANT CREATE ON SCHEMA public TO clerk",
+          "ALTER TABLE users ENABLE ROW LEVEL SECURITY; REVOKE TEMP ON DATABASE isochrone FROM PUBLIC",
+          "CREATE POLICY one ON users USING (email = 'ada')",
           "INSERT INTO users (email) VALUES ('ada')",
           "INSERT INTO shop.orders VALUES (1, 1, 'large'), (2, 1, 'large')",
           "CREATE MATERIALIZED VIEW sold WITH (refresh = 'continuous') AS SELECT count(*) FROM shop.orders");
@@ -81,6 +84,9 @@ class SqlBackupTest {
           .atMost(SecuredCluster.DEADLINE)
           .ignoreException(PSQLException.class)
           .until(() -> sql.rows("TABLE sold"), List.of("3")::equals);
+      sql.run("SET ROLE clerk", "CREATE TABLE mine (id int)");
+      assertThat(sql.rows("SELECT email FROM users")).containsExactly("ada");
+      assertThat(sql.state("CREATE TEMP TABLE brief (id int)")).isEqualTo("42501");
     }
   }
 

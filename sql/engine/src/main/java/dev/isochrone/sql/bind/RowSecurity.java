@@ -1,5 +1,6 @@
 package dev.isochrone.sql.bind;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.sql.access.Actor;
@@ -7,6 +8,7 @@ import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Form;
@@ -21,6 +23,7 @@ import dev.isochrone.sql.schema.Protection.Flag;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Mention;
@@ -131,6 +134,13 @@ public final class RowSecurity {
     }
   }
 
+  /** The names in stored texts were checked for their authors. */
+  void onName(UserFunction function) {
+    if (context.hasAuthority() && context.owner().isEmpty()) {
+      actor().requireUsage(context.schema(), function.object());
+    }
+  }
+
   public void require(Table table, Privilege privilege) {
     if (context.authority().isChecking()) {
       actor().require(table.object(), privilege);
@@ -237,6 +247,16 @@ public final class RowSecurity {
                     .dependencies()
                     .meaningOf(table.object(), Mention.in(source).get(0))
                     .ifPresent(used -> widths.put(used.oid(), Integer.MAX_VALUE)));
+    for (Mention call :
+        Iterables.filter(Mention.in(text), each -> each.kind() == Mention.Kind.FUNCTION)) {
+      QualifiedName name = call.name();
+      if (name.schema().isPresent() || !Routines.isBuiltIn(name.name())) {
+        context
+            .schema()
+            .functions(name.schema().orElse(Schema.PUBLIC), name.name())
+            .forEach(function -> widths.put(function.oid(), 0));
+      }
+    }
     View stored =
         new View(
             table.object(),

@@ -144,6 +144,7 @@ record UserCallBinder(ExprBinder exprs, Expr.Call call) {
     CallBinder.requirePlain(call);
     if (exprs.scope().view().isEmpty()) {
       binding.widths().put(function.oid(), 0);
+      binding.security().onName(function);
     }
     if (!isProcedure && Programs.usesTables(binding.resolver().context().schema(), function)) {
       binding

@@ -8,6 +8,7 @@ import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.schema.Draft;
 import dev.isochrone.sql.schema.FunctionDefinition;
 import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Protection;
 import dev.isochrone.sql.schema.Protection.Flag;
 import dev.isochrone.sql.schema.Schema;
@@ -147,15 +148,19 @@ record EditRights(Edit edit, Actor actor, Schema before) {
               ? Guarded.around(before, old)
               : Guarded.of(before, database));
     }
+    if (!(old.definition().body() instanceof TableDefinition was
+            && next.definition().body() instanceof TableDefinition now)
+        || !old.definition().with(now).equals(next.definition())
+        || !now.columns().equals(was.columns())
+        || !now.parts().containsAll(was.parts())) {
+      return false;
+    }
     // A new foreign key only revises its parent.
-    return old.definition().body() instanceof TableDefinition was
-        && next.definition().body() instanceof TableDefinition now
-        && old.spec().name().equals(next.spec().name())
-        && old.definition().with(now).equals(next.definition())
-        && now.revision() > was.revision()
-        && now.parts().equals(was.parts())
-        && now.columns().equals(was.columns())
-        && actor.holds(subject, Privilege.REFERENCES);
+    return now.parts().equals(was.parts())
+        ? (now.revision() > was.revision() && actor.holds(subject, Privilege.REFERENCES))
+        : (now.parts().stream()
+                .allMatch(part -> part instanceof Part.Trigger || was.parts().contains(part))
+            && actor.holds(subject, Privilege.TRIGGER));
   }
 
   private boolean canAdd(SqlObject object) {

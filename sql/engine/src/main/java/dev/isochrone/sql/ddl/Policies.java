@@ -14,6 +14,7 @@ import dev.isochrone.sql.schema.Protection.Flag;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.AccessStatement.CommentOnPolicy;
 import dev.isochrone.sql.syntax.AccessStatement.DefinePolicy;
@@ -190,6 +191,7 @@ final class Policies {
     Schema before = edit.draft().basis();
     for (SqlObject object : edit.draft().results()) {
       markCopies(edit, object);
+      UserFunction.of(object).ifPresent(function -> checkOverload(edit, function));
       if (before
           .objectWithOid(object.oid())
           .filter(
@@ -208,6 +210,22 @@ final class Policies {
                         .parts(Part.Policy.class)
                         .forEach(policy -> checkIntact(edit, table, policy)));
       }
+    }
+  }
+
+  /** A new overload could take over a call in a policy, so it needs the owner of that table. */
+  private static void checkOverload(Edit edit, UserFunction function) {
+    Schema before = edit.draft().basis();
+    List<UserFunction> others =
+        before
+            .around(function.object().spec().name())
+            .functions(function.object().schema(), function.name());
+    if (others.stream().noneMatch(other -> other.oid() == function.oid())) {
+      others.stream()
+          .flatMap(other -> before.dependencies().on(other.oid()).stream())
+          .map(Dependency::dependent)
+          .filter(table -> !table.definition().policies().isEmpty())
+          .forEach(table -> edit.authority().current().requireOwner(Guarded.of(table)));
     }
   }
 

@@ -71,6 +71,11 @@ public interface Context extends Environment {
 
   Authority authority();
 
+  /** False while the expressions of an index are bound or computed. */
+  default boolean hasAuthority() {
+    return true;
+  }
+
   SessionActivity activity();
 
   SessionLocks locks();

@@ -70,6 +70,11 @@ public record FixedContext(Runnable onCheck) implements Context {
   }
 
   @Override
+  public boolean hasAuthority() {
+    return false;
+  }
+
+  @Override
   public String user() {
     throw noSession();
   }

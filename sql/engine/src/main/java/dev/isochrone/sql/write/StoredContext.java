@@ -168,6 +168,11 @@ public class StoredContext implements Context {
   }
 
   @Override
+  public boolean hasAuthority() {
+    return session.hasAuthority();
+  }
+
+  @Override
   public String user() {
     return session.user();
   }

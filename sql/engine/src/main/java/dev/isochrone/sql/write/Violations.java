@@ -5,7 +5,6 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlException.Field;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
-import dev.isochrone.sql.plan.FixedContext;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
@@ -170,7 +169,7 @@ public final class Violations {
   /** Whether an error may show values of a table's rows. */
   private static boolean isReadable(Table table, Environment environment) {
     return !(environment instanceof Context context)
-        || context instanceof FixedContext
+        || !context.hasAuthority()
         || context.authority().current().seesAllRows(table);
   }
 

@@ -175,6 +175,7 @@ final class AccessParser {
     boolean isGrant = in.next().is("grant");
     boolean isOption =
         !isGrant && (in.accept("grant", "option", "for") || in.accept("admin", "option", "for"));
+    int at = in.at();
     List<String> words =
         (in.accept("all", "privileges") || in.accept("all")) ? List.of() : in.list(Tokens::label);
     in.refuse("privileges on columns", "(");
@@ -209,8 +210,9 @@ final class AccessParser {
                     Privilege.named(each)
                         .orElseThrow(
                             () ->
-                                SqlState.SYNTAX_ERROR.error(
-                                    "unrecognized privilege type \"%s\"", each)))
+                                SqlState.SYNTAX_ERROR
+                                    .error("unrecognized privilege type \"%s\"", each)
+                                    .at(at)))
             .toList();
     return new ChangeAcls(
         new AclChange(

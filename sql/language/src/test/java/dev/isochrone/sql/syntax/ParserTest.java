@@ -144,7 +144,7 @@ class ParserTest {
           REINDEX ^SYSTEM d                          => 0A000 => SYSTEM
           ALTER TABLE t ^ENABLE ROW LEVEL SECURITY   => 0A000 => ENABLE
           ^MERGE INTO t                              => 0A000 => MERGE
-          ^GRANT ALL ON t TO u                       => 0A000 => GRANT
+          GRANT ALL ^(a) ON t TO u                   => 0A000 => columns
           SELECT 1 GROUP BY ^ROLLUP (a)              => 0A000 => ROLLUP
           COPY t FROM ^'file'                        => 0A000 => file
           FETCH ^BACKWARD 1 FROM c                   => 0A000 => forward
