@@ -165,3 +165,13 @@ SELECT nextval('edge');
 --> ERROR 25006
 ROLLBACK;
 --> ROLLBACK
+
+CREATE SEQUENCE cached CACHE 20;
+--> CREATE SEQUENCE
+
+ALTER SEQUENCE cached MAXVALUE 900;
+--> ALTER SEQUENCE
+
+SELECT cache_size FROM pg_sequences WHERE sequencename = 'cached';
+--> cache_size int8
+--> 20

@@ -151,7 +151,7 @@ final class RelationRows {
           .set("seqincrement", definition.increment())
           .set("seqmin", definition.min())
           .set("seqmax", definition.max())
-          .set("seqcache", 1)
+          .set("seqcache", definition.cache())
           .set("seqcycle", definition.isCycle());
     }
   }

@@ -44,7 +44,7 @@ final class StatisticRows {
           .set("max_value", definition.max())
           .set("increment_by", definition.increment())
           .set("cycle", definition.isCycle())
-          .set("cache_size", 1)
+          .set("cache_size", definition.cache())
           .set("last_value", lastValue(visible, sequence));
     }
   }

@@ -106,6 +106,7 @@ record Likeness(Edit edit, Definition.Like like, SqlObject source, List<SqlColum
             Optional.of(old.start()),
             Optional.empty(),
             Optional.of(old.isCycle()),
+            Optional.of(old.cache()),
             Optional.empty(),
             Optional.empty());
     return Identities.filledBy(

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.Lists;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -224,7 +225,8 @@ final class SequenceSettings {
                 .orElse(new Restart(0, start, /* isCalled= */ false)),
             old.flatMap(SequenceDefinition::owner),
             old.map(SequenceDefinition::setbacks).orElse(mark),
-            old.flatMap(SequenceDefinition::homes));
+            old.flatMap(SequenceDefinition::homes),
+            cache(edit, options, old));
     return options
         .restart()
         .map(
@@ -232,6 +234,12 @@ final class SequenceSettings {
                 definition.restartedAt(
                     within("RESTART", value.orElse(start), min, max), /* isCalled= */ false, mark))
         .orElse(definition);
+  }
+
+  private static long cache(Edit edit, SequenceOptions options, Optional<SequenceDefinition> old) {
+    return edit.store().isOn(FormatFeature.SQL_OBJECTS)
+        ? options.cache().or(() -> old.map(SequenceDefinition::cache)).orElse(1L)
+        : 1;
   }
 
   private static long maxOf(Type type) {

@@ -204,7 +204,7 @@ final class DefinitionCodec {
       definition = definition.with(table.withLocality(Optional.of(reader.locality(table))));
     } else if (format >= FORMAT_WITH_LOCALITY
         && definition.body() instanceof SequenceDefinition sequence) {
-      definition = definition.with(sequence.with(in.u64(), reader.homes()));
+      definition = definition.with(sequence.with(in.u64(), reader.homes()).withCache(in.u64()));
     } else if (format >= FORMAT_WITH_LOCALITY
         && definition.body() instanceof ObjectDefinition.Entries entries) {
       definition =
@@ -310,6 +310,7 @@ final class DefinitionCodec {
                 list(homes.names(), out::string);
                 out.string(homes.anchor());
               });
+      out.u64(sequence.cache());
     }
 
     private long id(long given) {
@@ -570,7 +571,8 @@ final class DefinitionCodec {
               ? Optional.of(new SequenceDefinition.Owner(in.u64(), in.u16()))
               : Optional.empty(),
           0,
-          Optional.empty());
+          Optional.empty(),
+          /* cache= */ 1);
     }
 
     private ObjectDefinition.Query view() throws FormatException {

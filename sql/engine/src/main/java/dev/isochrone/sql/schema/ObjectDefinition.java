@@ -280,7 +280,7 @@ public record ObjectDefinition(
 
   boolean needsLocalities() {
     return body instanceof SequenceDefinition sequence
-        ? (sequence.setbacks() != 0 || sequence.homes().isPresent())
+        ? (sequence.setbacks() != 0 || sequence.homes().isPresent() || sequence.cache() != 1)
         : locality().isPresent();
   }
 

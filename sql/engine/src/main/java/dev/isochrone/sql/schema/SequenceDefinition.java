@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param restart where the values of this generation begin
  * @param setbacks the mark of the cluster's {@code Setbacks} when this generation began
  * @param homes present if the sequence is regional
+ * @param cache only for the catalog and for dumps; see {@link #blockSteps}
  */
 public record SequenceDefinition(
     Type type,
@@ -25,7 +26,8 @@ public record SequenceDefinition(
     Restart restart,
     Optional<Owner> owner,
     long setbacks,
-    Optional<Homes> homes)
+    Optional<Homes> homes,
+    long cache)
     implements ObjectDefinition.Body {
   private static final long BLOCK_VALUES_MAX = 1_000;
   private static final long LEAD_VALUES_MAX = 10_000_000;
@@ -57,12 +59,17 @@ public record SequenceDefinition(
 
   public SequenceDefinition with(Restart next) {
     return new SequenceDefinition(
-        type, start, increment, min, max, isCycle, next, owner, setbacks, homes);
+        type, start, increment, min, max, isCycle, next, owner, setbacks, homes, cache);
   }
 
   public SequenceDefinition with(long mark, Optional<Homes> others) {
     return new SequenceDefinition(
-        type, start, increment, min, max, isCycle, restart, owner, mark, others);
+        type, start, increment, min, max, isCycle, restart, owner, mark, others, cache);
+  }
+
+  SequenceDefinition withCache(long other) {
+    return new SequenceDefinition(
+        type, start, increment, min, max, isCycle, restart, owner, setbacks, homes, other);
   }
 
   /** Of two values, the one that the sequence reaches last. */
@@ -72,7 +79,7 @@ public record SequenceDefinition(
 
   public SequenceDefinition ownedBy(Optional<Owner> other) {
     return new SequenceDefinition(
-        type, start, increment, min, max, isCycle, restart, other, setbacks, homes);
+        type, start, increment, min, max, isCycle, restart, other, setbacks, homes, cache);
   }
 
   /**

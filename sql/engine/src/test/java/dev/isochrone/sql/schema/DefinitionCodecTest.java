@@ -78,7 +78,8 @@ class DefinitionCodecTest {
                   new SequenceDefinition.Restart(5, 6, false),
                   Optional.of(new SequenceDefinition.Owner(8, 1)),
                   0,
-                  Optional.empty()),
+                  Optional.empty(),
+                  1),
               new ObjectDefinition.Query(
                   "TABLE t",
                   List.of("public"),
@@ -230,7 +231,8 @@ class DefinitionCodecTest {
             new SequenceDefinition.Restart(5, 6, /* isCalled= */ true),
             Optional.empty(),
             9,
-            Optional.of(new SequenceDefinition.Homes(List.of("eu", "us"), "us")));
+            Optional.of(new SequenceDefinition.Homes(List.of("eu", "us"), "us")),
+            20);
     var definition =
         new ObjectDefinition(7, TableName.parse("a.b"), "B", new TreeMap<>(), sequence);
 

@@ -59,7 +59,7 @@ public sealed interface Definition extends Statement {
   }
 
   /**
-   * The options of a sequence; those that the statement omits are empty. {@code CACHE} is ignored.
+   * The options of a sequence; those that the statement omits are empty.
    *
    * @param min holds an empty value for {@code NO MINVALUE}
    * @param max holds an empty value for {@code NO MAXVALUE}
@@ -74,6 +74,7 @@ public sealed interface Definition extends Statement {
       Optional<Long> start,
       Optional<OptionalLong> restart,
       Optional<Boolean> isCycle,
+      Optional<Long> cache,
       Optional<List<String>> ownedBy,
       Optional<QualifiedName> name) {
     public static final SequenceOptions NONE = ofType(Optional.empty());
@@ -81,6 +82,7 @@ public sealed interface Definition extends Statement {
     public static SequenceOptions ofType(Optional<TypeName> type) {
       return new SequenceOptions(
           type,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),

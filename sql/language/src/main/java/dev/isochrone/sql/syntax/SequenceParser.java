@@ -66,6 +66,7 @@ final class SequenceParser {
     Optional<Long> start = Optional.empty();
     Optional<OptionalLong> restart = Optional.empty();
     Optional<Boolean> isCycle = Optional.empty();
+    Optional<Long> cache = Optional.empty();
     Optional<List<String>> ownedBy = Optional.empty();
     Optional<QualifiedName> name = Optional.empty();
     Set<String> seen = new HashSet<>();
@@ -89,7 +90,8 @@ final class SequenceParser {
         }
         case "cycle" -> isCycle = Optional.of(!isNo);
         case "cache" -> {
-          if (in.integer() < 1) {
+          cache = Optional.of(in.integer());
+          if (cache.get() < 1) {
             throw SqlState.INVALID_PARAMETER_VALUE
                 .error("CACHE must be greater than zero")
                 .at(word.at());
@@ -112,7 +114,7 @@ final class SequenceParser {
       }
     }
     return new Definition.SequenceOptions(
-        type, increment, min, max, start, restart, isCycle, ownedBy, name);
+        type, increment, min, max, start, restart, isCycle, cache, ownedBy, name);
   }
 
   private static long integerAfter(Tokens in, String optionalWord) {
