@@ -1,5 +1,7 @@
 package dev.isochrone.sql.catalog;
 
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import com.google.common.collect.ImmutableMap;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.Context;
@@ -103,7 +105,11 @@ public final class Catalog {
     return new ObjectNames(new Visible(context)).nameOf(regTypeOid, oid);
   }
 
-  /** The statement that would create an index in this session. */
+  /** Whether a read-only transaction asks for all rows, and for names that need no search path. */
+public static boolean isDump(UnaryOperator<String> settings) {
+return settings.apply("row_security").equals("off") && settings.apply("transaction_read_only").equals("on") && Set.of("", "\"\"").contains(settings.apply("search_path")); }
+
+/** The statement that would create an index in this session. */
   public static String definitionOf(Context context, Index index) {
     return DefinitionTexts.index(new Visible(context), index, /* isPretty= */ false);
   }

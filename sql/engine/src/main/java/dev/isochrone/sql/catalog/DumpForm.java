@@ -1,5 +1,10 @@
 package dev.isochrone.sql.catalog;
 
+import dev.isochrone.sql.function.Routines;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.UserFunction;
+import java.util.stream.Stream;
+import dev.isochrone.sql.schema.Extension;
 import static org.assertj.core.api.Assertions.entry;
 
 import com.google.common.collect.Lists;
@@ -41,20 +46,21 @@ record DumpForm(Visible visible) {
               Partitioning.HASH),
           TableAttributes.DEFAULT);
 
-  /** Whether a read-only transaction asks for all rows, and for names that need no search path. */
-  boolean isOn() {
-    return is("row_security", "off")
-        && is("transaction_read_only", "on")
-        && visible.path(/* withImplicit= */ false).isEmpty();
-  }
+  boolean isOn() { return Catalog.isDump(this::setting); }
 
-  private boolean hasPlacement() {
-    return isOn() && is("isochrone.dump_placement", "on");
-  }
+private boolean hasPlacement() { return isOn() && setting("isochrone.dump_placement").equals("on"); }
 
-  private boolean is(String setting, String value) {
-    return visible.context().setting(setting).equals(Optional.of(value));
-  }
+private String setting(String name) { return visible.context().setting(name).orElse(""); }
+
+/**
+ * The result of {@code current_schemas}, which becomes the search path of a restore. Our texts
+ * qualify neither the operators of citext, without which PostgreSQL would compare cases, nor
+ * functions that share a built-in name.
+ */
+List<String> path(boolean withImplicit) {
+if (!isOn()) { return visible.path(withImplicit); }
+Stream<SqlObject> unqualified = Stream.concat(visible.schema().extension(Extension.CITEXT).stream(), visible.schema().functions().stream().filter(function -> Routines.isBuiltIn(function.name())).map(UserFunction::object));
+return Stream.concat(visible.path(withImplicit).stream(), unqualified.map(SqlObject::schema)).distinct().toList(); }
 
   /** PostgreSQL lists every table, so there a dump fails if it lacks a right. */
   void warnIfPartial() {

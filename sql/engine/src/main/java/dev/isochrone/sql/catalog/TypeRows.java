@@ -47,7 +47,7 @@ final class TypeRows {
 
   static void types(Visible visible, Rows rows) {
     Types.all().forEach(type -> add(rows, type, visible.namespace(Visible.CATALOG)));
-    for (SqlObject object : visible.schema().objects()) {
+    for (SqlObject object : visible.objects()) {
       visible.type(object.oid()).ifPresent(type -> addDefined(visible, rows, object, type));
     }
     visible

@@ -71,7 +71,12 @@ record Visible(Context context, Optional<Set<Object>> keys) {
         .sorted(Comparator.comparingInt(Relation::oid));
   }
 
-  private boolean isWanted(RelationEntry entry) {
+  /** All objects, or in a lookup those of its OIDs. It checks no right. */
+List<SqlObject> objects() {
+if (keys.isEmpty()) { return schema().objects(); }
+return keys.get().stream().flatMap(oid -> schema().objectWithOid(((Long) oid).intValue()).stream()).filter(schema()::isListed).distinct().toList(); }
+
+private boolean isWanted(RelationEntry entry) {
     return keys.isEmpty()
         || keys.get().contains((long) entry.oid())
         || keys.get().contains(entry.name());

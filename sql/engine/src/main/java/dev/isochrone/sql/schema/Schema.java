@@ -325,7 +325,8 @@ public final class Schema {
     return definitions.inNamespace(namespace.stored());
   }
 
-  private boolean isListed(SqlObject object) {
+  /** Whether an object is in the chosen database. */
+public boolean isListed(SqlObject object) {
     return scope.isEmpty() || scope.get().equals(prefixOf(object.spec().name().namespace()));
   }
 

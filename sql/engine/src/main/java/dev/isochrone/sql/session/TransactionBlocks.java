@@ -1,5 +1,6 @@
 package dev.isochrone.sql.session;
 
+import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.Consistency;
@@ -227,7 +228,7 @@ final class TransactionBlocks {
         asOf.or(() -> tableLevel).orElseGet(() -> level(isWrite)),
         WriteConcern.parse(settings.get(Setting.WRITE_CONCERN)),
         isAlone,
-        isAlone && isOneRead);
+        isAlone && isOneRead, isReadOnly() && Catalog.isDump(settings::get));
   }
 
   /** Whether the next statement reads strongly. Other reads wait for no lock. */

@@ -43,13 +43,15 @@ public interface StoreTransaction {
    * @param isSingleStatement whether it ends after one statement, so it may use tables that are not
    *     transactional
    * @param isOneRead whether it only gets rows once, so it needs no snapshot
+   * @param isDump whether it may read tables that are not transactional outside its snapshot
    */
   record Options(
       boolean isReadCommitted,
       ReadLevel level,
       WriteConcern concern,
       boolean isSingleStatement,
-      boolean isOneRead) {}
+      boolean isOneRead, boolean isDump) {
+public Options(boolean isReadCommitted, ReadLevel level, WriteConcern concern, boolean isSingleStatement, boolean isOneRead) { this(isReadCommitted, level, concern, isSingleStatement, isOneRead, /* isDump= */ false); } }
 
   /** What protects a read against other writers. */
   enum Guard {

@@ -1,7 +1,7 @@
 -- The tables of the catalog, with the columns and OIDs of PostgreSQL 15. Catalog.java computes the
 -- rows that are not inserted here. A column that a row omits has its DEFAULT; without one it has
 -- zero, false or '' if it is NOT NULL, and else NULL. '$database' is the name of the session's database.
--- A key has the OID or name of the relation, index or constraint from which a row is computed.
+-- A key has the OID or name of the relation, constraint or type from which a row is computed.
 
 CREATE TABLE pg_catalog.pg_class (
   oid oid NOT NULL, relname name NOT NULL, relnamespace oid NOT NULL, reltype oid NOT NULL,
@@ -46,7 +46,7 @@ CREATE TABLE pg_catalog.pg_type (
   typalign "char" NOT NULL, typstorage "char" NOT NULL, typnotnull bool NOT NULL,
   typbasetype oid NOT NULL, typtypmod int4 DEFAULT -1, typndims int4 NOT NULL,
   typcollation oid NOT NULL, typdefaultbin pg_node_tree, typdefault text, typacl aclitem[]
-) WITH (oid = 1247);
+) WITH (oid = 1247, key = oid);
 
 CREATE TABLE pg_catalog.pg_enum (
   oid oid NOT NULL, enumtypid oid NOT NULL, enumsortorder float4 NOT NULL, enumlabel name NOT NULL

@@ -58,6 +58,15 @@ assertThat(restoreInPostgres(dump).script("SELECT a, b FROM v")).isEqualTo("1|0\
 assertThat(ours.script("SELECT reloptions[1], relchecks FROM pg_class WHERE relname = 't'")).isEqualTo("home_column=*/ '\\|0\n");
 assertThat(ours.tool("pg_dump", "-c isochrone.dump_placement=off")).doesNotContain("/*"); }
 
+@Test void dump_withoutCitext_needsNoSearchPath() throws Exception {
+String objects = Clients.resource("dumped.sql").replace("CREATE EXTENSION citext", "CREATE DOMAIN word AS text").replace("citext", "word");
+ours.script(objects);
+String dump = ours.tool("pg_dump", "", "--clean", "--if-exists");
+ours.script(dump);
+
+assertThat(dump).contains("set_config('search_path', '', false)");
+assertThat(restoreInPostgres(dump).script("TABLE again")).isEqualTo("Zoë|2\n"); }
+
 @Test void catalog_queryAboutOneTable_scansNoListOfRelations() throws Exception {
 String plan = ours.script("""
     EXPLAIN SELECT * FROM pg_attribute a LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum

@@ -758,7 +758,7 @@ final class NodeTransaction implements StoreTransaction {
     if (!isTransactional
         && isStrong()
         && !options.isReadCommitted()
-        && !options.isSingleStatement()) {
+        && !options.isDump() && !options.isSingleStatement()) {
       throw PlainRows.notTransactional(table, "a serializable read");
     }
     return !isTransactional || !isStrong();
