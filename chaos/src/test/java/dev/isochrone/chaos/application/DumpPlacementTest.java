@@ -33,13 +33,13 @@ private static final String SCHEMA = """
     CREATE TABLE users (id int PRIMARY KEY) WITH (locality = 'by-row', arbiter = 'us-east');
     CREATE TABLE far (id serial, at timestamptz) WITH (home = 'us-east', ttl = 'at + 30 days', history = '2 hours');
     CREATE TABLE sites (land text, id int, PRIMARY KEY (land, id)) WITH (home_column = 'land', homes = 'FR=eu-west,US=us-east', partition_key = 'land, id');
-    CREATE TABLE pages (id serial PRIMARY KEY, hits bigint, tags text[]) WITH (policy = 'merge', counters = 'hits', sets = 'tags');
+    CREATE TABLE pages (id serial PRIMARY KEY, hits bigint, tags text[] DEFAULT '{}') WITH (policy = 'merge', counters = 'hits', sets = 'tags');
     CREATE TABLE notes (id int PRIMARY KEY, a int, b int GENERATED ALWAYS AS (a + 1) STORED) WITH (policy = 'lww');
     CREATE INDEX ON notes (b);
     CREATE SEQUENCE tickets;
     ALTER SEQUENCE tickets SET (locality = 'regional');
     CREATE VIEW everyone AS SELECT * FROM users;
-    CREATE MATERIALIZED VIEW total WITH (refresh = 'continuous', residency = 'eu') AS SELECT count(*) FROM far;
+    CREATE MATERIALIZED VIEW total WITH (refresh = 'continuous', residency = 'eu') AS SELECT count(*) FROM far WITH NO DATA;
     INSERT INTO products DEFAULT VALUES;
     INSERT INTO users (id, sql_home) VALUES (1, 'eu-west'), (2, 'us-east');
     INSERT INTO far (at) VALUES (now());

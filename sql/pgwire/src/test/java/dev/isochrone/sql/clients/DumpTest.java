@@ -79,7 +79,7 @@ String plan = ours.script("""
 assertThat(plan).contains("Lookup pg_class by relname").doesNotContainPattern("Scan (?!pg_namespace)"); }
 
 private void assertHasOriginals() throws Exception {
-String found = restoreInPostgres(ours.tool("pg_dump", "")).tool("pg_dump", "");
+String found = restoreInPostgres(ours.tool("pg_dump", "-c isochrone.dump_placement=off")).tool("pg_dump", "");
 assertThat(Maps.difference(countLines(original), countLines(found))).hasToString("equal"); }
 
 private static Clients restoreInPostgres(String script) throws Exception {
