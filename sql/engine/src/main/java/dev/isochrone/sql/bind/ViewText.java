@@ -1,6 +1,5 @@
 package dev.isochrone.sql.bind;
 
-import org.jspecify.annotations.Nullable;
 import com.google.common.base.Ascii;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Lists;
@@ -55,8 +54,6 @@ public final class ViewText implements NameListener {
             (oid, width) -> {
               Relation used = schema.relation(oid).orElse(null); // A view also uses functions.
               List<SqlColumn> columns = used == null ? List.of() : columnsOf(used);
-              Relation used = schema.relation(oid).orElse(null); // It may be a function.
-              List<SqlColumn> columns = columnsOf(used);
               for (int i = 0; i < columns.size(); i++) {
                 if ((used instanceof Table table && table.isHidden(columns.get(i)))
                     ? showsHome.test(table)
@@ -67,7 +64,7 @@ public final class ViewText implements NameListener {
             });
   }
 
-  static List<SqlColumn> columnsOf(@Nullable Relation relation) {
+  static List<SqlColumn> columnsOf(Relation relation) {
     return relation instanceof Table table
         ? table.columns()
         : relation instanceof View other ? other.columns() : List.of();
@@ -127,14 +124,16 @@ public final class ViewText implements NameListener {
       replacements.put(keyword, new Replacement(star.at(), "SELECT " + list + " FROM "));
     } else {
       int end = view.text().indexOf('*', star.at()) + 1;
-replacements.put(star.at(), new Replacement(end, gap(star.at() - 1) + list + gap(end)));
+      replacements.put(star.at(), new Replacement(end, gap(star.at() - 1) + list + gap(end)));
     }
   }
 
   /** A star can touch a keyword, but a name can't. */
-private String gap(int at) { return (at < view.text().length() && Character.isLetter(view.text().charAt(at))) ? " " : ""; }
+  private String gap(int at) {
+    return (at < view.text().length() && Character.isLetter(view.text().charAt(at))) ? " " : "";
+  }
 
-/** Refuses a join that would compare further columns. */
+  /** Refuses a join that would compare further columns. */
   @Override
   public void onNaturalJoin(Scope left, Scope right, List<String> compared) {
     if (!compared.containsAll(Sets.intersection(namesToday(left), namesToday(right)))) {

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-import java.util.Set;
-import java.util.function.UnaryOperator;
 import com.google.common.collect.ImmutableMap;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.Context;
@@ -10,7 +8,9 @@ import dev.isochrone.sql.plan.SystemTable;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 /** The system tables and their functions, and the names behind {@code regclass} and its like. */
 public final class Catalog {
@@ -106,10 +106,13 @@ public final class Catalog {
   }
 
   /** Whether a read-only transaction asks for all rows, and for names that need no search path. */
-public static boolean isDump(UnaryOperator<String> settings) {
-return settings.apply("row_security").equals("off") && settings.apply("transaction_read_only").equals("on") && Set.of("", "\"\"").contains(settings.apply("search_path")); }
+  public static boolean isDump(UnaryOperator<String> settings) {
+    return settings.apply("row_security").equals("off")
+        && settings.apply("transaction_read_only").equals("on")
+        && Set.of("", "\"\"").contains(settings.apply("search_path"));
+  }
 
-/** The statement that would create an index in this session. */
+  /** The statement that would create an index in this session. */
   public static String definitionOf(Context context, Index index) {
     return DefinitionTexts.index(new Visible(context), index, /* isPretty= */ false);
   }

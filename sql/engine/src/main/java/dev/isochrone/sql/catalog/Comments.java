@@ -98,7 +98,16 @@ final class Comments {
     }
     schema.functions().forEach(each -> add("pg_proc", each.oid(), 0, each.object().comment(0)));
     for (Schema.Namespace each : schema.namespaces()) {
-      add("pg_namespace", each.oid(), 0, each.object().flatMap(object -> object.comment(0)).or(() -> Optional.of("standard public schema").filter(any -> each.name().equals(Schema.PUBLIC))));
+      add(
+          "pg_namespace",
+          each.oid(),
+          0,
+          each.object()
+              .flatMap(object -> object.comment(0))
+              .or(
+                  () ->
+                      Optional.of("standard public schema")
+                          .filter(any -> each.name().equals(Schema.PUBLIC))));
     }
   }
 

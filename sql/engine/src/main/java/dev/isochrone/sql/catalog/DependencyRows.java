@@ -10,6 +10,7 @@ import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
@@ -18,6 +19,7 @@ import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The rows of {@code pg_depend}, by which pg_dump orders objects, and the rules of views. */
 record DependencyRows(Visible visible, Rows rows) {
@@ -51,11 +53,33 @@ record DependencyRows(Visible visible, Rows rows) {
 
   static void dependencies(Visible visible, Rows rows) {
     DependencyRows all = new DependencyRows(visible, rows);
-    for (SqlObject object : visible.schema().objects()) {
+    for (SqlObject object : all.candidates()) {
       all.addressOf(object).ifPresent(address -> all.addObject(object, address));
+      visible.relation(object.oid(), Table.class).ifPresent(all::addParts);
+      visible.relation(object.oid(), Sequence.class).ifPresent(all::addOwner);
     }
-    visible.relations(Table.class).forEach(all::addParts);
-    visible.relations(Sequence.class).forEach(all::addOwner);
+  }
+
+  /** In a lookup of what depends on relations, only those and their dependents. */
+  private List<SqlObject> candidates() {
+    Schema schema = visible.schema();
+    if (visible
+        .keys()
+        .filter(
+            oids ->
+                oids.stream()
+                    .allMatch(oid -> visible.relation((Long) oid, Relation.class).isPresent()))
+        .isEmpty()) {
+      return schema.objects();
+    }
+    return visible.objects().stream()
+        .flatMap(
+            object ->
+                Stream.concat(
+                    Stream.of(object),
+                    schema.dependencies().on(object.oid()).stream().map(Dependency::dependent)))
+        .distinct()
+        .toList();
   }
 
   /** Empty for hidden tables, schemas and databases, and without a right. */

@@ -1,10 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-import dev.isochrone.sql.function.Routines;
-import dev.isochrone.sql.schema.SqlObject;
-import dev.isochrone.sql.schema.UserFunction;
-import java.util.stream.Stream;
-import dev.isochrone.sql.schema.Extension;
 import static org.assertj.core.api.Assertions.entry;
 
 import com.google.common.collect.Lists;
@@ -15,18 +10,23 @@ import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.syntax.PlacementComment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The form of the catalog from which pg_dump writes one script for both PostgreSQL and Isochrone:
@@ -46,21 +46,37 @@ record DumpForm(Visible visible) {
               Partitioning.HASH),
           TableAttributes.DEFAULT);
 
-  boolean isOn() { return Catalog.isDump(this::setting); }
+  boolean isOn() {
+    return Catalog.isDump(this::setting);
+  }
 
-private boolean hasPlacement() { return isOn() && setting("isochrone.dump_placement").equals("on"); }
+  private boolean hasPlacement() {
+    return isOn() && setting("isochrone.dump_placement").equals("on");
+  }
 
-private String setting(String name) { return visible.context().setting(name).orElse(""); }
+  private String setting(String name) {
+    return visible.context().setting(name).orElse("");
+  }
 
-/**
- * The result of {@code current_schemas}, which becomes the search path of a restore. Our texts
- * qualify neither the operators of citext, without which PostgreSQL would compare cases, nor
- * functions that share a built-in name.
- */
-List<String> path(boolean withImplicit) {
-if (!isOn()) { return visible.path(withImplicit); }
-Stream<SqlObject> unqualified = Stream.concat(visible.schema().extension(Extension.CITEXT).stream(), visible.schema().functions().stream().filter(function -> Routines.isBuiltIn(function.name())).map(UserFunction::object));
-return Stream.concat(visible.path(withImplicit).stream(), unqualified.map(SqlObject::schema)).distinct().toList(); }
+  /**
+   * The result of {@code current_schemas}, which becomes the search path of a restore. Our texts
+   * qualify neither the operators of citext, without which PostgreSQL would compare cases, nor
+   * functions that share a built-in name.
+   */
+  List<String> path(boolean withImplicit) {
+    if (!isOn()) {
+      return visible.path(withImplicit);
+    }
+    Stream<SqlObject> unqualified =
+        Stream.concat(
+            visible.schema().extension(Extension.CITEXT).stream(),
+            visible.schema().functions().stream()
+                .filter(function -> Routines.isBuiltIn(function.name()))
+                .map(UserFunction::object));
+    return Stream.concat(visible.path(withImplicit).stream(), unqualified.map(SqlObject::schema))
+        .distinct()
+        .toList();
+  }
 
   /** PostgreSQL lists every table, so there a dump fails if it lacks a right. */
   void warnIfPartial() {

@@ -37,7 +37,8 @@ final class SessionFunctions {
         "current_schema() name",
         call -> Visible.of(call).path(/* withImplicit= */ false).stream().findFirst().orElse(null));
     functions.scalar(
-        "current_schemas(bool) name[]", call -> SqlArray.of(new DumpForm(Visible.of(call)).path(call.get(0))));
+        "current_schemas(bool) name[]",
+        call -> SqlArray.of(new DumpForm(Visible.of(call)).path(call.get(0))));
     SearchFunctions.defineForSession(functions, call -> setting(call, SearchFunctions.SETTING));
     functions.scalar("version() text", SessionFunctions::version);
     functions.scalar("current_setting(text) text", call -> setting(call, call.text(0)));

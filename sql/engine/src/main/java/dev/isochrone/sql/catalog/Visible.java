@@ -72,11 +72,18 @@ record Visible(Context context, Optional<Set<Object>> keys) {
   }
 
   /** All objects, or in a lookup those of its OIDs. It checks no right. */
-List<SqlObject> objects() {
-if (keys.isEmpty()) { return schema().objects(); }
-return keys.get().stream().flatMap(oid -> schema().objectWithOid(((Long) oid).intValue()).stream()).filter(schema()::isListed).distinct().toList(); }
+  List<SqlObject> objects() {
+    if (keys.isEmpty()) {
+      return schema().objects();
+    }
+    return keys.get().stream()
+        .flatMap(oid -> schema().objectWithOid(((Long) oid).intValue()).stream())
+        .filter(schema()::isListed)
+        .distinct()
+        .toList();
+  }
 
-private boolean isWanted(RelationEntry entry) {
+  private boolean isWanted(RelationEntry entry) {
     return keys.isEmpty()
         || keys.get().contains((long) entry.oid())
         || keys.get().contains(entry.name());

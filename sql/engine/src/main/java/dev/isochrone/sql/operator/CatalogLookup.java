@@ -1,5 +1,8 @@
 package dev.isochrone.sql.operator;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Sets;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
@@ -7,10 +10,9 @@ import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.SystemTable;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.zone.store.record.Cursor;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -19,19 +21,42 @@ import org.jspecify.annotations.Nullable;
 public record CatalogLookup(
     SystemTable table, List<ValueSlot> outputs, ValueSlot column, IndexPath.Equality equality)
     implements Node {
-  @Override
-  public Cursor open(Execution run) {
-    Map<Set<Object>, List<@Nullable Object[]>> found = run.once(this, HashMap::new);
-    List<@Nullable Object[]> rows =
-        found.computeIfAbsent(new HashSet<>(equality.values(run)), keys -> find(keys, run));
-    return Cursors.over(rows.iterator(), outputs, run);
+  /** A source may compute more rows than it is asked for. After so many, one pass is cheaper. */
+  private static final int COMPUTED_ROWS_MAX = 5_000;
+
+  /** The rows of one run, by their keys. */
+  private static final class Found {
+    final ListMultimap<Object, @Nullable Object[]> rows = ArrayListMultimap.create();
+    final Set<Object> asked = new HashSet<>();
+    long computed;
+    boolean isWhole;
   }
 
-  private List<@Nullable Object[]> find(Set<Object> keys, Execution run) {
+  @Override
+  public Cursor open(Execution run) {
+    Found found = run.once(this, Found::new);
+    Set<Object> keys = new LinkedHashSet<>(equality.values(run));
+    if (!found.isWhole && !found.asked.containsAll(keys)) {
+      find(found, Set.copyOf(Sets.difference(keys, found.asked)), run);
+    }
+    return Cursors.over(
+        keys.stream().flatMap(key -> found.rows.get(key).stream()).toList().iterator(),
+        outputs,
+        run);
+  }
+
+  private void find(Found found, Set<Object> keys, Execution run) {
     int position = outputs.indexOf(column);
-    return table.source().rows(run.context(), Optional.of(keys)).stream()
-        .filter(row -> keys.contains(row[position]))
-        .toList();
+    found.isWhole = found.computed > COMPUTED_ROWS_MAX;
+    for (@Nullable Object[] row :
+        table.source().rows(run.context(), found.isWhole ? Optional.empty() : Optional.of(keys))) {
+      Object key = row[position];
+      found.computed++;
+      if (key != null && (found.isWhole ? !found.asked.contains(key) : keys.contains(key))) {
+        found.rows.put(key, row);
+      }
+    }
+    found.asked.addAll(keys);
   }
 
   @Override

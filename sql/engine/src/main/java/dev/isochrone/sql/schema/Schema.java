@@ -326,7 +326,7 @@ public final class Schema {
   }
 
   /** Whether an object is in the chosen database. */
-public boolean isListed(SqlObject object) {
+  public boolean isListed(SqlObject object) {
     return scope.isEmpty() || scope.get().equals(prefixOf(object.spec().name().namespace()));
   }
 

@@ -1,12 +1,12 @@
 package dev.isochrone.sql.session;
 
-import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.ddl.TemporaryObjects;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -228,7 +228,8 @@ final class TransactionBlocks {
         asOf.or(() -> tableLevel).orElseGet(() -> level(isWrite)),
         WriteConcern.parse(settings.get(Setting.WRITE_CONCERN)),
         isAlone,
-        isAlone && isOneRead, isReadOnly() && Catalog.isDump(settings::get));
+        isAlone && isOneRead,
+        isReadOnly() && Catalog.isDump(settings::get));
   }
 
   /** Whether the next statement reads strongly. Other reads wait for no lock. */

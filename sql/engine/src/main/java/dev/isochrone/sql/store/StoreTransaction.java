@@ -50,8 +50,17 @@ public interface StoreTransaction {
       ReadLevel level,
       WriteConcern concern,
       boolean isSingleStatement,
-      boolean isOneRead, boolean isDump) {
-public Options(boolean isReadCommitted, ReadLevel level, WriteConcern concern, boolean isSingleStatement, boolean isOneRead) { this(isReadCommitted, level, concern, isSingleStatement, isOneRead, /* isDump= */ false); } }
+      boolean isOneRead,
+      boolean isDump) {
+    public Options(
+        boolean isReadCommitted,
+        ReadLevel level,
+        WriteConcern concern,
+        boolean isSingleStatement,
+        boolean isOneRead) {
+      this(isReadCommitted, level, concern, isSingleStatement, isOneRead, /* isDump= */ false);
+    }
+  }
 
   /** What protects a read against other writers. */
   enum Guard {

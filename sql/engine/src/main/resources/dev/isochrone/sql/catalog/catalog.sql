@@ -84,7 +84,7 @@ CREATE TABLE pg_catalog.pg_description (
 CREATE TABLE pg_catalog.pg_depend (
   classid oid NOT NULL, objid oid NOT NULL, objsubid int4 NOT NULL, refclassid oid NOT NULL,
   refobjid oid NOT NULL, refobjsubid int4 NOT NULL, deptype "char" NOT NULL
-) WITH (oid = 2608);
+) WITH (oid = 2608, key = refobjid);
 
 CREATE TABLE pg_catalog.pg_database (
   oid oid NOT NULL, datname name NOT NULL, datdba oid DEFAULT 10, encoding int4 DEFAULT 6,

@@ -250,9 +250,13 @@ final class Tokens {
    */
   List<Option> placement() {
     String gap = text.substring(tokens.get(next - 1).end(), at());
-    try { return gap.stripLeading().startsWith("/*")
-        ? PlacementComment.parse(gap.substring(0, gap.indexOf("*/") + 2))
-        : List.of(); } catch (SqlException e) { throw e.at(tokens.get(next - 1).end()); }
+    try {
+      return gap.stripLeading().startsWith("/*")
+          ? PlacementComment.parse(gap.substring(0, gap.indexOf("*/") + 2))
+          : List.of();
+    } catch (SqlException e) {
+      throw e.at(tokens.get(next - 1).end());
+    }
   }
 
   void reportBareItems(ObjIntConsumer<Expr> listener) {

@@ -758,7 +758,8 @@ final class NodeTransaction implements StoreTransaction {
     if (!isTransactional
         && isStrong()
         && !options.isReadCommitted()
-        && !options.isDump() && !options.isSingleStatement()) {
+        && !options.isDump()
+        && !options.isSingleStatement()) {
       throw PlainRows.notTransactional(table, "a serializable read");
     }
     return !isTransactional || !isStrong();
