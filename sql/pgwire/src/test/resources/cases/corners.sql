@@ -63,7 +63,6 @@ SELECT FROM t WHERE sum(n) > 0;
 SELECT max(n) FROM t a HAVING EXISTS (SELECT FROM t b WHERE b.n = max(a.n));
 --> max int4
 --> 5
---! ERROR 0A000
 SELECT NULL::t;
 --> t other
 --> NULL

@@ -155,4 +155,3 @@ SET extra_float_digits = 0;
 --! ERROR 0A000
 SET bytea_output = escape;
 --> SET
---! ERROR 0A000

@@ -66,7 +66,6 @@ SELECT 1 IN (SELECT 1, 2);
 SELECT (SELECT max(a.n)) FROM a;
 --> max int4
 --> 20
---! ERROR 0A000
 SELECT n FROM a UNION SELECT x FROM b ORDER BY 1 DESC NULLS LAST LIMIT 3;
 --> n numeric
 --> 20

@@ -221,15 +221,29 @@ record CallBinder(ExprBinder exprs) {
     AggregateCall bound =
         new AggregateCall(
             resolved, call.isDistinct(), exprs.coercions().sorted(order), filter(call, inner));
-    Set<ValueSlot> slots = Scalars.slots(bound.scalars());
-    if (!slots.isEmpty() && Collections.disjoint(slots, exprs.scope().ownSlots())) {
-      throw SqlException.notSupported("an aggregate of only the columns of an outer query");
-    }
-    require(Kind.AGGREGATE);
-    return exprs
+    ExprBinder owner = ownerOf(bound);
+    new CallBinder(owner).require(Kind.AGGREGATE);
+    return owner
         .calls()
         .aggregates()
         .computeIfAbsent(bound, any -> exprs.binding().slot(resolved.type(), call.name().name()));
+  }
+
+  /** An aggregate of only the columns of an outer query belongs to that query. */
+  private ExprBinder ownerOf(AggregateCall call) {
+    Set<ValueSlot> slots = Scalars.slots(call.scalars());
+    if (slots.isEmpty() || !Collections.disjoint(slots, exprs.scope().ownSlots())) {
+      return exprs;
+    }
+    return exprs
+        .scope()
+        .enclosing()
+        .filter(
+            outer ->
+                outer.scope().ownSlots().containsAll(slots)
+                    && call.scalars().stream().noneMatch(Scalars::hasSubquery))
+        .orElseThrow(
+            () -> SqlException.notSupported("this aggregate of only the columns of outer queries"));
   }
 
   /** Each row evaluates the fraction, and evaluates the key twice. */

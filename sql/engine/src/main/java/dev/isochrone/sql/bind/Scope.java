@@ -23,30 +23,37 @@ import org.jspecify.annotations.Nullable;
  *
  * @param commonTables each call is one use
  * @param view the view whose text this is
+ * @param enclosing the clause that has this subquery
  */
 public record Scope(
     @Nullable Scope outer,
     List<Range> ranges,
     Map<String, Supplier<Rows>> commonTables,
     Optional<View> view,
-    Variables variables) {
+    Variables variables,
+    Optional<ExprBinder> enclosing) {
   public static final Scope EMPTY =
-      new Scope(null, List.of(), Map.of(), Optional.empty(), Variables.NONE);
+      new Scope(null, List.of(), Map.of(), Optional.empty(), Variables.NONE, Optional.empty());
 
   public static Scope of(Variables variables) {
-    return new Scope(null, List.of(), Map.of(), Optional.empty(), variables);
+    return new Scope(null, List.of(), Map.of(), Optional.empty(), variables, Optional.empty());
   }
 
   static Scope of(View view) {
-    return new Scope(null, List.of(), Map.of(), Optional.of(view), Variables.NONE);
+    return new Scope(
+        null, List.of(), Map.of(), Optional.of(view), Variables.NONE, Optional.empty());
   }
 
   public Scope with(List<Range> inner) {
-    return new Scope(this, inner, Map.of(), view, variables);
+    return new Scope(this, inner, Map.of(), view, variables, enclosing);
   }
 
   Scope with(String name, Supplier<Rows> commonTable) {
-    return new Scope(this, List.of(), Map.of(name, commonTable), view, variables);
+    return new Scope(this, List.of(), Map.of(name, commonTable), view, variables, enclosing);
+  }
+
+  Scope within(ExprBinder clause) {
+    return new Scope(outer, ranges, commonTables, view, variables, Optional.of(clause));
   }
 
   Optional<Supplier<Rows>> commonTable(String name) {

@@ -80,7 +80,7 @@ public record SubqueryBinder(ExprBinder exprs) {
   }
 
   private Rows rows(Query query) {
-    return new QueryBinder(exprs.binding(), exprs.scope()).bind(query);
+    return new QueryBinder(exprs.binding(), exprs.scope().within(exprs)).bind(query);
   }
 
   private Scalar plan(Subquery.Kind kind, Node node, Scalar value) {

@@ -204,6 +204,8 @@ final class Alterations {
       return dropConstraint(view, now, drop);
     } else if (action instanceof Alteration.AlterConstraint alter) {
       return List.of(step((edit, current) -> Constraints.alter(edit, current, alter)));
+    } else if (action instanceof Alteration.TuneStatistics tune) {
+      return List.of(step((edit, current) -> Columns.get(current, tune.column())));
     } else if (action instanceof Alteration.SetTriggers set) {
       return List.of(step((edit, current) -> TriggerDefinitions.setMode(edit, current, set)));
     } else if (action instanceof Alteration.SetDefault set) {

@@ -83,7 +83,7 @@ final class Columns {
     }
   }
 
-  private static void checkStorable(String column, Type type) {
+  static void checkStorable(String column, Type type) {
     checkConcrete(column, type);
     if (type.storedAs().isEmpty() || type.is(Types.INT2VECTOR) || type.is(Types.OIDVECTOR)) {
       throw SqlException.notSupported("columns of type " + type);

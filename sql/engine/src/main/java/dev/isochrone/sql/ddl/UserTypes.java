@@ -44,6 +44,9 @@ final class UserTypes {
     } else if (statement instanceof Definition.AlterDomain alter) {
       Domains.alter(editor, alter);
       return "ALTER DOMAIN";
+    } else if (statement instanceof Definition.SetAttributeTypes set) {
+      editor.run(edit -> AttributeTypes.set(edit, set));
+      return "ALTER TYPE";
     }
     editor.run(edit -> EnumTypes.addLabel(edit, (Definition.AddLabel) statement));
     return "ALTER TYPE";
@@ -163,14 +166,16 @@ final class UserTypes {
     if (comment.column().isEmpty()) {
       return comment.constraint().map(name -> -Domains.check(type, name).number()).orElse(0);
     }
-    String name = comment.column().get();
+    return attribute(type, comment.column().get()).number();
+  }
+
+  static SqlColumn attribute(SqlObject type, String name) {
     return type.definition().columns().stream()
         .filter(column -> column.name().equals(name))
         .findAny()
         .orElseThrow(
             () ->
                 SqlState.UNDEFINED_COLUMN.error(
-                    "column \"%s\" of relation \"%s\" does not exist", name, type.name()))
-        .number();
+                    "column \"%s\" of relation \"%s\" does not exist", name, type.name()));
   }
 }

@@ -68,7 +68,10 @@ final class FragmentReader {
     this.styles =
         hasStyles
             ? new Styles(
-                Styles.Dates.valueOf(in.string()), Styles.Order.valueOf(in.string()), flag())
+                Styles.Dates.valueOf(in.string()),
+                Styles.Order.valueOf(in.string()),
+                flag(),
+                flag())
             : Styles.DEFAULT;
     this.timeZone = ZoneId.of(in.string());
     this.transactionStart = (Instant) requireNonNull(ValueCodec.read(in));

@@ -128,6 +128,7 @@ final class FragmentWriter {
     } else {
       out.u8(Tags.FORMAT_WITH_STYLES).string(styles.dates().name()).string(styles.order().name());
       flag(styles.hasIsoIntervals());
+      flag(styles.hasEscapedBytes());
     }
     out.string(run.environment().timeZone().getId());
     ValueCodec.write(out, run.environment().transactionStart());

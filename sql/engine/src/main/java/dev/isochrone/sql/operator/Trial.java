@@ -98,7 +98,8 @@ final class Trial {
   private boolean seemsNarrow() {
     if (needsScan) {
       return false;
-    } else if (rival.isEmpty() && paths.stream().allMatch(Trial::savesParsing)) {
+    } else if (rival.isEmpty()
+        && (Costs.avoidsScans(context) || paths.stream().allMatch(Trial::savesParsing))) {
       return true;
     }
     boolean isIndexRange =

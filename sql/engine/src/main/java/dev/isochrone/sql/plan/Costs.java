@@ -1,5 +1,7 @@
 package dev.isochrone.sql.plan;
 
+import java.util.Optional;
+
 /** What the steps of a plan cost, roughly in microseconds. */
 public final class Costs {
   /** Between regions. It outweighs all but large scans. */
@@ -26,5 +28,12 @@ public final class Costs {
   /** So many keys are always worth getting, however cheap a scan may be. */
   public static final int FEW_KEYS = 500;
 
+  /** If this setting is off, an index is used even if a scan would be cheaper. */
+  public static final String SCANS = "enable_seqscan";
+
   private Costs() {}
+
+  public static boolean avoidsScans(Context context) {
+    return context.setting(SCANS).equals(Optional.of("off"));
+  }
 }

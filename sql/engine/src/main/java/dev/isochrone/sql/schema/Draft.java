@@ -196,6 +196,11 @@ public final class Draft {
     types = schema();
   }
 
+  /** Lets further definitions use the types that this draft has created. */
+  public void refreshTypes() {
+    types = schema();
+  }
+
   private void add(TableSpec spec) {
     specs = specs.with(spec.id(), spec);
     touch(spec);

@@ -121,6 +121,18 @@ public record FunctionDefinition(
     return withTexts(text -> Mention.replace(text, spelling));
   }
 
+  public FunctionDefinition withTypes(UnaryOperator<Type> change) {
+    List<Parameter> next =
+        parameters.stream()
+            .map(
+                each ->
+                    new Parameter(
+                        each.mode(), each.name(), change.apply(each.type()), each.defaultText()))
+            .toList();
+    return new FunctionDefinition(
+        isProcedure, next, change.apply(result), returnsSet, isSql, source, traits, settings);
+  }
+
   public FunctionDefinition withTexts(UnaryOperator<String> change) {
     List<Parameter> next =
         parameters.stream()

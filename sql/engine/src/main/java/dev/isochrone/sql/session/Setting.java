@@ -9,6 +9,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.SearchFunctions;
 import dev.isochrone.sql.optimize.Planner;
+import dev.isochrone.sql.plan.Costs;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.type.Encoding;
@@ -67,7 +68,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
           List.of(
               new Setting("application_name", "", SettingValues::applicationName),
               only("array_nulls", "on"),
-              only("bytea_output", "hex"),
+              choice("bytea_output", "hex", "escape"),
               flag("check_function_bodies", "on"),
               new Setting("client_encoding", "UTF8", value -> Encoding.named(value).name()),
               choice(
@@ -95,6 +96,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               choice("default_transaction_isolation", ISOLATIONS),
               flag("default_transaction_read_only", "off"),
               only("default_with_oids", "off"),
+              flag(Costs.SCANS, "on"),
               flag("escape_string_warning", "on"),
               new Setting("extra_float_digits", "1", SettingValues::floatDigits),
               new Setting(IDLE_IN_TRANSACTION, "0", SettingValues::timeout),

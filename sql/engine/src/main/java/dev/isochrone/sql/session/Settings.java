@@ -377,7 +377,10 @@ final class Settings {
   private static Styles stylesIn(Map<String, String> values) {
     Styles dates = Styles.DEFAULT.withDateStyle(valueIn(values, "datestyle"));
     return new Styles(
-        dates.dates(), dates.order(), valueIn(values, "intervalstyle").equals("iso_8601"));
+        dates.dates(),
+        dates.order(),
+        valueIn(values, "intervalstyle").equals("iso_8601"),
+        valueIn(values, "bytea_output").equals("escape"));
   }
 
   private static String valueIn(Map<String, String> values, String key) {

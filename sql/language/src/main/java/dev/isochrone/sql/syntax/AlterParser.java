@@ -2,6 +2,7 @@ package dev.isochrone.sql.syntax;
 
 import com.google.common.base.Ascii;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +63,9 @@ final class AlterParser {
     if (kind == Definition.Kind.TYPE && in.accept("add", "value")) {
       return addLabel(in, name);
     }
+    if (kind == Definition.Kind.TYPE && in.is("alter", "attribute")) {
+      return new Definition.SetAttributeTypes(name, in.list(AlterParser::attributeType));
+    }
     if (kind == Definition.Kind.SEQUENCE && !in.is("set") && !in.isAtEndOfStatement()) {
       return new Definition.AlterSequence(name, ifExists, SequenceParser.options(in));
     }
@@ -78,6 +82,16 @@ final class AlterParser {
         label,
         in.after(isBefore ? "before" : "after", Tokens::string),
         isBefore);
+  }
+
+  private static Definition.Attribute attributeType(Tokens in) {
+    if (!in.accept("alter", "attribute")) {
+      throw otherAction(in, "ALTER TYPE");
+    }
+    String name = in.name();
+    in.accept("set", "data");
+    in.expect("type");
+    return new Definition.Attribute(name, TypeParser.type(in).collated(TableParser.collation(in)));
   }
 
   private static Alteration domainAction(Tokens in) {
@@ -195,6 +209,9 @@ final class AlterParser {
     } else if (in.accept("drop", "expression")) {
       return new Alteration.DropExpression(column, in.accept("if", "exists"));
     }
+    if (acceptStatistics(in)) {
+      return new Alteration.TuneStatistics(column);
+    }
     boolean isSet = in.is("set");
     if (in.accept(isSet ? "set" : "drop", "not", "null")) {
       return new Alteration.SetNotNull(column, isSet);
@@ -204,6 +221,25 @@ final class AlterParser {
     }
     TypeName type = TypeParser.type(in).collated(TableParser.collation(in));
     return new Alteration.SetType(column, type, in.after("using", ExprParser::expression));
+  }
+
+  private static boolean acceptStatistics(Tokens in) {
+    if (in.accept("set", "statistics")) {
+      if (in.integer() < -1) {
+        throw SqlState.INVALID_PARAMETER_VALUE.error("the statistics target is too low");
+      }
+      return true;
+    } else if (in.peek(1).is("(") && (in.accept("set") || in.accept("reset"))) {
+      for (Option option : in.listInParentheses(TableParser::option)) {
+        if (!Set.of("n_distinct", "n_distinct_inherited").contains(option.name())) {
+          throw SqlState.INVALID_PARAMETER_VALUE
+              .error("unrecognized parameter \"%s\"", option.name())
+              .at(option.at());
+        }
+      }
+      return true;
+    }
+    return false;
   }
 
   private static SqlException otherAction(Tokens in, String statement) {

@@ -29,6 +29,9 @@ public sealed interface Alteration {
 
   record SetNotNull(String column, boolean isNotNull) implements Alteration {}
 
+  /** Advice for PostgreSQL's {@code ANALYZE}. Our planner takes samples instead. */
+  record TuneStatistics(String column) implements Alteration {}
+
   record SetType(String column, TypeName type, Optional<Expr> using) implements Alteration {}
 
   /** With {@code NOT VALID}, the existing rows are not checked. */

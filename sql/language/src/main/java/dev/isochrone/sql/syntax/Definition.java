@@ -199,6 +199,8 @@ public sealed interface Definition extends Statement {
 
   record AlterDomain(QualifiedName name, Alteration action) implements OfType {}
 
+  record SetAttributeTypes(QualifiedName name, List<Attribute> attributes) implements OfType {}
+
   /** {@code ALTER TYPE ... ADD VALUE}. Without a neighbor, the label comes last. */
   record AddLabel(
       QualifiedName type,

@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The type {@code bytea}. It reads the hex and the escape format, and prints hex. */
+/** The type {@code bytea}. Its text has the hex or the escape format. */
 final class ByteaCodec implements Codec<Bytes> {
   private static final Pattern OCTAL = Pattern.compile("[0-3][0-7][0-7]");
 
@@ -66,7 +66,21 @@ final class ByteaCodec implements Codec<Bytes> {
 
   @Override
   public String format(Bytes value, Environment environment) {
-    return "\\x" + value.toHex();
+    return environment.styles().hasEscapedBytes() ? escape(value) : "\\x" + value.toHex();
+  }
+
+  private static String escape(Bytes value) {
+    StringBuilder text = new StringBuilder(value.length());
+    for (byte next : value.shared()) {
+      if (next == '\\') {
+        text.append("\\\\");
+      } else if (next >= ' ' && next <= '~') {
+        text.append((char) next);
+      } else {
+        text.append('\\').append((next >> 6) & 3).append((next >> 3) & 7).append(next & 7);
+      }
+    }
+    return text.toString();
   }
 
   @Override

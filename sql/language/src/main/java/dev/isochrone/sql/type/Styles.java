@@ -7,9 +7,9 @@ import java.time.ZoneId;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** How a session writes dates and intervals: its {@code DateStyle} and {@code IntervalStyle}. */
-public record Styles(Dates dates, Order order, boolean hasIsoIntervals) {
-  public static final Styles DEFAULT = new Styles(Dates.ISO, Order.MDY, false);
+/** A session's {@code DateStyle}, {@code IntervalStyle} and {@code bytea_output}. */
+public record Styles(Dates dates, Order order, boolean hasIsoIntervals, boolean hasEscapedBytes) {
+  public static final Styles DEFAULT = new Styles(Dates.ISO, Order.MDY, false, false);
 
   /** The form in which dates print. */
   public enum Dates {
@@ -63,7 +63,8 @@ public record Styles(Dates dates, Order order, boolean hasIsoIntervals) {
     return new Styles(
         forms.stream().findAny().orElse(rest.dates),
         orders.stream().findAny().orElse(forms.contains(Dates.GERMAN) ? Order.DMY : rest.order),
-        hasIsoIntervals);
+        hasIsoIntervals,
+        hasEscapedBytes);
   }
 
   /** An environment for printing values that every session must read alike. */
