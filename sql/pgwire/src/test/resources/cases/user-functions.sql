@@ -289,3 +289,71 @@ SELECT proname FROM pg_proc WHERE proname IN ('counted', 'cheaper', 'label', 'na
 --> proname name
 --> counted
 --> names
+-- How often a function runs, and what it sees of its statement
+CREATE TABLE tickets (id int PRIMARY KEY, n int UNIQUE, t text);
+--> CREATE TABLE
+CREATE FUNCTION next_number() RETURNS int LANGUAGE sql AS 'SELECT coalesce(max(n), 0) + 1 FROM tickets';
+--> CREATE FUNCTION
+INSERT INTO tickets SELECT g, next_number(), 'Ä' FROM generate_series(1, 3) g RETURNING n;
+--> n int4
+--> 1
+--> 2
+--> 3
+UPDATE tickets SET n = next_number();
+--> UPDATE 3
+WITH new AS (INSERT INTO tickets VALUES (4, 10) RETURNING id) SELECT next_number() FROM new;
+--> next_number int4
+--> 11
+CREATE SEQUENCE calls;
+--> CREATE SEQUENCE
+CREATE FUNCTION tick() RETURNS SETOF bigint LANGUAGE sql AS $$ SELECT nextval('calls') $$;
+--> CREATE FUNCTION
+CREATE FUNCTION tock() RETURNS bigint LANGUAGE sql AS $$ SELECT nextval('calls') $$;
+--> CREATE FUNCTION
+SELECT id, tick + tock FROM tickets LEFT JOIN tick() ON true LEFT JOIN tock() ON id > 0 ORDER BY id;
+--> id int4 | ?column? int8
+--> 1 | 3
+--> 2 | 3
+--> 3 | 3
+--> 4 | 3
+SELECT tock() FROM tickets ORDER BY n DESC LIMIT 1;
+--> tock int8
+--> 3
+SELECT count(*) FROM (SELECT tock() FROM tickets) t;
+--> count int8
+--> 4
+SELECT tock();
+--> tock int8
+--> 8
+CREATE FUNCTION move(int) RETURNS text LANGUAGE sql AS 'UPDATE tickets SET n = -n WHERE id = $1 RETURNING t';
+--> CREATE FUNCTION
+UPDATE tickets SET t = move(id);
+--> ERROR 27000
+CREATE FUNCTION some_tickets() RETURNS SETOF tickets LANGUAGE sql STABLE AS 'SELECT * FROM tickets WHERE id = 4';
+--> CREATE FUNCTION
+SELECT count(*) FROM tickets a, some_tickets() b WHERE a.id < b.id AND a.id NOT IN (SELECT id FROM some_tickets());
+--> count int8
+--> 3
+CREATE VIEW wide AS SELECT *, 'last' AS last FROM some_tickets();
+--> CREATE VIEW
+ALTER TABLE tickets ADD extra bigint DEFAULT tock();
+--> ALTER TABLE
+SELECT * FROM wide;
+--> id int4 | n int4 | t text | last text
+--> 4 | 10 | NULL | last
+CREATE FUNCTION fold(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT lower($1)';
+--> CREATE FUNCTION
+CREATE INDEX ON tickets (fold(t));
+--> CREATE INDEX
+SELECT count(*) FROM tickets WHERE fold(t) = 'ä';
+--> count int8
+--> 3
+CREATE OR REPLACE FUNCTION fold(text) RETURNS text LANGUAGE sql IMMUTABLE PARALLEL SAFE AS 'SELECT lower($1)';
+--> CREATE FUNCTION
+CREATE OR REPLACE FUNCTION fold(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT upper($1)';
+--> CREATE FUNCTION
+--! ERROR 0A000
+INSERT INTO tickets VALUES (5, 20) RETURNING next_number();
+--> next_number int4
+--> 21
+--! ERROR 0A000

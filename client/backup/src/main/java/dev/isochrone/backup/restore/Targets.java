@@ -1,5 +1,6 @@
 package dev.isochrone.backup.restore;
 
+import dev.isochrone.sql.schema.UserFunction;
 import com.google.common.collect.Maps;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -116,7 +117,7 @@ final class Targets {
     copied()
         .flatMap(table -> saved.dependencies().of(table).stream())
         .map(Dependency::target)
-        .filter(need -> (need.definition().isType() || need.isAddOn()) && !arrivals.isLive(need))
+        .filter(need -> (need.definition().isType() || need.isAddOn() || UserFunction.of(need).isPresent()) && !arrivals.isLive(need))
         .forEach(roots::add);
     return Stream.concat(tables.stream(), arrivals.withNeeds(roots).stream().map(SqlObject::spec))
         .distinct()

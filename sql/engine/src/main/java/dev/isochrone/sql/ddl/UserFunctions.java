@@ -88,7 +88,7 @@ final class UserFunctions {
               Iterables.filter(before.functions(), each -> each.definition().isImmutable())) {
             for (Dependency edge : edit.schema().dependencies().on(function.oid())) {
               if (edge.kind() == Dependency.Kind.INDEX
-                  && !behavior(before, function).equals(behavior(edit.schema(), function))
+                  && !Programs.behavior(before, function.object()).equals(Programs.behavior(edit.schema(), edge.target()))
                   && isReal(edit, edge)) {
                 throw SqlException.notSupported(
                         "changing what "
@@ -103,19 +103,7 @@ final class UserFunctions {
         });
   }
 
-  private static Set<FunctionDefinition> behavior(Schema schema, UserFunction function) {
-    return Programs.reachableFrom(
-            schema,
-            schema.objectWithOid(function.oid()).flatMap(UserFunction::of).orElseThrow(),
-            UserFunction::fixedPath)
-        .map(UserFunction::definition)
-        .map(
-            each ->
-                each.with(
-                    Maps.toMap(List.of(FunctionTrait.VOLATILITY, FunctionTrait.NULLS), each::trait),
-                    each.settings()))
-        .collect(Collectors.toSet());
-  }
+  
 
   /** False if a default, check or index calls only other overloads than the edge's target. */
   static boolean isReal(Edit edit, Dependency edge) {

@@ -59,9 +59,7 @@ record Evaluator(FunctionRunner runner, Frame frame) {
    * result.
    */
   Returned execute(Pl.Dynamic dynamic, long rowsMax, boolean usesRows) {
-    List<EmbeddedSql> statements =
-        EmbeddedSql.ofComputed(
-            text(dynamic.text()).orElseThrow(() -> isNull("the query string of EXECUTE")));
+    String source = text(dynamic.text()).orElseThrow(() -> isNull("the query string of EXECUTE"));
     Frame arguments = frame.onlyTables();
     Memory none = Memory.withoutFile();
     Returned last = new Returned(Optional.empty(), new RowSpool(none), 0, none);
@@ -70,7 +68,7 @@ record Evaluator(FunctionRunner runner, Frame frame) {
         arguments.set(
             arguments.declare("", "$" + (i + 1), Datum.NULL), evaluate(dynamic.arguments().get(i)));
       }
-      for (EmbeddedSql sql : statements) {
+      arguments.reserveFor(source); for (EmbeddedSql sql : EmbeddedSql.ofComputed(source)) {
         last.close();
         last = runner.run(sql, arguments, rowsMax, usesRows);
       }

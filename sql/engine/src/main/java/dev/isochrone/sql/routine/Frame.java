@@ -25,7 +25,9 @@ public final class Frame implements Variables {
   /** The prefix of transition tables. No variable can have it. */
   private static final String TABLES = "\0";
 
-  /** A variable. One that is declared as {@code record} takes the type of each value. */
+  private static final long TREE_BYTES_PER_CHARACTER = 8;
+
+/** A variable. One that is declared as {@code record} takes the type of each value. */
   static final class Variable {
     final Type declared;
     Datum content;
@@ -76,7 +78,10 @@ public final class Frame implements Variables {
     variable.content = content;
   }
 
-  int size() {
+  /** Counts the memory of parsing a text, which recursion could multiply. */
+void reserveFor(String source) { Variable tree = declare("", "", Datum.NULL); tree.bytes = TREE_BYTES_PER_CHARACTER * source.length(); memory.add(tree.bytes); }
+
+int size() {
     return entries.size();
   }
 

@@ -77,14 +77,19 @@ public final class Arrivals {
             name ->
                 name.kind() == Dependency.Kind.INDEX
                     && !isBuiltIn(owner, name)
-                    && graph.meaningOf(owner, name).isEmpty())
+                    && (graph.meaningOf(owner, name).isEmpty() || computesOtherEntries(owner, name)))
         .anyMatch(
             name ->
                 saved.relation(owner.oid() + name.number()).orElse(null) instanceof Index index
                     && index.definition().entries() == owned.id());
   }
 
-  /** An earlier form of a table lacks the columns of later sequences. */
+  /** Whether an index names a function whose live form differs from the saved one. */
+private boolean computesOtherEntries(SqlObject table, Dependencies.Name name) {
+return name.kind() == Dependency.Kind.INDEX && saved.dependencies().meaningOf(table, name).flatMap(old -> liveFormOf(old).filter(now -> !Programs.behavior(saved, old).equals(Programs.behavior(live, now)))).isPresent();
+}
+
+/** An earlier form of a table lacks the columns of later sequences. */
   private static boolean hasColumn(SqlObject owner, SqlObject owned) {
     return !(owned.definition().body() instanceof SequenceDefinition sequence)
         || (owner.definition().body() instanceof TableDefinition table
@@ -333,7 +338,7 @@ public final class Arrivals {
       TableDefinition next = body;
       for (Dependencies.Name name : graph.namesIn(object)) {
         if (isBuiltIn(object, name)
-            || graph.meaningOf(object, name).flatMap(this::nameOf).isPresent()) {
+            || (graph.meaningOf(object, name).flatMap(this::nameOf).isPresent() && !computesOtherEntries(object, name))) {
           continue;
         }
         if (name.kind() == Dependency.Kind.DEFAULT) {

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.schema;
 
+import java.util.stream.Collectors;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
@@ -43,7 +44,13 @@ public final class Programs {
         .anyMatch(each -> ifValid(each).map(Program::usesTables).orElse(true));
   }
 
-  /** A function, and all that it may call with these search paths, except by {@code EXECUTE}. */
+  /** All that decides what a function computes for an index. Empty for other objects. */
+public static Set<List<Object>> behavior(Schema schema, SqlObject object) {
+return UserFunction.of(object).stream().flatMap(function -> reachableFrom(schema.around(object.spec().name()), function, UserFunction::fixedPath)).map(UserFunction::definition)
+ .map(each -> List.<Object>of(each.source(), each.parameters().toString(), each.result().toString(), each.isStrict(), each.isImmutable(), each.settings())).collect(Collectors.toSet());
+}
+
+/** A function, and all that it may call with these search paths, except by {@code EXECUTE}. */
   public static Stream<UserFunction> reachableFrom(
       Schema schema, UserFunction function, Function<UserFunction, List<String>> paths) {
     return Streams.stream(

@@ -13,10 +13,12 @@ import java.util.Random;
 final class Mutations {
   private static final String CHARACTERS = "'\"$\\/*-.:;eEuUx019 \n\0\u00e4\ud83d";
 
-  private final List<String> valid = valid();
+  private final List<String> valid;
   private final Random random;
 
-  Mutations(long seed) throws IOException {
+  Mutations(long seed) throws IOException { this(seed, valid()); }
+
+Mutations(long seed, List<String> valid) { this.valid = valid;
     this.random = new Random(seed);
   }
 
