@@ -1,6 +1,5 @@
 package dev.isochrone.backup.restore;
 
-import dev.isochrone.sql.schema.UserFunction;
 import com.google.common.collect.Maps;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -18,6 +17,7 @@ import dev.isochrone.sql.schema.Dependency;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.store.StoredTables;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -117,7 +117,10 @@ final class Targets {
     copied()
         .flatMap(table -> saved.dependencies().of(table).stream())
         .map(Dependency::target)
-        .filter(need -> (need.definition().isType() || need.isAddOn() || UserFunction.of(need).isPresent()) && !arrivals.isLive(need))
+        .filter(
+            need ->
+                (need.definition().isType() || need.isAddOn() || UserFunction.of(need).isPresent())
+                    && !arrivals.isLive(need))
         .forEach(roots::add);
     return Stream.concat(tables.stream(), arrivals.withNeeds(roots).stream().map(SqlObject::spec))
         .distinct()

@@ -2,7 +2,6 @@ package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.sql.bind.Expressions;
 import dev.isochrone.sql.bind.FunctionLookup;
@@ -23,16 +22,13 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.FunctionSignature;
-import dev.isochrone.sql.syntax.FunctionTrait;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.type.Types;
 import dev.isochrone.sql.write.StoredContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** Creates, changes and drops functions and procedures. */
 final class UserFunctions {
@@ -88,7 +84,8 @@ final class UserFunctions {
               Iterables.filter(before.functions(), each -> each.definition().isImmutable())) {
             for (Dependency edge : edit.schema().dependencies().on(function.oid())) {
               if (edge.kind() == Dependency.Kind.INDEX
-                  && !Programs.behavior(before, function.object()).equals(Programs.behavior(edit.schema(), edge.target()))
+                  && !Programs.behavior(before, function.object())
+                      .equals(Programs.behavior(edit.schema(), edge.target()))
                   && isReal(edit, edge)) {
                 throw SqlException.notSupported(
                         "changing what "
@@ -102,8 +99,6 @@ final class UserFunctions {
           }
         });
   }
-
-  
 
   /** False if a default, check or index calls only other overloads than the edge's target. */
   static boolean isReal(Edit edit, Dependency edge) {

@@ -1,16 +1,16 @@
 package dev.isochrone.sql.dml;
 
-import dev.isochrone.sql.operator.TableScan;
-import dev.isochrone.sql.error.SqlException;
-import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.bind.NamedValue;
 import dev.isochrone.sql.bind.Range;
 import dev.isochrone.sql.bind.RowSecurity.Condition;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Types;
 import dev.isochrone.sql.write.RowChecks;
 import java.util.List;
@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts the rows that a statement changes, and computes {@code RETURNING}. */
 final class ChangedRows {
-  private final Table table; private final List<ValueSlot> slots;
+  private final Table table;
+  private final List<ValueSlot> slots;
   private final List<Scalar> returning;
   private final RowChecks checks;
   private final PolicyChecks policies;
@@ -27,14 +28,16 @@ final class ChangedRows {
   private final RowSpool returned;
   private long count;
 
-  ChangedRows(TableScan target,
+  ChangedRows(
+      TableScan target,
       List<Scalar> returning,
       RowChecks checks,
       PolicyChecks policies,
       Execution run) {
     this.policies = policies;
     this.checks = checks;
-    this.table = target.table(); this.slots = target.outputs();
+    this.table = target.table();
+    this.slots = target.outputs();
     this.returning = returning;
     this.run = run;
     this.returned = new RowSpool(run.memory());
@@ -53,9 +56,13 @@ final class ChangedRows {
       run.load(slots, row);
       run.set(slots.get(slots.size() - 1), !isConflict);
 
-      long uses = run.context().functions().useCount(table); returned.add(run.evaluate(returning));
-if (run.context().functions().useCount(table) != uses) { // The function has missed this row.
-throw SqlException.notSupported("a volatile function in RETURNING that uses the written table").withHint("Put the write into WITH, and call the function in the main query."); }
+      long uses = run.context().functions().useCount(table);
+      returned.add(run.evaluate(returning));
+      if (run.context().functions().useCount(table) != uses) { // The function has missed this row.
+        throw SqlException.notSupported(
+                "a volatile function in RETURNING that uses the written table")
+            .withHint("Put the write into WITH, and call the function in the main query.");
+      }
     }
   }
 

@@ -70,7 +70,8 @@ record PlannedWrite(
   /** Writes all rows. The caller finishes the writer. */
   ChangedRows apply(Execution run, RowWriter writer) {
     ChangedRows changed =
-        new ChangedRows(target,
+        new ChangedRows(
+            target,
             NamedValue.values(returning),
             RowChecks.of(library, run.context(), target.table()),
             policies,

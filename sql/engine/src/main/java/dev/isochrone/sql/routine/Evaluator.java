@@ -68,7 +68,8 @@ record Evaluator(FunctionRunner runner, Frame frame) {
         arguments.set(
             arguments.declare("", "$" + (i + 1), Datum.NULL), evaluate(dynamic.arguments().get(i)));
       }
-      arguments.reserveFor(source); for (EmbeddedSql sql : EmbeddedSql.ofComputed(source)) {
+      arguments.reserveFor(source);
+      for (EmbeddedSql sql : EmbeddedSql.ofComputed(source)) {
         last.close();
         last = runner.run(sql, arguments, rowsMax, usesRows);
       }

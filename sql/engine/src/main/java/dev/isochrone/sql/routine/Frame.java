@@ -27,7 +27,7 @@ public final class Frame implements Variables {
 
   private static final long TREE_BYTES_PER_CHARACTER = 8;
 
-/** A variable. One that is declared as {@code record} takes the type of each value. */
+  /** A variable. One that is declared as {@code record} takes the type of each value. */
   static final class Variable {
     final Type declared;
     Datum content;
@@ -79,9 +79,13 @@ public final class Frame implements Variables {
   }
 
   /** Counts the memory of parsing a text, which recursion could multiply. */
-void reserveFor(String source) { Variable tree = declare("", "", Datum.NULL); tree.bytes = TREE_BYTES_PER_CHARACTER * source.length(); memory.add(tree.bytes); }
+  void reserveFor(String source) {
+    Variable tree = declare("", "", Datum.NULL);
+    tree.bytes = TREE_BYTES_PER_CHARACTER * source.length();
+    memory.add(tree.bytes);
+  }
 
-int size() {
+  int size() {
     return entries.size();
   }
 

@@ -151,9 +151,17 @@ public final class FunctionRunner implements Functions {
     Program program = Program.parse(source, /* isSql= */ false);
     withFrame(
         program.onConflict(),
-        frame -> { frame.reserveFor(source);
-var block = new Interpreter(this, () -> "inline_code_block", frame, new Results(Types.VOID, List.of(), Optional.empty()));
-callers.call(new CallSite(), () -> false, /* usesResult= */ false, () -> block.run(program)); });
+        frame -> {
+          frame.reserveFor(source);
+          var block =
+              new Interpreter(
+                  this,
+                  () -> "inline_code_block",
+                  frame,
+                  new Results(Types.VOID, List.of(), Optional.empty()));
+          callers.call(
+              new CallSite(), () -> false, /* usesResult= */ false, () -> block.run(program));
+        });
   }
 
   private @Nullable Object invoke(

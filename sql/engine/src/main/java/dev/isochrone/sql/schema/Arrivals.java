@@ -77,7 +77,8 @@ public final class Arrivals {
             name ->
                 name.kind() == Dependency.Kind.INDEX
                     && !isBuiltIn(owner, name)
-                    && (graph.meaningOf(owner, name).isEmpty() || computesOtherEntries(owner, name)))
+                    && (graph.meaningOf(owner, name).isEmpty()
+                        || computesOtherEntries(owner, name)))
         .anyMatch(
             name ->
                 saved.relation(owner.oid() + name.number()).orElse(null) instanceof Index index
@@ -85,11 +86,28 @@ public final class Arrivals {
   }
 
   /** Whether an index names a function whose live form differs from the saved one. */
-private boolean computesOtherEntries(SqlObject table, Dependencies.Name name) {
-return name.kind() == Dependency.Kind.INDEX && saved.dependencies().meaningOf(table, name).flatMap(old -> liveFormOf(old).filter(now -> !Programs.behavior(saved, old).equals(Programs.behavior(live, now)))).isPresent();
-}
+  private boolean computesOtherEntries(SqlObject table, Dependencies.Name name) {
+    String withoutHash = name.key().replaceFirst("#-?[0-9]+$", "#");
+    if (!withoutHash.equals(name.key())
+        && table.definition().namedIds().keySet().stream()
+            .anyMatch(key -> key.startsWith(withoutHash) && !key.equals(name.key()))) {
+      return true;
+    }
+    return name.kind() == Dependency.Kind.INDEX
+        && saved
+            .dependencies()
+            .meaningOf(table, name)
+            .flatMap(
+                old ->
+                    liveFormOf(old)
+                        .filter(
+                            now ->
+                                !Programs.behavior(saved, old)
+                                    .equals(Programs.behavior(live, now))))
+            .isPresent();
+  }
 
-/** An earlier form of a table lacks the columns of later sequences. */
+  /** An earlier form of a table lacks the columns of later sequences. */
   private static boolean hasColumn(SqlObject owner, SqlObject owned) {
     return !(owned.definition().body() instanceof SequenceDefinition sequence)
         || (owner.definition().body() instanceof TableDefinition table
@@ -338,7 +356,8 @@ return name.kind() == Dependency.Kind.INDEX && saved.dependencies().meaningOf(ta
       TableDefinition next = body;
       for (Dependencies.Name name : graph.namesIn(object)) {
         if (isBuiltIn(object, name)
-            || (graph.meaningOf(object, name).flatMap(this::nameOf).isPresent() && !computesOtherEntries(object, name))) {
+            || (graph.meaningOf(object, name).flatMap(this::nameOf).isPresent()
+                && !computesOtherEntries(object, name))) {
           continue;
         }
         if (name.kind() == Dependency.Kind.DEFAULT) {

@@ -304,7 +304,15 @@ public final class Dependencies {
             .flatMap(candidate -> overloads(schema.around(user.spec().name()), call, candidate))
             .map(
                 function ->
-                    new Name(kind, number, prefix + function.spec().name(), Optional.of(function)))
+                    new Name(
+                        kind,
+                        number,
+                        prefix
+                            + function.spec().name()
+                            + (kind == Kind.INDEX
+                                ? "#" + Programs.hashOfSources(schema, function)
+                                : ""),
+                        Optional.of(function)))
             .toList();
     return present.isEmpty()
         ? user.definition().namedIds().keySet().stream()

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.schema;
 
-import java.util.stream.Collectors;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Parses the bodies of functions once, and follows their calls. Thread-safe. */
@@ -45,12 +45,31 @@ public final class Programs {
   }
 
   /** All that decides what a function computes for an index. Empty for other objects. */
-public static Set<List<Object>> behavior(Schema schema, SqlObject object) {
-return UserFunction.of(object).stream().flatMap(function -> reachableFrom(schema.around(object.spec().name()), function, UserFunction::fixedPath)).map(UserFunction::definition)
- .map(each -> List.<Object>of(each.source(), each.parameters().toString(), each.result().toString(), each.isStrict(), each.isImmutable(), each.settings())).collect(Collectors.toSet());
-}
+  public static Set<List<Object>> behavior(Schema schema, SqlObject object) {
+    return UserFunction.of(object).stream()
+        .flatMap(
+            function ->
+                reachableFrom(
+                    schema.around(object.spec().name()), function, UserFunction::fixedPath))
+        .map(UserFunction::definition)
+        .map(
+            each ->
+                List.<Object>of(
+                    each.source(),
+                    each.parameters().toString(),
+                    each.result().toString(),
+                    each.isStrict(),
+                    each.isImmutable(),
+                    each.settings()))
+        .collect(Collectors.toSet());
+  }
 
-/** A function, and all that it may call with these search paths, except by {@code EXECUTE}. */
+  /** A table stores it, because the function of an index can change while the table is dropped. */
+  static int hashOfSources(Schema schema, SqlObject function) {
+    return behavior(schema, function).stream().mapToInt(each -> each.get(0).hashCode()).sum();
+  }
+
+  /** A function, and all that it may call with these search paths, except by {@code EXECUTE}. */
   public static Stream<UserFunction> reachableFrom(
       Schema schema, UserFunction function, Function<UserFunction, List<String>> paths) {
     return Streams.stream(

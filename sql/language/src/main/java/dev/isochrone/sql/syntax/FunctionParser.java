@@ -148,8 +148,9 @@ final class FunctionParser {
       }
     }
     if (language == null || source == null) {
-      throw SqlState.INVALID_FUNCTION_DEFINITION.error(
-          "no %s specified", language == null ? "language" : "function body");
+      throw SqlState.INVALID_FUNCTION_DEFINITION
+          .error("no %s specified", language == null ? "language" : "function body")
+          .at(in.at());
     }
     return new Definition.CreateFunction(
         new FunctionSignature(written.kind(), written.name(), Optional.of(parameters)),
@@ -252,8 +253,9 @@ final class FunctionParser {
     if (language
         .or(() -> in.after("language", FunctionParser::language))
         .equals(Optional.of("sql"))) {
-      throw SqlState.FEATURE_NOT_SUPPORTED.error(
-          "language \"sql\" does not support inline code execution");
+      throw SqlState.FEATURE_NOT_SUPPORTED
+          .error("language \"sql\" does not support inline code execution")
+          .at(in.at());
     }
     return new Control.Do(source);
   }

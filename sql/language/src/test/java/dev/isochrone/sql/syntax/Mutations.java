@@ -16,9 +16,12 @@ final class Mutations {
   private final List<String> valid;
   private final Random random;
 
-  Mutations(long seed) throws IOException { this(seed, valid()); }
+  Mutations(long seed) throws IOException {
+    this(seed, valid());
+  }
 
-Mutations(long seed, List<String> valid) { this.valid = valid;
+  Mutations(long seed, List<String> valid) {
+    this.valid = valid;
     this.random = new Random(seed);
   }
 
