@@ -141,7 +141,7 @@ final class WriteBinder {
                 Streams.mapWithIndex(
                     values.orElse(List.of()).stream(),
                     (value, at) ->
-                        value.equals(slots.get((int) at)) ? Scalar.Constant.TRUE : value))
+                        slots.get((int) at).equals(value) ? Scalar.Constant.TRUE : value))
             .anyMatch(scalar -> Scalars.readsAny(scalar, slots));
     binding
         .security()

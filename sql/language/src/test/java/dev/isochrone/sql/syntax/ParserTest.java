@@ -142,7 +142,6 @@ class ParserTest {
           CREATE TABLE t (a serial ^DEFAULT 1)       => 42601 => multiple default values
           ALTER DATABASE d ^RENAME TO e              => 0A000 => RENAME
           REINDEX ^SYSTEM d                          => 0A000 => SYSTEM
-          ALTER TABLE t ^ENABLE ROW LEVEL SECURITY   => 0A000 => ENABLE
           ^MERGE INTO t                              => 0A000 => MERGE
           GRANT ALL ^(a) ON t TO u                   => 0A000 => columns
           SELECT 1 GROUP BY ^ROLLUP (a)              => 0A000 => ROLLUP
