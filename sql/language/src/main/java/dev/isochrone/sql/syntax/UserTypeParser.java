@@ -29,7 +29,9 @@ final class UserTypeParser {
         list -> {
           String name = list.name();
           if (!names.add(name)) {
-            throw SqlState.DUPLICATE_COLUMN.error("column \"%s\" specified more than once", name);
+            throw SqlState.DUPLICATE_COLUMN
+                .error("column \"%s\" specified more than once", name)
+                .at(list.at());
           }
           return new Definition.Attribute(
               name, TypeParser.type(list).collated(TableParser.collation(list)));
