@@ -1,6 +1,5 @@
 package dev.isochrone.sql.ddl;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
@@ -155,7 +154,7 @@ record Localities(TableOptions options) {
             .map(Region::name)
             .toList();
     Residencies.checkKnown(edit, table, placement);
-    String anchor = Iterables.getFirst(options.names("arbiter"), anchorOf(edit, table));
+    String anchor = options.names("arbiter").stream().findFirst().orElse(anchorOf(edit, table));
     if (options.has("arbiter") && !homes.contains(anchor)) {
       throw SqlState.INVALID_PARAMETER_VALUE.error("the arbiter must be one of %s", homes);
     }

@@ -91,7 +91,7 @@ class ClientsTest {
     assertThat(printed)
         .contains("Options: home_column=region, partition_key=region,id\n")
         .contains("GROUP BY customer;")
-        .contains("isochrone|isochrone|UTF8|C|C");
+        .contains("isochrone|isochrone|UTF8|C.UTF-8|C.UTF-8");
   }
 
   @Test

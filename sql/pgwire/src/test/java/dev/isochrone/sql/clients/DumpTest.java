@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +26,7 @@ class DumpTest {
   private static String original;
 
   private final TestServer server = TestServer.start();
-  private final Clients ours = new Clients(server.url(), directory);
+  private Clients ours;
 
   @BeforeAll
   static void dumpOriginals(@TempDir Path temporary) throws Exception {
@@ -33,6 +34,11 @@ class DumpTest {
     postgres = Postgres.start();
     Clients theirs = restoreInPostgres(Clients.resource("dumped.sql"));
     original = theirs.tool("pg_dump", "");
+  }
+
+  @BeforeEach
+  void connect() {
+    ours = new Clients(server.url(), directory);
   }
 
   @AfterEach
