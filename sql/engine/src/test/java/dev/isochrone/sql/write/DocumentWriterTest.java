@@ -1,5 +1,8 @@
 package dev.isochrone.sql.write;
 
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.sql.store.StoreLocks;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -168,7 +171,14 @@ class DocumentWriterTest {
         .hasMessageContaining("t_up_fkey");
   }
 
-  private TableSpec spec() {
+  @Test void put_checkWithAnEndlessFunction_endsAtTheDeadline() {
+session.run("CREATE FUNCTION spin() RETURNS bool LANGUAGE plpgsql AS 'BEGIN LOOP END LOOP; END'; ALTER TABLE t ADD CHECK (spin()) NOT VALID");
+StoreTransaction transaction = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+var writer = new DocumentWriter(engine.library(), engine.context(store, transaction, StoreLocks.IGNORED, spec().name(), TimeLimit.in(Duration.ofMillis(50), engine.ticker())));
+assertThatThrownBy(() -> writer.put(spec(), Key.of(2), Document.EMPTY)).hasMessageContaining("too long");
+}
+
+private TableSpec spec() {
     return Schema.of(store.tables()).relation("public", "t").orElseThrow().spec();
   }
 
