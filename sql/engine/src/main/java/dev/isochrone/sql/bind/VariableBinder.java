@@ -1,7 +1,6 @@
 package dev.isochrone.sql.bind;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Streams;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.Expand;
@@ -11,7 +10,9 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.plan.Variables;
 import dev.isochrone.sql.syntax.Program;
+import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -77,14 +78,12 @@ final class VariableBinder {
   }
 
   private static List<NamedValue> fields(Scalar row) {
-    return Streams.mapWithIndex(
-            row.type().fields().stream(),
-            (field, position) ->
-                new NamedValue(
-                    field.name(),
-                    Form.FIELD.of(
-                        field.type(), List.of(row, new Scalar.Constant(Types.INT4, position)))))
-        .toList();
+    List<NamedValue> fields = new ArrayList<>();
+    for (Type.Field field : row.type().fields()) {
+      Scalar position = new Scalar.Constant(Types.INT4, (long) fields.size());
+      fields.add(new NamedValue(field.name(), Form.FIELD.of(field.type(), List.of(row, position))));
+    }
+    return fields;
   }
 
   /** The rows that a call generates. */

@@ -43,7 +43,7 @@ final class UserFunctions {
         editor
             .context()
             .schema()
-            .object(Iterables.getLast(created).spec().name())
+            .object(created.get(created.size() - 1).spec().name())
             .flatMap(UserFunction::of)
             .ifPresent(editor.context().functions()::validate);
       }

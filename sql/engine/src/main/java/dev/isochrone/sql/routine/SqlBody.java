@@ -2,7 +2,6 @@ package dev.isochrone.sql.routine;
 
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import dev.isochrone.sql.error.SqlException;
@@ -32,7 +31,7 @@ record SqlBody(FunctionRunner runner, UserFunction function, Frame frame) {
       for (EmbeddedSql sql : statements.subList(0, statements.size() - (isVoid ? 0 : 1))) {
         runner.run(sql, frame, Long.MAX_VALUE, /* usesRows= */ false).close();
       }
-      return isVoid ? null : runLast(Iterables.getLast(statements), results);
+      return isVoid ? null : runLast(statements.get(statements.size() - 1), results);
     } catch (SqlException e) {
       throw located(e);
     }

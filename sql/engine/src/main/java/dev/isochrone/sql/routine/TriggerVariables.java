@@ -73,7 +73,7 @@ final class TriggerVariables {
                     name,
                     rowType,
                     Iterables.<@Nullable Object[], @Nullable Object>transform(
-                        rows, this::fieldsOf)));
+                        rows, row -> RowCodec.values(Objects.requireNonNull(row), positions))));
   }
 
   private @Nullable Object fieldsOf(@Nullable Object @Nullable [] row) {

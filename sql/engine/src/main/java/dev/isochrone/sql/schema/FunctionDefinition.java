@@ -1,11 +1,11 @@
 package dev.isochrone.sql.schema;
 
-import com.google.common.collect.Streams;
 import dev.isochrone.sql.syntax.FunctionTrait;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.ParameterMode;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,16 +66,14 @@ public record FunctionDefinition(
 
   /** The result of a call, given the meaning of each declared type there. */
   public Type result(UnaryOperator<Type> types) {
-    return hasOutputRow()
-        ? Types.record(
-            Streams.mapWithIndex(
-                    outputs().stream(),
-                    (each, i) ->
-                        new Type.Field(
-                            each.name().isEmpty() ? "column" + (i + 1) : each.name(),
-                            types.apply(each.type())))
-                .toList())
-        : types.apply(result);
+    List<Type.Field> fields = new ArrayList<>();
+    for (Parameter each : outputs()) {
+      fields.add(
+          new Type.Field(
+              each.name().isEmpty() ? "column" + (fields.size() + 1) : each.name(),
+              types.apply(each.type())));
+    }
+    return hasOutputRow() ? Types.record(fields) : types.apply(result);
   }
 
   public String trait(FunctionTrait trait) {

@@ -70,7 +70,7 @@ public final class Programs {
   }
 
   /** A function, and all that it may call with these search paths, except by {@code EXECUTE}. */
-  public static Stream<UserFunction> reachableFrom(
+  private static Stream<UserFunction> reachableFrom(
       Schema schema, UserFunction function, Function<UserFunction, List<String>> paths) {
     return Streams.stream(
         Traverser.<UserFunction>forGraph(caller -> callees(schema, caller, paths.apply(caller)))

@@ -1,12 +1,10 @@
 package dev.isochrone.sql.write;
 
-import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.sql.store.StoreLocks;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
@@ -17,9 +15,11 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
+import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -171,14 +171,25 @@ class DocumentWriterTest {
         .hasMessageContaining("t_up_fkey");
   }
 
-  @Test void put_checkWithAnEndlessFunction_endsAtTheDeadline() {
-session.run("CREATE FUNCTION spin() RETURNS bool LANGUAGE plpgsql AS 'BEGIN LOOP END LOOP; END'; ALTER TABLE t ADD CHECK (spin()) NOT VALID");
-StoreTransaction transaction = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
-var writer = new DocumentWriter(engine.library(), engine.context(store, transaction, StoreLocks.IGNORED, spec().name(), TimeLimit.in(Duration.ofMillis(50), engine.ticker())));
-assertThatThrownBy(() -> writer.put(spec(), Key.of(2), Document.EMPTY)).hasMessageContaining("too long");
-}
+  @Test
+  void put_checkWithAnEndlessFunction_endsAtTheDeadline() {
+    session.run(
+        "CREATE FUNCTION spin() RETURNS bool LANGUAGE plpgsql AS 'BEGIN LOOP END LOOP; END'; ALTER TABLE t ADD CHECK (spin()) NOT VALID");
+    StoreTransaction transaction = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+    var writer =
+        new DocumentWriter(
+            engine.library(),
+            engine.context(
+                store,
+                transaction,
+                StoreLocks.IGNORED,
+                spec().name(),
+                TimeLimit.in(Duration.ofMillis(50), engine.ticker())));
+    assertThatThrownBy(() -> writer.put(spec(), Key.of(2), Document.EMPTY))
+        .hasMessageContaining("too long");
+  }
 
-private TableSpec spec() {
+  private TableSpec spec() {
     return Schema.of(store.tables()).relation("public", "t").orElseThrow().spec();
   }
 

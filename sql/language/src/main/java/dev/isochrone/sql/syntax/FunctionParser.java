@@ -249,6 +249,9 @@ final class FunctionParser {
   static Control block(Tokens in) {
     in.expect("do");
     Optional<String> language = in.after("language", FunctionParser::language);
+    if (language.isPresent() && in.isAtEndOfStatement()) {
+      throw SqlState.SYNTAX_ERROR.error("no inline code specified").at(in.at());
+    }
     String source = in.string();
     if (language
         .or(() -> in.after("language", FunctionParser::language))
