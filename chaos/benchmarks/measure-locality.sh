@@ -5,10 +5,11 @@
 #   measure-locality.sh DIR size   converts ORDERS=1000000 rows, and moves tenants, from the second of two regions
 #   measure-locality.sh DIR operations     verifies, erases, expires, relocates and confines that many rows, from there
 #   measure-locality.sh DIR multi-master   fills, indexes and updates a merging table of that many rows
+#   measure-locality.sh DIR objects        triggers, search, row security and a dump on that many rows, from the second region
 #
 # DIR must not exist. ISOCHRONE is the command to measure; by default that of this checkout.
 set -euo pipefail
-[[ ${2:-} =~ ^(rate|size|operations|multi-master)$ ]] || { echo 'usage: measure-locality.sh DIR rate|size|operations|multi-master' >&2 && exit 2; }
+[[ ${2:-} =~ ^(rate|size|operations|multi-master|objects)$ ]] || { echo 'usage: measure-locality.sh DIR rate|size|operations|multi-master|objects' >&2 && exit 2; }
 chaos=$(cd "$(dirname "$0")/.." && pwd)
 isochrone=${ISOCHRONE:-$chaos/../isochrone}
 PATH=$(dirname "$(readlink -f "$("$chaos/tools/install-postgres.sh")")"):$PATH
@@ -139,6 +140,40 @@ multi-master() {
   pgbench -n -M prepared -c 8 -t 1000 -f view.sql | grep ^tps
   connect us-east-a
   waited 'summing the other copy' 'SELECT sum(views) FROM pages' 8000
+}
+
+objects() {
+  up --regions eu-west,us-east --zones 1
+  psql -Xq -v ON_ERROR_STOP=1 <<'SQL'
+CREATE TABLE authors (id serial PRIMARY KEY);
+INSERT INTO authors SELECT generate_series(0, 999);
+CREATE TABLE posts (id bigserial PRIMARY KEY, author int NOT NULL REFERENCES authors, title text, words tsvector);
+CREATE INDEX ON posts (author);
+CREATE TABLE changes (id bigserial PRIMARY KEY, post bigint);
+CREATE FUNCTION find_words() RETURNS trigger LANGUAGE plpgsql
+  AS $$BEGIN NEW.words := to_tsvector('english', NEW.title); RETURN NEW; END$$;
+CREATE FUNCTION note_change() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN INSERT INTO changes (post) VALUES (NEW.id); RETURN NULL; END$$;
+CREATE TRIGGER words BEFORE INSERT OR UPDATE ON posts FOR EACH ROW EXECUTE FUNCTION find_words();
+CREATE TRIGGER note AFTER UPDATE ON posts FOR EACH ROW EXECUTE FUNCTION note_change();
+CREATE ROLE reader;
+GRANT SELECT ON posts TO reader;
+ALTER TABLE posts ENABLE ROW LEVEL SECURITY;
+CREATE POLICY own ON posts USING (author = current_setting('app.author')::int);
+SQL
+  connect us-east-a
+  timed 'filling through a trigger' "INSERT INTO posts (author, title) SELECT g % 1000, 'apples no' || g FROM generate_series(1, ${ORDERS:=1000000}) g"
+  timed 'building the inverted index' 'CREATE INDEX ON posts USING gin (words)'
+  for _ in 1 2; do
+    timed 'searching for a common and a rare word' "SELECT title FROM posts WHERE words @@ plainto_tsquery('english', 'apple no777')"
+    timed "counting one author's rows by a policy" 'SET ROLE reader; SET app.author = 7; SELECT count(*) FROM posts'
+  done
+  timed "updating ten authors' rows through both triggers" "UPDATE posts SET title = 'pears' WHERE author < 10"
+  TIMEFORMAT='pg_dump: %1R s'
+  time pg_dump -Fc -f dump
+  createdb restored
+  TIMEFORMAT='pg_restore: %1R s'
+  time pg_restore -d restored dump
+  [ "$(PGDATABASE=restored timed 'searching the restored table' "SELECT count(*) FROM posts WHERE words @@ 'pear'")" = $((ORDERS / 100)) ]
 }
 
 "$2"
