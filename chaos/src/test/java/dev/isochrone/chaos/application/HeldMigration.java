@@ -94,13 +94,15 @@ record HeldMigration(
     try (trap) {
       Cluster.patiently().alias("the tables open").until(this::hasEnded);
     }
+    // A migration without rows is one command of the directory, and passes no point.
+    boolean isCommitted = trap.isDecided() || (trap.heldAt().isEmpty() && answer.equals(Life.DONE));
     System.out.printf(
         "migration held at %s: %s, %s%n",
         trap.heldAt().map(Point::name).orElse("no point"),
-        trap.isDecided() ? "committed" : "rolled back",
+        isCommitted ? "committed" : "rolled back",
         answer);
-    assertThat(answer).matches(DISCONNECTED + (trap.isDecided() ? "|00000" : "|40001|57014"));
-    if (trap.isDecided()) {
+    assertThat(answer).matches(DISCONNECTED + (isCommitted ? "|00000" : "|40001|57014"));
+    if (isCommitted) {
       life.model.sql.run(statements);
     }
     life.onMigration();
