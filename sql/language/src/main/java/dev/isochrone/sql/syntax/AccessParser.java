@@ -78,7 +78,7 @@ final class AccessParser {
     } else if (in.accept("drop", "owned", "by")) {
       return of(
           "drop owned", new Disown(roles(in), Optional.empty(), DefinitionParser.isCascade(in)));
-    } else if (in.peek(3).is("owner") && in.accept("alter", "database")) {
+    } else if (in.peek(3).is("owner") && in.peek(4).is("to") && in.accept("alter", "database")) {
       String name = in.name();
       in.expect("owner", "to");
       return of("alter database", new SetDatabaseOwner(name, role(in)));

@@ -142,7 +142,12 @@ final class ControlParser {
     }
     boolean isUser = in.accept("session", "authorization");
     if (isUser || (!in.peek(1).is(".") && in.accept("role"))) {
-      in.acceptAny("to", "=");
+      boolean takesDefault = in.acceptAny("to", "=") || isUser;
+      in.require(
+          in.is(Kind.STRING)
+              || in.peek().isName()
+              || in.peek().isTypeOrFunctionName()
+              || (takesDefault && in.is("default")));
       return new Control.Set(
           isUser ? "session_authorization" : "role",
           in.accept("default") ? List.of() : List.of(in.value()),

@@ -17,7 +17,7 @@ final class DatabaseParser {
 
   static Definition alter(Tokens in) {
     String name = in.name();
-    for (String word : List.of("rename", "owner", "refresh")) {
+    for (String word : List.of("rename", "refresh")) {
       in.refuse("ALTER DATABASE with " + Ascii.toUpperCase(word), word);
     }
     if (in.is("set") || in.is("reset")) {
@@ -43,7 +43,7 @@ final class DatabaseParser {
     Set<String> names = new HashSet<>();
     while (!in.isAtEndOfStatement()) {
       int at = in.at();
-      String name = in.accept("connection", "limit") ? "connection_limit" : in.label();
+      String name = in.accept("connection", "limit") ? "connection_limit" : in.name();
       in.accept("=");
       if (!names.add(name)) {
         throw SqlState.SYNTAX_ERROR.error("conflicting or redundant options").at(at);
