@@ -1,7 +1,5 @@
 package dev.isochrone.model.table;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;

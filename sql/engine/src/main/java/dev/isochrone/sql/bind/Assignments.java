@@ -1,7 +1,5 @@
 package dev.isochrone.sql.bind;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ValueSlot;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.bind;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import dev.isochrone.sql.schema.IndexShape;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Expr;

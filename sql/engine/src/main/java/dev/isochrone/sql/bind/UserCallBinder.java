@@ -1,7 +1,5 @@
 package dev.isochrone.sql.bind;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;

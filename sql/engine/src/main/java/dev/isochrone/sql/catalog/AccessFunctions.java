@@ -1,7 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.schema.AddOn;
 import dev.isochrone.sql.schema.Extension;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Dependency;
 import dev.isochrone.sql.schema.Extension;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import dev.isochrone.sql.bind.DomainChecks;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.schema.Part;

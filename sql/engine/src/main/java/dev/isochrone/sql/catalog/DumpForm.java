@@ -1,7 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import com.google.common.collect.Lists;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.Partitioning;

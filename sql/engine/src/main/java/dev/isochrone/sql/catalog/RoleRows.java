@@ -1,7 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.ddl;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.common.collect.Streams;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.ddl;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import com.google.common.graph.Traverser;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.plan;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.common.collect.Iterables;
 import dev.isochrone.sql.schema.FunctionDefinition;
 import dev.isochrone.sql.schema.SqlObject;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.read;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.routine;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.List;

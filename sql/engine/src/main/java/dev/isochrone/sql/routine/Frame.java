@@ -1,7 +1,5 @@
 package dev.isochrone.sql.routine;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import com.google.common.collect.Iterators;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.function.Routine;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.routine;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import dev.isochrone.sql.error.SqlState;

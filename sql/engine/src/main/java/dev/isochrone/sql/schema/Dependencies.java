@@ -1,7 +1,5 @@
 package dev.isochrone.sql.schema;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.schema;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Range;
 import dev.isochrone.model.bytes.ByteWriter;

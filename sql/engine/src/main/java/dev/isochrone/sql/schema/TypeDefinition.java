@@ -1,7 +1,5 @@
 package dev.isochrone.sql.schema;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.common.collect.Lists;
 import dev.isochrone.sql.type.Domain;
 import dev.isochrone.sql.type.Type;

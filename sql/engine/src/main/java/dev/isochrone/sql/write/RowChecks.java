@@ -1,7 +1,5 @@
 package dev.isochrone.sql.write;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.common.collect.Iterables;
 import dev.isochrone.sql.bind.DomainChecks;
 import dev.isochrone.sql.bind.Expressions;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.write;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.function;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.common.base.Joiner;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Type;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.function;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Type;

@@ -1,7 +1,6 @@
 package dev.isochrone.sql.function;
 
 import static java.util.Objects.requireNonNull;
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Environment;

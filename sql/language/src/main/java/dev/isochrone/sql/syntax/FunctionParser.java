@@ -1,7 +1,5 @@
 package dev.isochrone.sql.syntax;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.common.base.Ascii;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;

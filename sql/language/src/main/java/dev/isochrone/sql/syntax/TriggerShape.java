@@ -1,7 +1,5 @@
 package dev.isochrone.sql.syntax;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.common.collect.Sets;
 import java.util.EnumSet;
 import java.util.List;

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.type;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import com.google.common.base.Ascii;
 import com.google.common.base.Strings;
 import dev.isochrone.model.bytes.ByteWriter;

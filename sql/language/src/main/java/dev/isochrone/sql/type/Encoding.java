@@ -1,7 +1,6 @@
 package dev.isochrone.sql.type;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
