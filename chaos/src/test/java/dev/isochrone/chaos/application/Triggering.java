@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.access.Sql;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -65,8 +66,13 @@ final class Triggering {
 
   /** What has arrived since the last call. It sends no request. */
   static List<String> payloads(Sql sql) throws SQLException {
-    return Stream.of(sql.connection().unwrap(PGConnection.class).getNotifications(1))
-        .map(PGNotification::getParameter)
-        .toList();
+    List<String> payloads = new ArrayList<>();
+    PGConnection driver = sql.connection().unwrap(PGConnection.class);
+    for (var some = driver.getNotifications(50);
+        some.length > 0;
+        some = driver.getNotifications(50)) {
+      Stream.of(some).map(PGNotification::getParameter).forEach(payloads::add);
+    }
+    return payloads;
   }
 }

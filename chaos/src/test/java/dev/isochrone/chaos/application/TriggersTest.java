@@ -69,6 +69,10 @@ class TriggersTest {
       String[] all = IntStream.rangeClosed(1, 500).mapToObj(String::valueOf).toArray(String[]::new);
       awaitPayloads(near, all);
       awaitPayloads(far, all);
+      eu.run(
+          "CREATE OR REPLACE FUNCTION burst() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_notify('jobs', n::text) FROM generate_series(1, 500) n; RETURN NULL; END $$; CREATE TRIGGER burst AFTER DELETE ON jobs EXECUTE FUNCTION burst()");
+      run("delete jobs 1").requireDone();
+      awaitPayloads(near, all);
       assertThat(eu.rows("SELECT nspname FROM pg_namespace")).doesNotContain("pg_notify");
     }
   }
@@ -115,7 +119,7 @@ class TriggersTest {
         .copyIn("COPY posts (id, title) FROM STDIN", new StringReader("3\tD\n"));
     assertThat(run("put posts 4 {\"title\":\"bad\"}").output())
         .contains("CONSTRAINT_VIOLATED", "bad title");
-    assertThat(run("put posts 10 {\"title\":\"E\"}").output()).contains("a trigger has changed it");
+    assertThat(run("put posts 10 {\"title\":\"E\"}").output()).contains("changes the key");
     eu.run("SELECT * FROM erase('posts', 3)");
 
     assertThat(eu.rows("SELECT slug FROM posts ORDER BY id")).containsExactly("gone", "c");
@@ -154,12 +158,12 @@ class TriggersTest {
 
   private static void awaitPayloads(Sql listener, String... expected) {
     List<String> received = new ArrayList<>();
-    Cluster.eagerly()
-        .until(
-            () ->
-                received.addAll(Triggering.payloads(listener))
-                    && received.size() >= expected.length);
-    assertThat(received).containsExactly(expected);
+    Cluster.patiently()
+        .untilAsserted(
+            () -> {
+              received.addAll(Triggering.payloads(listener));
+              assertThat(received).containsExactly(expected);
+            });
   }
 
   private static Cluster.Result run(String command) {

@@ -29,7 +29,9 @@ public final class NotificationRows {
       List.of(
           new KeyColumn(HomeRule.REGION_COLUMN, KeyType.STRING),
           new KeyColumn("node", KeyType.STRING),
-          new KeyColumn("sent", KeyType.INT64));
+          new KeyColumn("sent", KeyType.INT64),
+          new KeyColumn("part", KeyType.INT64),
+          new KeyColumn("parts", KeyType.INT64));
   private static final Summary<TableSpec, SharedMap<Integer, TableSpec>> QUEUES =
       SqlTables.select(table -> isQueue(table) && !table.isHidden() && table.dropped().isEmpty());
 

@@ -18,6 +18,7 @@ import dev.isochrone.model.table.DeclaredColumns;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.bind.ColumnNames;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
@@ -97,9 +98,13 @@ public final class DocumentWriter {
         writer
             .triggers()
             .begin(table, edit.event(), ContiguousSet.closedOpen(0, table.columns().size()));
+    @Nullable Object[] given = edit.after() == null ? null : edit.after().clone();
     if (!firing.before(edit.before(), edit.after())) {
       return List.of();
     } else if (edit.after() != null) {
+      if (new RowEdit(given, edit.after()).affects(table.primary().columns())) {
+        throw SqlException.notSupported("a trigger that changes the key of a put");
+      }
       check(table, key, edit.after());
     }
     firing.after(edit.before(), edit.after());
@@ -164,8 +169,7 @@ public final class DocumentWriter {
     writer.homes().checkGiven(table, row);
     if (!RowCodec.keyOf(table.codec().withKey(row, () -> KeyValues.last(key))).equals(key)) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
-          "the key has trailing spaces or more precision than the columns of \"%s\", or a trigger has changed it",
-          table.name());
+          "the key has trailing spaces or more precision than the columns of \"%s\"", table.name());
     }
     return row;
   }

@@ -1,6 +1,6 @@
 package dev.isochrone.zone.sql;
 
-import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Target;
@@ -62,13 +62,13 @@ record NodeNotifications(
             .firstHome()
             .filter(region -> context.directory().mayHold(queue, region))
             .orElse(context.gateway().localRegion());
-    for (List<Notification> some : Iterables.partition(notifications, PER_ROW_MAX)) {
+    long sent = stores.nextSendTime();
+    List<List<Notification>> parts = Lists.partition(List.copyOf(notifications), PER_ROW_MAX);
+    for (int i = 0; i < parts.size(); i++) {
       Key key =
           Key.of(
-              home.name(),
-              context.node().self().id().name(),
-              context.node().clock().now().packed());
-      transaction.put(queue, new StoreTransaction.Row(key, encode(some)));
+              home.name(), context.node().self().id().name(), sent, (long) i, (long) parts.size());
+      transaction.put(queue, new StoreTransaction.Row(key, encode(parts.get(i))));
     }
     return Optional.of(queue);
   }

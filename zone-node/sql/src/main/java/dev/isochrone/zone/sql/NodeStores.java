@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ public final class NodeStores {
   private final DiskRoom room;
   private final AuditTrail audit;
   private final Listeners listeners = new Listeners();
+  private final AtomicLong lastSendTime = new AtomicLong();
   private volatile Known known = new Known(0, new StoredTables(0, List.of()));
 
   private volatile @Nullable BiFunction<Caller, Runnable, StoreErasures> erasures;
@@ -100,6 +102,15 @@ public final class NodeStores {
 
   Listeners listeners() {
     return listeners;
+  }
+
+  /**
+   * A packed time after the present, for the key of a notification. Unlike the clock, it never
+   * repeats.
+   */
+  long nextSendTime() {
+    return lastSendTime.accumulateAndGet(
+        context.node().clock().now().packed(), (last, now) -> Math.max(last, now) + 1);
   }
 
   StoreContext context() {

@@ -2,12 +2,14 @@ package dev.isochrone.zone.sql;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.document.Document;
 import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedRequest;
 import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.feed.NotificationRows;
 import dev.isochrone.model.feed.RowChange;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -15,7 +17,11 @@ import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.activity.Listeners;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -26,6 +32,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class NotificationFeeds implements AutoCloseable {
   /** A feed that began again at once could repeat what the last one has delivered. */
   private static final Duration LINGER = Duration.ofSeconds(10);
+
+  // Positions in the key of a row.
+  private static final int NODE = 1;
+  private static final int SENT = 2;
+  private static final int PART = 3;
+  private static final int PARTS = 4;
 
   private final StoreContext context;
   private final Listeners listeners;
@@ -67,16 +79,21 @@ public final class NotificationFeeds implements AutoCloseable {
   /** The latest time that this node's clock can have had at a commit. */
   private HlcTimestamp latestTimeOf(RowChange change) {
     boolean isOwn =
-        change.key().parts().get(1).equals(new KeyPart.Text(context.node().self().id().name()));
-    long sent = ((KeyPart.Int64) change.key().parts().get(2)).value();
+        change.key().parts().get(NODE).equals(new KeyPart.Text(context.node().self().id().name()));
+    long sent = numberAt(change, SENT);
     return isOwn
         ? new HlcTimestamp(Math.max(sent, change.time().packed()))
         : HlcTimestamp.endOf(change.time().millis() + offsetMillisMax());
   }
 
+  private static long numberAt(RowChange change, int position) {
+    return ((KeyPart.Int64) change.key().parts().get(position)).value();
+  }
+
   private final class Reader {
     private final TableSpec queue;
     private final AtomicBoolean isReading = new AtomicBoolean();
+    private final Map<Key, SortedMap<Long, Document>> incomplete = new HashMap<>();
     private volatile FeedStart next;
     private volatile TimeLimit needed = linger();
 
@@ -114,12 +131,12 @@ public final class NotificationFeeds implements AutoCloseable {
 
     private void onAnswer(Outcome<FeedPage> answer) {
       if (answer instanceof Outcome.Done<FeedPage> done) {
-        for (RowChange change : done.value().changes()) {
-          change
-              .after()
-              .ifPresent(
-                  row -> listeners.deliver(NodeNotifications.decode(row), latestTimeOf(change)));
-        }
+        done.value().changes().stream()
+            .filter(change -> change.after().isPresent())
+            .sorted(
+                Comparator.comparing(RowChange::time)
+                    .thenComparingLong(change -> numberAt(change, SENT)))
+            .forEachOrdered(this::onRow);
         next = FeedStart.after(done.value().token());
         isReading.set(false);
         read();
@@ -129,6 +146,19 @@ public final class NotificationFeeds implements AutoCloseable {
         onLoss();
       } else {
         isReading.set(false);
+      }
+    }
+
+    /** A feed returns the rows of one commit in any order, and in several pages. */
+    private void onRow(RowChange change) {
+      Key batch = change.key().prefix(PART);
+      SortedMap<Long, Document> parts = incomplete.computeIfAbsent(batch, any -> new TreeMap<>());
+      parts.put(numberAt(change, PART), change.after().orElseThrow());
+      if (parts.size() >= numberAt(change, PARTS)) {
+        incomplete.remove(batch);
+        parts
+            .values()
+            .forEach(row -> listeners.deliver(NodeNotifications.decode(row), latestTimeOf(change)));
       }
     }
 
