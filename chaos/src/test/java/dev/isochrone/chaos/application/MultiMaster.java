@@ -1,7 +1,5 @@
 package dev.isochrone.chaos.application;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
-
 import dev.isochrone.chaos.access.Sql;
 import java.sql.SQLException;
 import java.util.List;

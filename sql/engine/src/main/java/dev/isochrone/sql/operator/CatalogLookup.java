@@ -9,7 +9,6 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.SystemTable;
 import dev.isochrone.sql.plan.ValueSlot;
-import dev.isochrone.zone.store.record.Cursor;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
