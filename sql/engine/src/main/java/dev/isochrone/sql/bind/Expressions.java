@@ -1,6 +1,5 @@
 package dev.isochrone.sql.bind;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.CallSite;
@@ -64,11 +63,12 @@ public final class Expressions {
       List<NamedValue> values = new ArrayList<>();
       for (Type.Field column : columns) {
         slots.add(binding.slot(column.type(), name, column.name()));
-        values.add(new NamedValue(column.name(), Iterables.getLast(slots)));
+        values.add(new NamedValue(column.name(), slots.get(slots.size() - 1)));
       }
       slots.add(binding.slot(whole, name, ValueSlot.WHOLE_ROW));
       versions.add(
-          new Range(name, values, Iterables.getLast(slots), Optional.empty(), /* isOpen= */ true));
+          new Range(
+              name, values, slots.get(slots.size() - 1), Optional.empty(), /* isOpen= */ true));
     }
     return over(binding, versions, slots, expr, Types.BOOL, "trigger WHEN conditions");
   }
