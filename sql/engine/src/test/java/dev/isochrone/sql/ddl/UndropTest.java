@@ -49,6 +49,18 @@ class UndropTest {
   }
 
   @Test
+  void run_attributeHasAnotherTypeSince_bringsTheOldComposite() {
+    session.run(
+        "CREATE TYPE crate AS (v text); CREATE TABLE crates AS SELECT ROW('x')::crate AS b");
+    session.run("DROP TABLE crates");
+    session.run("ALTER TYPE crate ALTER ATTRIBUTE v TYPE int");
+
+    undrop("crates");
+
+    assertThat(session.run("SELECT (b).v, pg_typeof(b) FROM crates")).containsExactly("x|crate_2");
+  }
+
+  @Test
   void run_afterACascade_bringsTheForeignKeysAndViews() {
     session.run(
         """

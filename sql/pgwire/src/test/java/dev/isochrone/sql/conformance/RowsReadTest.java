@@ -133,6 +133,13 @@ class RowsReadTest {
   }
 
   @Test
+  void query_withoutSequentialScans_staysInItsIndex() {
+    String query = "SELECT count(note) FROM event WHERE id > 500";
+    assertThat(rowsRead(query)).isGreaterThan(ROWS);
+    assertThat(rowsRead("SET LOCAL enable_seqscan = off; " + query)).isLessThan(ROWS);
+  }
+
+  @Test
   void query_ofACopyByAPrefixOfKeyAndIndex_followsTheIndex() {
     session.run("SET isochrone.consistency = 'snapshot'");
     try {
